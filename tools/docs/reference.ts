@@ -44,7 +44,7 @@ async function commandsPage(): Promise<string[]> {
   const shared = findSharedFlags(commands);
   return [
     '# Commands',
-    '`touchstone COMMAND --help` prints the same information. See also the [exit codes](../results.md#exit-codes).',
+    '`touchstone COMMAND --help` adds examples and notes. See also the [exit codes](../results.md#exit-codes).',
     commands.map((command) => `[${command.name()}](#${command.name()})`).join(', '),
     ...commands.flatMap((command) => commandSection(command, shared)),
     '## Shared flags',
@@ -91,39 +91,29 @@ function commandSection(command: Command, shared: readonly DocumentedFlag[]): st
   ];
   return [
     `## ${command.name()}`,
-    indent(help.commandUsage(command)),
+    `    ${help.commandUsage(command)}`,
     asSentence(command.description()),
     markdownTable(['Argument or flag', 'Description'], rows),
     ...(sharedNames.length > 0 ? [`[Shared flags](#shared-flags): ${sharedNames.join(', ')}.`] : []),
-    indent(helpFooterOf(command)),
   ];
 }
 
-/** Returns the examples and notes that `--help` prints after the flags. */
-function helpFooterOf(command: Command): string {
-  let help = '';
-  command.configureOutput({ writeOut: (text) => void (help += text) }).outputHelp();
-  return help.slice(command.helpInformation().length).trim();
-}
-
-function indent(text: string): string {
-  return text.replace(/^(?=.)/gm, '    ');
-}
-
-/** Returns a formatter for the tables of a page's sections. It refers to an earlier section in place of repeating several of its rows. */
+/** Returns a formatter for the tables of a page's sections. It refers to earlier sections in place of repeating several of their rows. */
 function createSectionTables(headings: readonly string[]): (section: string, rows: string[][]) => string[] {
   const earlier = new Map<string, string[]>();
   return (section, rows) => {
-    const [source, known = []] =
-      [...earlier].find(([, lines]) => rows.filter((row) => lines.includes(row.join())).length > 1) ?? [];
-    const own = rows.filter((row) => !known.includes(row.join()));
-    const repeated = rows.filter((row) => !own.includes(row)).map(([name]) => name);
+    const sources = [...earlier]
+      .map(([source, lines]) => ({ source, repeated: rows.filter((row) => lines.includes(row.join())) }))
+      .filter(({ repeated }) => repeated.length > 1);
+    const own = rows.filter((row) => !sources.some(({ repeated }) => repeated.includes(row)));
     earlier.set(
       section,
       own.map((row) => row.join()),
     );
     return [
-      ...(source === undefined ? [] : [`As in [${source}](#${source}): ${repeated.join(', ')}.`]),
+      ...sources.map(
+        ({ source, repeated }) => `As in [${source}](#${source}): ${repeated.map(([name]) => name).join(', ')}.`,
+      ),
       ...(own.length === 0 ? [] : [markdownTable(headings, own)]),
     ];
   };
@@ -185,6 +175,9 @@ function systemFilePage(): string[] {
     limits: asInScenario,
     outside: asInScenario,
     checks: 'list',
+    int: '`[MIN, MAX]`',
+    'operations.NAME.errors': 'map',
+    'members.shards': 'integer from 1 to 100 or map of lists',
     setup: 'list',
     anyOf: 'list of generators',
     tuple: 'list of generators',
@@ -211,6 +204,9 @@ function scenarioPage(): string[] {
     Object.entries(root.properties!).map(([key, schema]) => [key, { ...described![key], ...schema }]),
   );
   const links = {
+    system: 'a [name](#systems) or a path',
+    'outside.environment': 'map',
+    'outside.proxies': 'map',
     config: 'map; see [below](#systems)',
     faults: 'list of [faults](faults.md)',
     'steps[].fault': 'a [fault](faults.md) without `at`',
@@ -225,6 +221,7 @@ function scenarioPage(): string[] {
   };
   const formatConfig = createSectionTables(SCHEMA_HEADINGS);
   const formatOperations = createSectionTables(['Operation', 'Arguments', 'Description']);
+  const explained = new Set<string>();
   const types = Object.values(SCHEMA_DEFINITIONS as Record<string, DocumentedSchema>).map(
     ({ title, description, examples }) => [title!, description!, examples!.map(inlineCode).join(', ')],
   );
@@ -235,7 +232,7 @@ function scenarioPage(): string[] {
     '## Value types',
     markdownTable(['Type', 'Description', 'Examples'], types),
     '## Systems',
-    'Each system has its own `config` keys and operations.',
+    'Each system has its own `config` keys and operations. An argument is explained where it first occurs.',
     ...Object.values(SYSTEMS).flatMap(({ name, configSchema, operations }) => [
       `### ${name}`,
       ...formatConfig(name, listSchemaRows({ properties: { config: configSchema } }, { root }).slice(1)),
@@ -243,7 +240,7 @@ function scenarioPage(): string[] {
         name,
         Object.entries(operations).map(([name, operation]) => [
           inlineCode(name),
-          listArguments(operation.arguments),
+          listArguments(operation.arguments, explained),
           operation.says,
         ]),
       ),
@@ -251,11 +248,13 @@ function scenarioPage(): string[] {
   ];
 }
 
-function listArguments({ properties = {}, required = [] }: DocumentedSchema): string {
+function listArguments({ properties = {}, required = [] }: DocumentedSchema, explained: Set<string>): string {
   return Object.entries(properties)
     .map(([name, { description }]) => {
       const label = required.includes(name) ? inlineCode(name) : `${inlineCode(name)} (optional)`;
-      return description === undefined ? label : `${label}: ${description.replace(/\.$/, '')}`;
+      if (description === undefined || explained.has(name + description)) return label;
+      explained.add(name + description);
+      return `${label}: ${description.replace(/\.$/, '')}`;
     })
     .join('; ');
 }
@@ -268,13 +267,13 @@ function faultsPage(): string[] {
       const keys = Object.entries({ [name]: schema, ...siblings }).map(
         ([key, value]) => `${inlineCode(key)} (${describeValue(embedSchema(value), root)})`,
       );
-      const nested = schemaTable(embedSchema(schema), { root, links: { of: 'map from fault name to weight' } });
+      const nested = schemaTable(embedSchema(schema), { root, links: { of: 'map or list' } });
       const hasNestedKeys = nested.split('\n').length > 2;
       return [
         `## ${name}`,
         asSentence(says),
         `Keys: ${keys.join(', ')}.`,
-        ...(hasNestedKeys ? [`Keys inside ${inlineCode(name)}:`, nested] : []),
+        ...(hasNestedKeys ? [`Inside ${inlineCode(name)}:`, nested] : []),
       ];
     });
   return [
@@ -289,7 +288,7 @@ function faultsPage(): string[] {
 }
 
 function revisionsPage(): string[] {
-  const byRevision = groupByKey(Object.entries(REVISION_CHANGES), ([, [first]]) => first);
+  const latest = Object.values(REVISION_CHANGES).filter(([revision]) => revision === WORKLOAD_REVISION);
   return [
     '# Revisions',
     'A history, a generated scenario and a shrunk scenario name the revision that wrote them, so that later releases repeat ' +
@@ -299,41 +298,67 @@ function revisionsPage(): string[] {
       '`run` prints the revision if it is not the latest.',
     "Up to revision 3, a cluster's adapter runs on a native machine. Its timing then also depends on the release of " +
       'Touchstone and on the folder in which it is installed.',
-    ...[...byRevision].flatMap(([revision, changes]) => [
-      `## Revision ${revision}`,
-      markdownTable(
-        ['Setting', 'Change'],
-        changes.map(([name, [, text]]) => [inlineCode(name), text]),
-      ),
-    ]),
+    `[revisions.ts](../../src/history/revisions.ts) lists all changes. These are new in revision ${WORKLOAD_REVISION}:`,
+    latest.map(([, text]) => `- ${text}`).join('\n'),
   ];
 }
+
+/** The keys of a spec that Touchstone derives from a system file, and that nobody writes. */
+const DERIVED_SPEC_KEYS = [
+  'optionalChecks',
+  'definedAt',
+  'renames',
+  'errorResults',
+  'errorClasses',
+  'compare',
+  'readOnly',
+  'evidence',
+  'setup',
+  'members',
+];
 
 function specPage(): string[] {
   const root = readSchema('history.schema.json');
   const spec = root.$defs!.spec!;
   const shared: readonly string[] = SPEC_SECTIONS;
-  const properties = Object.fromEntries(Object.entries(spec.properties!).filter(([key]) => !shared.includes(key)));
+  const properties = Object.fromEntries(
+    Object.entries(spec.properties!).filter(([key]) => ![...shared, ...DERIVED_SPEC_KEYS].includes(key)),
+  );
   return [
     '# spec.json',
     '`specs/<system>/spec.json` describes a system to the checkers, and is embedded in the header of every history. A ' +
       'checker that needs a missing section returns `unknown`. The format is defined in ' +
-      '[history.schema.json](../../specs/history.schema.json). `NAME` stands for any key of a map, and "Required" ' +
+      '[history.schema.json](../../specs/history.schema.json), which also has the keys that are derived from a system file. ' +
+      '`NAME` stands for any key of a map, and "Required" ' +
       'applies when the enclosing map is present.',
     `These sections are the same as in a [system file](system-file.md): ${shared.map(inlineCode).join(', ')}.`,
-    schemaTable({ ...spec, properties }, { root }),
+    schemaTable(
+      { ...spec, properties },
+      {
+        root,
+        links: {
+          tolerates: 'map, as in a system file, with at least `loss`, `duplication`, `reordering` and `crashes`',
+        },
+      },
+    ),
   ];
 }
 
 function jsonOutputPage(): string[] {
   const [report, verdict] = [readSchema('report.schema.json'), readSchema('verdict.schema.json')];
+  const links = {
+    'runs[].checks': 'list of [verdicts](#verdicts)',
+    'runs[].statistics.operations': 'map of `count`, `ok`, `fail` and `info`',
+    'runs[].statistics.byOperation': 'map',
+    'benchmark.latencyMs': 'map of `mean`, `min`, `max`, `p50`, `p95`, `p99` and `p999`',
+  };
   return [
     '# JSON output',
-    `${report.description} It is defined by [report.schema.json](../../specs/report.schema.json).`,
-    schemaTable(report, { root: report, links: { 'runs[].checks': 'list of [verdicts](#verdicts)' } }),
+    `${report.description} It is defined by [report.schema.json](../../specs/report.schema.json). A key with \`?\` may be absent.`,
+    schemaTable(report, { root: report, links, isOutput: true }),
     '## Verdicts',
     `${verdict.description} It is defined by [verdict.schema.json](../../specs/verdict.schema.json).`,
-    schemaTable(verdict, { root: verdict }),
+    schemaTable(verdict, { root: verdict, isOutput: true }),
   ];
 }
 

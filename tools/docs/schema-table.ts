@@ -28,12 +28,15 @@ export interface SchemaTableOptions {
   root: DocumentedSchema;
   /** Keys that are documented elsewhere, each with the text for its "Value" cell. Their children are not listed. */
   links?: Readonly<Record<string, string>>;
+  /** Most keys of a document that Touchstone writes are always present, so its table marks the optional ones instead. */
+  isOutput?: boolean;
 }
 
 export const SCHEMA_HEADINGS = ['Key', 'Value', 'Description'];
 
 /** Keys with less JSON than this are easier to read again than to look up. */
 const MIN_SHARED_LENGTH = 180;
+const MIN_SHARED_DESCRIPTION = 90;
 
 export function schemaTable(schema: DocumentedSchema, options: SchemaTableOptions): string {
   return markdownTable(SCHEMA_HEADINGS, listSchemaRows(schema, options));
@@ -43,9 +46,13 @@ export function schemaTable(schema: DocumentedSchema, options: SchemaTableOption
  * Returns a row for every key below `schema`. `a[].b` is a key of a list element, and `a.NAME` an entry of a map. Keys that an
  * earlier map has too share one row, which refers to that map.
  */
-export function listSchemaRows(schema: DocumentedSchema, { root, links = {} }: SchemaTableOptions): string[][] {
+export function listSchemaRows(
+  schema: DocumentedSchema,
+  { root, links = {}, isOutput = false }: SchemaTableOptions,
+): string[][] {
   const rows = new Map<string, string[]>();
   const firstParents = new Map<string, string>();
+  const firstKeys = new Map<string, string>();
 
   /** Adds the rows that refer to earlier maps, and returns the keys that they cover. */
   function addRepeatedKeys({ properties = {}, required = [] }: DocumentedSchema, path: string): string[] {
@@ -78,12 +85,15 @@ export function listSchemaRows(schema: DocumentedSchema, { root, links = {} }: S
   function addKey(declared: DocumentedSchema, path: string, isRequired: boolean): void {
     if (rows.has(path)) return;
     const key = resolve(declared, root);
+    const description = key.description?.replace(/(?<![.?])$/, '.') ?? '';
+    const first = description.length < MIN_SHARED_DESCRIPTION ? path : getOrCreate(firstKeys, description, () => path);
     const notes = [
-      isRequired ? 'Required.' : '',
-      key.description?.replace(/(?<![.?])$/, '.') ?? '',
+      isRequired && !isOutput ? 'Required.' : '',
+      first === path ? description : `As for ${inlineCode(first)}.`,
       key.default === undefined ? '' : `Default: ${inlineCode(formatValue(key.default))}.`,
     ];
-    rows.set(path, [inlineCode(path), links[path] ?? describeValue(key, root), notes.join(' ').trim()]);
+    const label = inlineCode(isOutput && !isRequired ? `${path}?` : path);
+    rows.set(path, [label, links[path] ?? describeValue(key, root), notes.join(' ').trim()]);
     if (links[path] === undefined && !isNamedType(key, root)) addChildren(key, path);
   }
 

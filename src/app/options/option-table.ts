@@ -86,7 +86,7 @@ export const RUN_OPTIONS = {
   },
   simulator: {
     flag: '--simulator <name>',
-    help: 'what simulates your nodes: portable (Python, Node.js, Go), native (any Linux program) or auto (the default)',
+    help: 'what simulates your nodes: portable (Python, Node.js, Go), native (most Linux programs) or auto (the default)',
     value: VALUES.simulator,
     affects: 'programs',
   },

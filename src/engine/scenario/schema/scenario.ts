@@ -135,7 +135,7 @@ function topLevelSchema(
     stalls: STALLS_SCHEMA,
     simulator: {
       description:
-        "Which simulator runs your nodes: their language's link (portable), the one for any Linux program (native), or the first of these that can (auto).",
+        "Which simulator runs your nodes: their language's link (portable), the one for most Linux programs (native), or the first of these that can (auto).",
       enum: [...SIMULATOR_CHOICES],
       default: 'auto',
     },

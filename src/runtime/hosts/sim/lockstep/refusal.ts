@@ -94,7 +94,7 @@ export function refuseBusyGoroutine(link: UserProgram, hang: string, stack: stri
 }
 
 export function adviseOnNativeSimulator(link: UserProgram): string {
-  return ['The native simulator needs no link, and runs any Linux program.', ...adviseOnStdin(link)].join(' ');
+  return ['The native simulator needs no link, and runs most Linux programs.', ...adviseOnStdin(link)].join(' ');
 }
 
 function adviseOnStdin({ transport }: UserProgram): string[] {
