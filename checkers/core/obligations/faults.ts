@@ -135,7 +135,7 @@ function requireFiring(faults: readonly RequestedFault[]): Obligation[] {
 const MISSES: Readonly<Partial<Record<FaultTarget, string>>> = {
   message: 'did not affect any message',
   disk: 'did not affect any write or sync',
-  process: 'hit only adapters, and not the outside system',
+  process: 'hit only gateway nodes or adapters, and not the system behind them',
 };
 
 function describeFutility(history: History, { kind, entry, begin, isRequired }: RequestedFault): string | undefined {

@@ -237,7 +237,7 @@ const on = { read: whileUp(read), write: whileUp(write), cas: whileUp(cas) };`);
   test.each([
     [{ nemesis: 'partition', interval: '50ms' }, 'did not affect any message'],
     [{ random: { every: '50ms', for: '20ms', of: { loss: 1, delay: 1 } } }, 'did not affect any message'],
-    [{ at: '0ms', for: '50ms', pause: 'n1' }, 'hit only adapters'],
+    [{ at: '0ms', for: '50ms', pause: 'n1' }, 'hit only gateway nodes'],
   ])('is not touched by %j', async (fault, warning) => {
     const workload = { clients: 1, operations: 20, think: '10ms', mix: { read: 1, write: 1 } };
     const run = await runOutside(2, { workload, faults: [fault] });
