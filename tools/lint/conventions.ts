@@ -40,7 +40,7 @@ const DETERMINISTIC = {
  * processes or the network. The exceptions read a path from the command line, or a shipped file by a validated name.
  */
 export const SCENARIO_INTERPRETERS: FileSet = {
-  paths: [...DETERMINISTIC.paths, 'src/engine/run/resharding', 'src/engine/run/runner', 'src/engine/scenario'],
+  paths: [...DETERMINISTIC.paths, 'src/engine/run/runner', 'src/engine/scenario'],
   except: [
     'src/engine/scenario/source-file.ts',
     'src/engine/scenario/system-file',

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 const BASE = ['src/support', 'src/history'];
 const NODE_API = [...BASE, 'src/runtime/node-api', 'src/runtime/members/api'];
 const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
-const SYSTEMS = [...SYSTEM_API, 'src/banks/reshard', 'src/systems'];
+const SYSTEMS = [...SYSTEM_API, 'src/systems'];
 const CATALOG = [...SYSTEMS, 'src/banks', 'src/engine/catalog'];
 const HOSTS = [...NODE_API, 'src/runtime/network', 'src/runtime/nats', 'src/runtime/clients', 'src/runtime/hosts'];
 const RUNS = [
@@ -34,7 +34,6 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   checkers: [...BASE, 'specs'],
   'src/runtime/node-api': BASE,
   'src/runtime/members/api': [...BASE, 'src/runtime/node-api'],
-  'src/banks/reshard': ['src/support', 'src/runtime/node-api'],
   'src/banks/common/paxos': ['src/runtime/node-api'],
   'src/runtime/clients': NODE_API,
   'src/systems/api': SYSTEM_API,

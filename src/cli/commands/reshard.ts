@@ -12,8 +12,8 @@ import { escapeTerminal } from '../../report/escape.js';
 import { formatThousands } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { problemOfHistory } from '../reshard/history-problem.js';
-import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../reshard/input-problem.js';
-import type { LayoutFlags, ProblemOfFile } from '../reshard/problem-of-file.js';
+import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../../banks/common/cluster/assignment/input-problem.js';
+import type { LayoutFlags, ProblemOfFile } from '../../banks/reshard/problem-of-file.js';
 
 interface Flags {
   clusters?: string;

@@ -3,7 +3,7 @@ import { transferRequestsOf } from '../../../checkers/analysis/transfer-requests
 import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { pluralize } from '../../support/pluralize.js';
-import type { LayoutFlags, ProblemOfFile } from './problem-of-file.js';
+import type { LayoutFlags, ProblemOfFile } from '../../banks/reshard/problem-of-file.js';
 
 /** Takes the placement at the end of a history, and every transfer that a client requested, whatever its outcome. */
 export function problemOfHistory(history: History, name: string, flags: LayoutFlags): ProblemOfFile {

@@ -6,7 +6,7 @@ import type { NodeAliases } from '../../../runtime/faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import type { Patience } from '../patience.js';
-import type { Resharder } from '../resharding/resharder.js';
+import type { Resharder } from '../../../banks/reshard/resharder.js';
 import type { ProbeInterpreter } from './calm-replies.js';
 
 /**

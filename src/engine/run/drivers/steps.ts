@@ -7,7 +7,7 @@ import { type NodeAliases, replaceAliases } from '../../../runtime/faults/aliase
 import type { WaitCondition } from '../../../runtime/faults/fault.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
 import { listStepOperations } from '../expectations.js';
-import type { Resharder } from '../resharding/resharder.js';
+import type { Resharder } from '../../../banks/reshard/resharder.js';
 import type { DriverContext } from './driver.js';
 
 export interface StepExecutorPorts {

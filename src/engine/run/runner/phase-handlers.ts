@@ -7,7 +7,7 @@ import { runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
-import { createResharder, type Resharder } from '../resharding/resharder.js';
+import { createResharder, type Resharder } from '../../../banks/reshard/resharder.js';
 import { runTrials } from '../trials/run-trials.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';

@@ -1,5 +1,5 @@
 import type { System } from '../../../systems/api/system.js';
-import { adaptBankToMembers } from '../../catalog/member-banks.js';
+import { adaptBankToMembers } from '../../../banks/common/members/variant.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';

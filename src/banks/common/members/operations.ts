@@ -1,10 +1,10 @@
-import { BRANCH_OPERATIONS } from '../../banks/branch-bank/operations.js';
-import { SNAPSHOT_OPERATIONS } from '../../banks/snapshot-bank/operations.js';
-import type { ClientOperation, ClientProgram } from '../../runtime/clients/operation.js';
-import { nodeTransferOperation } from '../../runtime/clients/operation-builders.js';
-import type { Body } from '../../runtime/node-api/message.js';
-import { hasSubsetSum } from '../../support/subset-sum.js';
-import type { EndedOperation } from '../../systems/api/system.js';
+import { BRANCH_OPERATIONS } from '../../branch-bank/operations.js';
+import { SNAPSHOT_OPERATIONS } from '../../snapshot-bank/operations.js';
+import type { ClientOperation, ClientProgram } from '../../../runtime/clients/operation.js';
+import { nodeTransferOperation } from '../../../runtime/clients/operation-builders.js';
+import type { Body } from '../../../runtime/node-api/message.js';
+import { hasSubsetSum } from '../../../support/subset-sum.js';
+import type { EndedOperation } from '../../../systems/api/system.js';
 
 /** The operations of the course banks as an adapter serves them. A result has what the client knew, besides the reply. */
 

@@ -1,11 +1,11 @@
-import { planResharding } from '../../../banks/reshard/plan.js';
-import { DEFAULT_RESHARD_WINDOW, type ReshardPlan } from '../../../banks/reshard/problem.js';
-import type { NewEvent } from '../../../history/event.js';
-import type { MigrationArguments } from '../../../runtime/clients/migration.js';
-import type { ClientOperation } from '../../../runtime/clients/operation.js';
-import type { RunPlacement } from '../../../runtime/clients/placement.js';
-import type { ClientSession } from '../../../runtime/clients/session.js';
-import type { MoveRequest, ReshardRequest } from '../../scenario/scenario.js';
+import { planResharding } from './plan.js';
+import { DEFAULT_RESHARD_WINDOW, type ReshardPlan } from './problem.js';
+import type { NewEvent } from '../../history/event.js';
+import type { MigrationArguments } from '../../runtime/clients/migration.js';
+import type { ClientOperation } from '../../runtime/clients/operation.js';
+import type { RunPlacement } from '../../runtime/clients/placement.js';
+import type { ClientSession } from '../../runtime/clients/session.js';
+import type { MoveRequest, ReshardRequest } from '../../engine/scenario/scenario.js';
 import { moveAccounts, type RequestedMove } from './move-accounts.js';
 
 /**

@@ -1,19 +1,19 @@
-import { BANK_CONFIG_SCHEMA, resolveBankConfig } from '../../banks/bank/config.js';
-import { BANK_OPERATIONS } from '../../banks/bank/operations.js';
-import { bank } from '../../banks/bank/system.js';
-import { BRANCH_CONFIG_SCHEMA } from '../../banks/branch-bank/config.js';
-import { initialBalanceSchema, resolveInitialBalances } from '../../banks/common/per-node-config.js';
-import type { Group, MessageSpec, SystemSpec } from '../../history/header.js';
-import { MEMBER_FIELDS } from '../../history/member-fields.js';
-import { listShards, type MembersSection } from '../../runtime/members/api/members.js';
-import { ConfigError, type System } from '../../systems/api/system.js';
+import { BANK_CONFIG_SCHEMA, resolveBankConfig } from '../../bank/config.js';
+import { BANK_OPERATIONS } from '../../bank/operations.js';
+import { bank } from '../../bank/system.js';
+import { BRANCH_CONFIG_SCHEMA } from '../../branch-bank/config.js';
+import { initialBalanceSchema, resolveInitialBalances } from '../per-node-config.js';
+import type { Group, MessageSpec, SystemSpec } from '../../../history/header.js';
+import { MEMBER_FIELDS } from '../../../history/member-fields.js';
+import { listShards, type MembersSection } from '../../../runtime/members/api/members.js';
+import { ConfigError, type System } from '../../../systems/api/system.js';
 import {
   BEGIN_SNAPSHOT_OPERATION,
   branchOperation,
   OWN_BALANCE_OPERATION,
   ownTransferOperation,
   reflectsAllChanges,
-} from './member-operations.js';
+} from './operations.js';
 
 /**
  * The course banks for members. A member has a protocol of its own, so each is an open system. Its money is checked from

@@ -1,11 +1,11 @@
-import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
-import type { History } from '../../../history/history.js';
-import { findReshardings } from '../../../history/reshardings.js';
-import { formatMigrationSummary } from '../../../report/terminal/migration-summary.js';
-import { replayRecordedRun } from '../../explore/replay/replay.js';
-import { parseScenario } from '../../scenario/parse.js';
-import { SCENARIO_CONTEXT } from '../open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../simulate.js';
+import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
+import type { History } from '../../history/history.js';
+import { findReshardings } from '../../history/reshardings.js';
+import { formatMigrationSummary } from '../../report/terminal/migration-summary.js';
+import { replayRecordedRun } from '../../engine/explore/replay/replay.js';
+import { parseScenario } from '../../engine/scenario/parse.js';
+import { SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
+import { checkInSimulation, runInSimulation } from '../../engine/run/simulate.js';
 
 /** Three clusters of one node each: n1 owns the accounts 1 to 4, n2 5 to 8, and n3 9 to 12. */
 function scenarioOf(rest: string) {

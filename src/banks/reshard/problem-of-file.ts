@@ -1,4 +1,4 @@
-import type { ReshardProblem } from '../../banks/reshard/problem.js';
+import type { ReshardProblem } from './problem.js';
 
 /** A problem with every transfer of a file, and warnings about what was left out. */
 export interface ProblemOfFile extends Required<ReshardProblem> {
