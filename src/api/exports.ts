@@ -9,7 +9,7 @@ export { bank } from '../banks/bank/system.js';
 export { branchBank } from '../banks/branch-bank/system.js';
 export { mutexLedger } from '../banks/mutex-ledger/system.js';
 export { paxosBank } from '../banks/paxos-bank/system.js';
-export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
+export type { PlannedMove, ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
 export { shardBank } from '../banks/shard-bank/system.js';
 export { snapshotBank } from '../banks/snapshot-bank/system.js';
 export type {
@@ -49,6 +49,7 @@ export type {
 export type { Body as MessageBody, Message } from '../runtime/node-api/message.js';
 export type { Handlers, NodeContext, NodeProgram } from '../runtime/node-api/program.js';
 export { defineSystem, type SystemDefinition } from '../systems/api/define-system.js';
+export type { ReshardOptions } from '../systems/api/resharding.js';
 export { ConfigError, type Mutant, type System } from '../systems/api/system.js';
 export { type BenchResult, bench } from './bench.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';

@@ -1,6 +1,7 @@
 import { UsageError } from '../app/usage-error.js';
 import { planResharding } from '../banks/reshard/plan.js';
-import type { ReshardOptions, ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
+import type { ReshardPlan, ReshardProblem } from '../banks/reshard/problem.js';
+import type { ReshardOptions } from '../systems/api/resharding.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { CHECKERS } from '../../checkers/registry.js';
 import { REVISION_CHANGES } from '../../src/history/revisions.js';
@@ -43,6 +44,22 @@ test('every pattern of the slow tier matches a test', () => {
 test('product files import only the layers that they may use', () => {
   expect(productFiles.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
+
+const CATALOG = 'src/engine/catalog/registry.ts';
+
+test.each(['paxos-bank/system', 'common/paxos/ballot', 'reshard/plan'])(
+  'below the command line and the library, only the catalog could import src/banks/%s',
+  (module) => {
+    const accepted = productFiles
+      .map(({ path }) => path)
+      .filter((path) => path !== CATALOG && !/^src\/(banks|cli|api)\//.test(path))
+      .filter((path) => {
+        const source = `import type { A } from '${posix.relative(posix.dirname(path), `src/banks/${module}.js`)}';`;
+        return forbiddenImports(path, source).length === 0;
+      });
+    expect(accepted).toEqual([]);
+  },
+);
 
 test('each package is imported only by the files listed for it', () => {
   const offenders = nonTests.flatMap(({ path, text }) =>
@@ -151,16 +168,14 @@ test('every checker, fault and system is registered', () => {
   const forgotten = [
     ...unregistered('checkers', /^export const \w+: Checker\b/m),
     ...unregistered('src/runtime/faults', /^export const \w+: Fault\b/m),
-    ...unregistered('src/engine/catalog', /^export const \w+: System\b/m),
+    ...unregistered('src/banks', /^export const \w+: Bank</m, CATALOG),
   ];
   expect(forgotten).toEqual([]);
 });
 
-/** Returns the files in `folder` that match `entry` but are not imported by the folder's registry. */
-function unregistered(folder: string, entry: RegExp): string[] {
-  const modules = importsOf(readRepositoryFile(`${folder}/registry.ts`)).map((module) =>
-    resolveImport(`${folder}/registry.ts`, module),
-  );
+/** Returns the files in `folder` that match `entry` but are not imported by `registry`. */
+function unregistered(folder: string, entry: RegExp, registry = `${folder}/registry.ts`): string[] {
+  const modules = importsOf(readRepositoryFile(registry)).map((module) => resolveImport(registry, module));
   const entries = nonTests.filter(({ path, text }) => path.startsWith(`${folder}/`) && entry.test(text));
   return entries.map(({ path }) => path).filter((path) => !modules.includes(path));
 }

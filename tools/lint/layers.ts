@@ -4,7 +4,7 @@ const BASE = ['src/support', 'src/history'];
 const NODE_API = [...BASE, 'src/runtime/node-api', 'src/runtime/members/api'];
 const SYSTEM_API = [...NODE_API, 'src/runtime/clients', 'src/systems/api', 'checkers'];
 const SYSTEMS = [...SYSTEM_API, 'src/systems'];
-const CATALOG = [...SYSTEMS, 'src/banks', 'src/engine/catalog'];
+const CATALOG = [...SYSTEMS, 'src/engine/catalog/registry.ts'];
 const HOSTS = [...NODE_API, 'src/runtime/network', 'src/runtime/nats', 'src/runtime/clients', 'src/runtime/hosts'];
 const RUNS = [
   ...CATALOG,
@@ -39,7 +39,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/systems/api': SYSTEM_API,
   'src/systems': [...SYSTEM_API, 'specs'],
   'src/banks': [...SYSTEMS, 'src/banks/common/paxos', 'specs'],
-  'src/engine/catalog': CATALOG,
+  // Below the command line and the library, only this file may import a bank. The rest asks a `System` for its fields.
+  'src/engine/catalog/registry.ts': [...SYSTEMS, 'src/banks'],
   'src/runtime/faults': NODE_API,
   'src/runtime/network': [...NODE_API, 'src/runtime/faults'],
   'src/runtime/nats': [...BASE, 'src/runtime/network'],
@@ -53,9 +54,9 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/engine/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
-  'src/api': PRODUCT,
+  'src/api': [...PRODUCT, 'src/banks'],
   'src/app/distributed': PRODUCT,
-  'src/cli': [...PRODUCT, 'src/app/distributed'],
+  'src/cli': [...PRODUCT, 'src/app/distributed', 'src/banks'],
   links: ['src/support', 'src/runtime/node-api', 'src/runtime/hosts'],
   specs: [],
 };

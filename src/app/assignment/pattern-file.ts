@@ -1,18 +1,17 @@
-import {
-  type OutputPattern,
-  OutputPatternError,
-  parseOutputPatterns,
-} from '../../banks/common/assignment/output-patterns.js';
-import { AssignmentInputError } from '../../systems/api/assignment.js';
+import { compilePatternFiles } from '../../engine/run/program/output-history.js';
+import type { AssignmentFile } from '../../systems/api/assignment.js';
+import { AssignmentInputError, OutputPatternError } from '../../systems/api/assignment.js';
+import type { System } from '../../systems/api/system.js';
 import { UsageError } from '../usage-error.js';
 import { readTextArgument } from './read-text.js';
 
-/** Reads the file of `--patterns`. Throws UsageError. */
-export function readPatternFile(file: string, system: string): { text: string; patterns: OutputPattern[] } {
+/** Reads and validates the file of `--patterns`. Throws UsageError. */
+export function readPatternFile(file: string, system: System): AssignmentFile {
   if (file === '-') throw new UsageError('--patterns needs a file, and cannot read standard input.');
   try {
     const source = readTextArgument('--patterns', file, 'a pattern file');
-    return { text: source.text, patterns: parseOutputPatterns(source, system) };
+    compilePatternFiles(system, [source]);
+    return source;
   } catch (error) {
     if (error instanceof OutputPatternError || error instanceof AssignmentInputError)
       throw new UsageError(error.message);

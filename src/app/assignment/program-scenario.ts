@@ -88,7 +88,7 @@ function buildProgramScenario(name: unknown, request: RunRequest, mayGenerate: b
   const text = generator?.generate(0) ?? readTextArgument('--input', file, 'a file').text;
   // A mistake in the input must not look like one of the program.
   system.readInput!(text, file, { ...config, sets });
-  const patterns = request.patterns && readPatternFile(request.patterns, system.name).text;
+  const patterns = request.patterns && readPatternFile(request.patterns, system).text;
   const document = {
     scenario: `program on ${generator ? 'generated inputs' : basename(file)}`.slice(0, 200),
     system: system.name,

@@ -1,18 +1,19 @@
 import { BANK_LEVELS, type BankGuarantees } from '../../history/bank-consistency.js';
-import type { System } from '../../systems/api/system.js';
+import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { BANK_CONFIG_SCHEMA, type BankConfig, resolveBankConfig } from './config.js';
 import { RAFT_BANK_MUTANTS } from './mutants.js';
 import { program } from './node.js';
 import { BANK_OPERATIONS } from './operations.js';
+import { formatBankStarter } from './starter.js';
 
 const SEARCH_LOAD = { mix: { transfer: 3, balance: 1, read: 2 }, anyNode: true };
 
 const LEVELS: Record<string, BankGuarantees> = BANK_LEVELS;
 
 /** Any bank. The specification covers only its replies to clients, so nodes may use a protocol of their own. */
-export const bank: System<BankConfig> = {
+export const bank: Bank<BankConfig> = {
   name: 'bank',
   says: 'any bank that answers transfer, balance and read; the protocol between its nodes is your own',
   spec: readSystemSpec('bank'),
@@ -38,4 +39,5 @@ export const bank: System<BankConfig> = {
     byAccount: 'balance',
     comparable: ({ balances, balance }) => balances ?? balance,
   },
+  starter: { formatScenario: formatBankStarter, isStandalone: true },
 };

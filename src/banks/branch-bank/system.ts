@@ -1,17 +1,22 @@
-import type { System } from '../../systems/api/system.js';
+import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
+import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { adaptBankToMembers } from '../common/members/variant.js';
+import { createCourseStarter } from '../common/starter.js';
 import { readBranchInput } from './assignment/input.js';
 import { readBranchOutput } from './assignment/output.js';
+import { BRANCH_PATTERN_KINDS } from './assignment/pattern-kinds.js';
 import { createBranchPrinter } from './assignment/printer.js';
 import { BRANCH_PROMPT } from './assignment/prompt.js';
 import { BRANCH_CONFIG_SCHEMA, type BranchConfig, JOINT_ACCOUNT, resolveBranchConfig } from './config.js';
+import { createMemberBranchBank } from './members.js';
 import { BRANCH_MUTANTS } from './mutants.js';
 import { program } from './node.js';
 import { BRANCH_OPERATIONS } from './operations.js';
 
 /** Branches replicate the deposits and withdrawals of one account and provide session guarantees. */
-export const branchBank: System<BranchConfig> = {
+export const branchBank: Bank<BranchConfig> = {
   name: 'branch-bank',
   says: 'branches replicate the deposits and withdrawals of one account; a customer sees its own writes at every branch',
   spec: readSystemSpec('branch-bank'),
@@ -31,4 +36,19 @@ export const branchBank: System<BranchConfig> = {
   prompt: BRANCH_PROMPT,
   createPrinter: createBranchPrinter,
   readOutput: readBranchOutput,
+  compilePatterns: createPatternCompiler(BRANCH_PATTERN_KINDS),
+  forMembers: (members) => adaptBankToMembers(branchBank, members, createMemberBranchBank),
+  starter: createCourseStarter('branch-bank', '{deposit: 3, withdraw: 2, query: 2}'),
+  legacyTitles: {
+    'reference-asked-twice': 'requests come twice',
+    'reference-customers-move': 'customers move between branches',
+    'reference-held-partition': 'a partition that holds messages',
+    'reference-lossy-partition': 'a partition that loses messages',
+    'reference-lost-requests': 'requests and answers get lost',
+    'reference-mistaken-amounts': 'amounts that can never be',
+    'reference-own-branch': 'everybody at once, each at its own branch',
+    'reference-random-weather': 'faults at random',
+    'reference-read-waits': "a read waits for its customer's write",
+    'reference-two-withdraw': 'two withdraw at once',
+  },
 };

@@ -1,5 +1,6 @@
 import type { ClientOperation } from '../../runtime/clients/operation.js';
-import { noArgumentOperation, nodeTransferOperation } from '../../runtime/clients/operation-builders.js';
+import { noArgumentOperation } from '../../runtime/clients/operation-builders.js';
+import { nodeTransferOperation } from '../common/node-transfer.js';
 
 export const LEDGER_OPERATIONS: Record<string, ClientOperation> = {
   transfer: nodeTransferOperation(

@@ -1,17 +1,22 @@
-import type { System } from '../../systems/api/system.js';
+import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
+import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { PLAIN_PATTERN_KINDS } from '../common/assignment/pattern-kinds.js';
+import { adaptBankToMembers } from '../common/members/variant.js';
+import { createCourseStarter } from '../common/starter.js';
 import { readLedgerInput } from './assignment/input.js';
 import { readLedgerOutput } from './assignment/output.js';
 import { createLedgerPrinter } from './assignment/printer.js';
 import { LEDGER_PROMPT } from './assignment/prompt.js';
 import { LEDGER_CONFIG_SCHEMA, type LedgerConfig, resolveLedgerConfig } from './config.js';
+import { createMemberLedger } from './members.js';
 import { LEDGER_MUTANTS } from './mutants.js';
 import { program } from './node.js';
 import { LEDGER_OPERATIONS } from './operations.js';
 
 /** A hash-linked ledger that nodes extend one at a time, using Lamport's mutual exclusion. */
-export const mutexLedger: System<LedgerConfig> = {
+export const mutexLedger: Bank<LedgerConfig> = {
   name: 'mutex-ledger',
   says: "nodes append transfers to a hash-linked ledger one at a time, using Lamport's mutual exclusion",
   spec: readSystemSpec('mutex-ledger'),
@@ -36,4 +41,22 @@ export const mutexLedger: System<LedgerConfig> = {
   prompt: LEDGER_PROMPT,
   createPrinter: createLedgerPrinter,
   readOutput: readLedgerOutput,
+  compilePatterns: createPatternCompiler(PLAIN_PATTERN_KINDS),
+  forMembers: (members) => adaptBankToMembers(mutexLedger, members, createMemberLedger),
+  definesSections: ['hashChain'],
+  starter: createCourseStarter('mutex-ledger', '{transfer: 3, balance: 1}'),
+  legacyTitles: {
+    'reference-contention': 'three clients contend for the ledger',
+    'reference-duplicates': 'messages come twice',
+    'reference-long-stays': 'long stays inside',
+    'reference-lost-requests': 'requests get lost',
+    'reference-mistaken-transfers': 'transfers that can never be',
+    'reference-one-way': 'links that work one way',
+    'reference-original-example': "the original's example",
+    'reference-random-weather': 'faults at random',
+    'reference-retried-transfer': 'transfers asked for twice',
+    'reference-slow-replies': 'slow replies',
+    'reference-stopped-holder': 'the holder stands still',
+    'reference-who-comes-first': 'two at once',
+  },
 };

@@ -1,7 +1,13 @@
-import type { System } from '../../systems/api/system.js';
+import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
-import { type AssignmentVariant, createClusterInputReader } from '../common/cluster/assignment/input.js';
+import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { PLAIN_PATTERN_KINDS } from '../common/assignment/pattern-kinds.js';
+import {
+  type AssignmentVariant,
+  createClusterInputReader,
+  withoutLastSummary,
+} from '../common/cluster/assignment/input.js';
 import { createClusterOutputReader } from '../common/cluster/assignment/output.js';
 import { createClusterPrinter } from '../common/cluster/assignment/printer.js';
 import { createClusterPrompt } from '../common/cluster/assignment/prompt.js';
@@ -12,7 +18,11 @@ import {
   configureClusterBank,
   createClusterSetups,
 } from '../common/cluster/config.js';
+import { createMemberShardedBank } from '../common/cluster/members.js';
 import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
+import { adaptBankToMembers } from '../common/members/variant.js';
+import { createCourseStarter } from '../common/starter.js';
+import { createResharder } from '../reshard/resharder.js';
 import { PAXOS_BANK_CONFIG_SCHEMA } from './config.js';
 import { CLIENT_REPLY_BUGS } from './mutants/client-replies.js';
 import { MIGRATION_BUGS } from './mutants/migration.js';
@@ -35,7 +45,7 @@ const ASSIGNMENT: AssignmentVariant = {
 };
 
 /** Each cluster replicates a range of the accounts with Multi-Paxos. Cross-cluster transfers use two-phase commit. */
-export const paxosBank: System<ClusterBankConfig> = {
+export const paxosBank: Bank<ClusterBankConfig> = {
   name: 'paxos-bank',
   says: 'clusters replicate accounts with Multi-Paxos and run two-phase commit for transfers between them',
   spec: readSystemSpec('paxos-bank'),
@@ -67,4 +77,29 @@ export const paxosBank: System<ClusterBankConfig> = {
   prompt: createClusterPrompt(ASSIGNMENT),
   readOutput: createClusterOutputReader('paxos-bank', { items: 9000, resetsBetweenSets: true, canReshard: true }),
   createPrinter: createClusterPrinter('n'),
+  createResharder,
+  compilePatterns: createPatternCompiler(PLAIN_PATTERN_KINDS),
+  withoutOpenEnd: withoutLastSummary,
+  forMembers: (members) => adaptBankToMembers(paxosBank, members, createMemberShardedBank),
+  definesSections: ['postings'],
+  starter: createCourseStarter('paxos-bank', '{transfer: 4, balance: 1}', { usesPaxos: true }),
+  legacyTitles: {
+    'reference-clusters-apart': 'clusters that cannot hear each other',
+    'reference-coordinator-falls': 'the coordinator falls before it decides',
+    'reference-inherited-balance': 'a new leader knows what was paid before it',
+    'reference-large-clusters': 'three of five are enough',
+    'reference-leaders-fall': 'leaders fall with payments on their way',
+    'reference-linearizable-reads': 'linearizable reads while leaders are replaced',
+    'reference-long-absence': 'back after many payments',
+    'reference-lost-proposal': 'a payment lost with its leader',
+    'reference-lost-refusal': 'an abort that takes its time',
+    'reference-no-majority': 'a cluster without a majority',
+    'reference-one-node': 'one node',
+    'reference-opposite-payments': 'opposite payments at once',
+    'reference-own-writes': 'reads that know what their client has seen',
+    'reference-paused-leader': 'a leader that does not know that it was replaced',
+    'reference-payments': 'payments within and between clusters',
+    'reference-replaced-reader': 'a leader that stood still is asked for a balance',
+    'reference-spent-before': 'refused after earlier payments',
+  },
 };

@@ -1,9 +1,10 @@
 import { generateTransfers } from '../../../test/generators/transfer-patterns.js';
 import { bruteForceOptimum, findPlanFlaws } from '../../../test/support/reshard/brute-force.js';
 import { randomPlannerCase, rangeProblem, withoutAccountList } from '../../../test/support/reshard/problems.js';
+import type { ReshardOptions } from '../../systems/api/resharding.js';
 import { formatTriplet } from './format.js';
 import { planResharding } from './plan.js';
-import { maxClusterSize, type ReshardOptions, type ReshardProblem } from './problem.js';
+import { maxClusterSize, type ReshardProblem } from './problem.js';
 
 const repeat = (count: number, ...accounts: number[]) => new Array<number[]>(count).fill(accounts);
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);

@@ -1,15 +1,10 @@
+import type { ReshardOptions } from '../../systems/api/resharding.js';
+import { DEFAULT_IMBALANCE } from '../../systems/api/resharding.js';
 import { createHypergraph, type NetList } from './hypergraph.js';
 import { fitMoveLimit, minimizeMoves } from './minimize-moves.js';
 import { searchPartition } from './multilevel.js';
 import { createPartition } from './partition.js';
-import {
-  DEFAULT_IMBALANCE,
-  maxClusterSize,
-  type PlannedMove,
-  type ReshardOptions,
-  type ReshardPlan,
-  type ReshardProblem,
-} from './problem.js';
+import { maxClusterSize, type PlannedMove, type ReshardPlan, type ReshardProblem } from './problem.js';
 import { createSearchContext } from './search-context.js';
 
 /**

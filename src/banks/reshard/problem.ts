@@ -15,17 +15,6 @@ export interface ReshardProblem {
   accountsOf?(cluster: string): Iterable<string>;
 }
 
-export interface ReshardOptions {
-  /** A cluster may hold (1 + imbalance) times the average number of accounts. Default: 0.05. */
-  imbalance?: number | undefined;
-  /** The maximum number of moves. Default: no limit. */
-  maxMoves?: number | undefined;
-  /** The number of cross-shard transactions that a move must save to be worth making. An integer. Default: 0. */
-  minGain?: number | undefined;
-  /** The same problem, options and seed always give the same plan. Default: 1. */
-  seed?: number | undefined;
-}
-
 export interface PlannedMove {
   account: string;
   from: string;
@@ -41,11 +30,6 @@ export interface ReshardPlan {
   sizesAfter: Record<string, number>;
   moves: PlannedMove[];
 }
-
-export const DEFAULT_IMBALANCE = 0.05;
-
-/** How many of the most recent transactions a plan is based on, unless the user says otherwise. */
-export const DEFAULT_RESHARD_WINDOW = 100_000;
 
 /**
  * Returns the balance bound: the maximum number of accounts in a cluster. It is never below the average rounded up,

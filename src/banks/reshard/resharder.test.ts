@@ -1,11 +1,13 @@
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
+import { resolveSystemOption } from '../../api/system-option.js';
+import { replayRecordedRun } from '../../engine/explore/replay/replay.js';
+import { SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
+import { checkInSimulation, runInSimulation } from '../../engine/run/simulate.js';
+import { parseScenario } from '../../engine/scenario/parse.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { formatMigrationSummary } from '../../report/terminal/migration-summary.js';
-import { replayRecordedRun } from '../../engine/explore/replay/replay.js';
-import { parseScenario } from '../../engine/scenario/parse.js';
-import { SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
-import { checkInSimulation, runInSimulation } from '../../engine/run/simulate.js';
+import { paxosBank } from '../paxos-bank/system.js';
 
 /** Three clusters of one node each: n1 owns the accounts 1 to 4, n2 5 to 8, and n3 9 to 12. */
 function scenarioOf(rest: string) {
@@ -105,4 +107,11 @@ test.each(['own', 'any', 'sticky'])('a mix with migrations passes with route %s'
   );
   expect(verdict.verdict).toBe('pass');
   expect(formatMigrationSummary(log)).toEqual([expect.stringMatching(/^moved \d+ accounts in \d+ migrations/)]);
+});
+
+test("a user's system that can migrate accounts needs no resharder of its own", () => {
+  const { createResharder: _own, ...fields } = paxosBank;
+  const scenario = scenarioOf('steps: [{move: {accounts: [1], to: g2}}]');
+  const { log } = checkInSimulation({ ...scenario, definition: resolveSystemOption(fields) });
+  expect(findReshardings(log!)).toMatchObject([{ end: { moved: 1, unmoved: 0 } }]);
 });

@@ -1,43 +1,19 @@
-import { planResharding } from './plan.js';
-import { DEFAULT_RESHARD_WINDOW, type ReshardPlan } from './problem.js';
-import type { NewEvent } from '../../history/event.js';
 import type { MigrationArguments } from '../../runtime/clients/migration.js';
-import type { ClientOperation } from '../../runtime/clients/operation.js';
-import type { RunPlacement } from '../../runtime/clients/placement.js';
-import type { ClientSession } from '../../runtime/clients/session.js';
-import type { MoveRequest, ReshardRequest } from '../../engine/scenario/scenario.js';
+import {
+  DEFAULT_RESHARD_WINDOW,
+  type Resharder,
+  type ResharderPorts,
+  type ReshardRequest,
+} from '../../systems/api/resharding.js';
 import { moveAccounts, type RequestedMove } from './move-accounts.js';
-
-/**
- * Plans and performs the moves of a run, and records them in its history. It does one thing at a time: a caller must
- * wait for `done` before the next call.
- */
-export interface Resharder {
-  /** Moves the accounts to one cluster, from wherever they are. */
-  move(request: MoveRequest, done: (result: MoveResult) => void): void;
-  /** Plans from the run's transfers so far, then carries out the plan unless the request is `planOnly`. */
-  reshard(request: ReshardRequest, done: (plan: ReshardPlan, result?: MoveResult) => void): void;
-}
+import { planResharding } from './plan.js';
+import type { ReshardPlan } from './problem.js';
 
 /** Counts accounts. One that was in its target cluster from the start is in neither count. */
-export interface MoveResult {
+interface MoveResult {
   moved: number;
   /** Accounts whose migration was not acknowledged. It may still take effect. */
   unmoved: number;
-}
-
-export interface ResharderPorts {
-  seed: number;
-  accounts: readonly string[];
-  placement: RunPlacement;
-  /** The accounts of each transfer that has been invoked, oldest first. */
-  transfers: readonly (readonly string[])[];
-  /** The client that performs the migrations, and the system's operation for that. */
-  session: Pick<ClientSession, 'perform'>;
-  migration: { name: string; operation: ClientOperation };
-  wait(ns: number, then: () => void): void;
-  /** Returns the event's index. */
-  record(event: NewEvent): number;
 }
 
 export function createResharder(ports: ResharderPorts): Resharder {
@@ -63,7 +39,7 @@ export function createResharder(ports: ResharderPorts): Resharder {
 
     function migrate(args: MigrationArguments, then: (isMoved: boolean) => void): void {
       const at = contacts.get(args.from) ?? latest.nodesOf(args.from)![0]!;
-      ports.session.perform({ at, ...ports.migration, arguments: args }, (completion) => {
+      ports.migrate(at, args, (completion) => {
         contacts.set(args.from, completion?.repliers?.at(-1) ?? at);
         if (notifyClients) for (const account of args.accounts) announce(account, latest.ownerOf(account)!);
         then(completion?.kind === 'ok');
@@ -80,16 +56,16 @@ export function createResharder(ports: ResharderPorts): Resharder {
       const moves = [...new Set(accounts)].map((account) => ({ account, to }));
       execute(moves, notifyClients, (result) => {
         ports.record({ v: 'run', k: 'resharded', body: JSON.stringify(result) });
-        done(result);
+        done();
       });
     },
     reshard(request, done) {
       const planned = plan(request);
       const row = ports.record({ v: 'run', k: 'planned', body: JSON.stringify(planned) });
-      if (request.planOnly === true) return done(planned);
+      if (request.planOnly === true) return done();
       execute(planned.moves, request.notifyClients === true, (result) => {
         ports.record({ v: 'run', k: 'resharded', body: JSON.stringify({ ...result, plan: row }) });
-        done(planned, result);
+        done();
       });
     },
   };

@@ -1,12 +1,18 @@
-import type { SearchSetup, System } from '../../systems/api/system.js';
+import type { Bank } from '../../systems/api/bank.js';
+import type { SearchSetup } from '../../systems/api/system.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
-import { readSnapshotInput } from './assignment/input.js';
+import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { adaptBankToMembers } from '../common/members/variant.js';
+import { createCourseStarter } from '../common/starter.js';
+import { readSnapshotInput, withoutLastCreations } from './assignment/input.js';
 import { SNAPSHOT_INPUT_GENERATOR } from './assignment/input-generator.js';
 import { readSnapshotOutput } from './assignment/output.js';
+import { SNAPSHOT_PATTERN_KINDS } from './assignment/pattern-kinds.js';
 import { createSnapshotPrinter } from './assignment/printer.js';
 import { SNAPSHOT_PROMPT } from './assignment/prompt.js';
 import { resolveSnapshotConfig, SNAPSHOT_CONFIG_SCHEMA, type SnapshotBankConfig } from './config.js';
+import { createMemberSnapshotBank } from './members.js';
 import { SNAPSHOT_CLOCK_MUTANTS } from './mutants/clocks.js';
 import { SNAPSHOT_TRANSFER_MUTANTS } from './mutants/money.js';
 import { SNAPSHOT_RECORDING_MUTANTS } from './mutants/snapshots.js';
@@ -25,7 +31,7 @@ const SETUPS: readonly SearchSetup[] = [
 ];
 
 /** Nodes send money to each other while clients take snapshots of the whole bank. */
-export const snapshotBank: System<SnapshotBankConfig> = {
+export const snapshotBank: Bank<SnapshotBankConfig> = {
   name: 'snapshot-bank',
   says: 'nodes send each other money while observers take Chandy-Lamport snapshots of all accounts and channels',
   spec: readSystemSpec('snapshot-bank'),
@@ -46,4 +52,19 @@ export const snapshotBank: System<SnapshotBankConfig> = {
   prompt: SNAPSHOT_PROMPT,
   createPrinter: createSnapshotPrinter,
   readOutput: readSnapshotOutput,
+  compilePatterns: createPatternCompiler(SNAPSHOT_PATTERN_KINDS),
+  withoutOpenEnd: withoutLastCreations,
+  forMembers: (members) => adaptBankToMembers(snapshotBank, members, createMemberSnapshotBank),
+  definesSections: ['transit', 'snapshots'],
+  starter: createCourseStarter('snapshot-bank', '{send: 8, snapshot: 1, collect: 1, balance: 1}'),
+  legacyTitles: {
+    'reference-duplicates': 'messages that come twice',
+    'reference-late-nodes': 'nodes that come later',
+    'reference-mistaken-sends': 'sends that are mistakes',
+    'reference-no-income': 'a node without income',
+    'reference-original-example': "the original's example",
+    'reference-random-receives': 'receives at random',
+    'reference-retried-sends': 'sends and snapshots asked for twice',
+    'reference-snapshots': 'snapshots one after the other',
+  },
 };

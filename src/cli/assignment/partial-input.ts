@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { STANDARD_INPUT } from '../../app/assignment/read-text.js';
-import { SET_SUMMARY } from '../../banks/common/cluster/assignment/printer.js';
 import {
   type AssignmentCommand,
   type AssignmentInput,
@@ -11,7 +10,7 @@ import type { System } from '../../systems/api/system.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */
 
-type InputSystem = Pick<System, 'readInput' | 'prompt' | 'groups'>;
+type InputSystem = Pick<System, 'readInput' | 'withoutOpenEnd' | 'prompt' | 'groups'>;
 
 export interface PartialInput {
   /** The parts so far, without the commands that depend on what follows. */
@@ -30,9 +29,9 @@ export function readPartialInput(
   const isComplete = hasEnded || endsWithExit(system, text);
   try {
     const parts = system.readInput!(text, STANDARD_INPUT, settings);
-    if (isComplete) return { parts, isComplete };
+    if (isComplete || system.withoutOpenEnd === undefined) return { parts, isComplete };
     const last = parts.pop()!;
-    return { parts: [...parts, { ...last, commands: withoutOpenEnd(last.commands) }], isComplete };
+    return { parts: [...parts, { ...last, commands: system.withoutOpenEnd(last.commands) }], isComplete };
   } catch (error) {
     if (isComplete || !(error instanceof AssignmentInputError) || !mayBecomeValid(system, text, error)) throw error;
     return { parts: [], isComplete };
@@ -47,17 +46,6 @@ function endsWithExit({ prompt }: InputSystem, text: string): boolean {
     if (error instanceof AssignmentInputError) return false;
     throw error;
   }
-}
-
-function withoutOpenEnd(commands: AssignmentCommand[]): AssignmentCommand[] {
-  // The last set may get more rows. Its summary, and the prints that follow that, must wait.
-  const summary = commands.findLastIndex((command) => 'print' in command && command.print === SET_SUMMARY);
-  if (summary >= 0) return commands.slice(0, summary);
-  // Every CreateNode changes the cluster, so it is too early to start one.
-  return commands.slice(
-    0,
-    commands.findLastIndex((command) => !('do' in command && command.do.operation === 'create')) + 1,
-  );
 }
 
 function mayBecomeValid(system: InputSystem, text: string, error: AssignmentInputError): boolean {

@@ -39,18 +39,17 @@ export function readAssignmentOutput({
   ...flags
 }: AssignmentFlags): History {
   if (!Object.hasOwn(SYSTEMS, name!)) throw unknownValueError('system', name!, Object.keys(SYSTEMS));
-  const { readOutput } = SYSTEMS[name!]!;
-  if (readOutput === undefined) {
-    const supported = Object.values(SYSTEMS).filter((system) => system.readOutput !== undefined);
-    const hint =
-      supported.length === 0 ? '' : ` Supported systems: ${supported.map((system) => system.name).join(', ')}.`;
+  const system = SYSTEMS[name!]!;
+  if (system.readOutput === undefined) {
+    const supported = Object.values(SYSTEMS).filter((one) => one.readOutput !== undefined);
+    const hint = supported.length === 0 ? '' : ` Supported systems: ${supported.map((one) => one.name).join(', ')}.`;
     throw new UsageError(`${name} has no assignment whose output could be checked.${hint}`);
   }
-  const settings = parseInputSettings(SYSTEMS[name!]!, flags);
+  const settings = parseInputSettings(system, flags);
   const inputText = readTextArgument('--input', input!);
-  const patterns = patternFile === undefined ? [] : readPatternFile(patternFile, name!).patterns;
+  const patterns = patternFile === undefined ? [] : [readPatternFile(patternFile, system)];
   const outputs = output!.map((file) => readTextArgument('--output', file));
-  return convertOutput({ readOutput, inputText, outputs, settings, displayName: output!.join(', ') }, patterns);
+  return convertOutput({ system, inputText, outputs, settings, displayName: output!.join(', ') }, patterns);
 }
 
 /** Returns the arguments that check the same output again. */

@@ -3,17 +3,18 @@ import { readTextArgument } from '../../app/assignment/read-text.js';
 import { EXIT } from '../../app/exit-code.js';
 import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
+import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../../banks/common/cluster/assignment/input-problem.js';
 import { formatReshardPlan } from '../../banks/reshard/format.js';
 import { planResharding } from '../../banks/reshard/plan.js';
-import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW, maxClusterSize } from '../../banks/reshard/problem.js';
+import { maxClusterSize } from '../../banks/reshard/problem.js';
+import type { LayoutFlags, ProblemOfFile } from '../../banks/reshard/problem-of-file.js';
 import { isPipe, openLogSource, readLogHead } from '../../history/import/source.js';
 import { parseHistory, readHistoryFile } from '../../history/io/read.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatThousands } from '../../support/pluralize.js';
+import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../systems/api/resharding.js';
 import type { AddCommand } from '../command.js';
 import { problemOfHistory } from '../reshard/history-problem.js';
-import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../../banks/common/cluster/assignment/input-problem.js';
-import type { LayoutFlags, ProblemOfFile } from '../../banks/reshard/problem-of-file.js';
 
 interface Flags {
   clusters?: string;

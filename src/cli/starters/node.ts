@@ -95,6 +95,6 @@ ${formatted.join('\n')}
 
 export function describeExampleNode(system: string, language: ExampleLanguage, folder: string): ExampleNode {
   return Object.hasOwn(BANK_SYSTEMS, system)
-    ? describeBankNode(system, language, folder)
+    ? describeBankNode(BANK_SYSTEMS[system]!, language, folder)
     : describeMaelstromNode(system, language);
 }

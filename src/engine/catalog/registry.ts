@@ -4,22 +4,26 @@ import { mutexLedger } from '../../banks/mutex-ledger/system.js';
 import { paxosBank } from '../../banks/paxos-bank/system.js';
 import { shardBank } from '../../banks/shard-bank/system.js';
 import { snapshotBank } from '../../banks/snapshot-bank/system.js';
+import type { Bank } from '../../systems/api/bank.js';
 import type { System } from '../../systems/api/system.js';
 import { MAELSTROM_SYSTEMS } from '../../systems/maelstrom/workloads.js';
 
-/** The built-in banks. Each has a folder in specs/ and in scenarios/, and a reference implementation. */
 // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
-export const BANK_SYSTEMS: Record<string, System<any>> = {
-  bank,
-  'branch-bank': branchBank,
-  'mutex-ledger': mutexLedger,
-  'paxos-bank': paxosBank,
-  'shard-bank': shardBank,
-  'snapshot-bank': snapshotBank,
-};
+type AnyConfig = any;
+
+/** The catalog of banks. No other file of the engine, or of the layers below it, may import one. */
+export const BANKS: readonly Bank<AnyConfig>[] = [bank, branchBank, mutexLedger, paxosBank, shardBank, snapshotBank];
+
+export const BANK_SYSTEMS = Object.fromEntries(BANKS.map((one) => [one.name, one]));
 
 /** All built-in systems, by the name that scenarios use. */
-export const SYSTEMS: typeof BANK_SYSTEMS = { ...BANK_SYSTEMS, ...MAELSTROM_SYSTEMS };
+export const SYSTEMS: Record<string, System<AnyConfig>> = { ...BANK_SYSTEMS, ...MAELSTROM_SYSTEMS };
+
+/** A user's `System` can reshard and read patterns without these fields, because earlier releases did not have them. */
+export const IMPLIED_FIELDS = {
+  createResharder: paxosBank.createResharder!,
+  compilePatterns: paxosBank.compilePatterns!,
+};
 
 /** Whether a system's `program` is the reference implementation of a built-in system, which `extends` passes on. */
 export function isBuiltInProgram(program: System['program']): boolean {

@@ -1,4 +1,3 @@
-import type { ReshardOptions } from '../../banks/reshard/problem.js';
 import type { CheckRequest, FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
@@ -9,6 +8,7 @@ import type { ListedStall, LongStalls } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
 import type { InputSettings } from '../../systems/api/assignment.js';
+import type { MoveRequest, ReshardRequest } from '../../systems/api/resharding.js';
 import type { SetupRequest, System } from '../../systems/api/system.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
@@ -173,19 +173,6 @@ export type ReshardingStep = ({ move: MoveRequest } | { reshard: ReshardRequest 
   /** line:column of the step, for messages. */
   where: string;
 };
-
-export interface MoveRequest {
-  accounts: string[];
-  to: string;
-  /** If true, all clients learn the new owners at once. Otherwise they learn them from redirects. */
-  notifyClients?: boolean;
-}
-
-export interface ReshardRequest extends Omit<ReshardOptions, 'seed'>, Pick<MoveRequest, 'notifyClients'> {
-  /** How many of the most recent transfers the plan is based on. */
-  last?: number;
-  planOnly?: boolean;
-}
 
 /** Waits for a condition. If that is a role, the step may define aliases for its holder and for the other candidates. */
 export interface UntilStep {

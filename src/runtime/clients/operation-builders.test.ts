@@ -1,26 +1,4 @@
-import { createTestPlacement } from '../../../test/support/run/placement.js';
-import { createReplyParser, nodeTransferOperation } from './operation-builders.js';
-
-const send = nodeTransferOperation('send', 'send an amount');
-
-test('generates a transfer to a node other than the contacted one, if there is one', () => {
-  const generate = (sample: number, nodes: string[]) =>
-    send.draw({
-      at: 'n2',
-      client: 'c1',
-      ordinal: 0,
-      nodes,
-      accounts: [],
-      placement: createTestPlacement().latest,
-      amount: [1, 6],
-      draw: (purpose) => (purpose === 'to' ? sample : 0.5),
-    });
-  expect([generate(0, ['n1', 'n2', 'n3']), generate(0.99, ['n1', 'n2', 'n3'])]).toEqual([
-    { to: 'n1', amount: 4 },
-    { to: 'n3', amount: 4 },
-  ]);
-  expect(generate(0, ['n2'])).toEqual({ to: 'n2', amount: 4 });
-});
+import { createReplyParser } from './operation-builders.js';
 
 test.each([
   [
@@ -33,9 +11,4 @@ test.each([
 ])('the reply parser %s', (_case, reply, outcome) => {
   const body = { ...reply, msg_id: 7, in_reply_to: 2, tx: 'c1-1' };
   expect(createReplyParser('send', 'applied', 'refused')(body, {})).toEqual(outcome);
-});
-
-test('a transfer gets a new transaction ID unless the step names one', () => {
-  expect(send.request({ to: 'n2', amount: 4 }, 'c1-1', {}).tx).toBe('c1-1');
-  expect(send.request({ to: 'n2', amount: 4, tx: 'a' }, 'c1-2', {}).tx).toBe('a');
 });

@@ -1,5 +1,4 @@
 import { HTTP_STATUS } from '../../history/event.js';
-import { integerIn } from '../node-api/random.js';
 import type { SingleRequestOperation } from './operation.js';
 
 /** The schema of the optional argument `tx`. Two steps with the same `tx` are a request and its retry. */
@@ -8,28 +7,6 @@ export const TX_ARGUMENT = {
   minLength: 1,
   description: 'the transaction ID, if not a new one; repeating an ID retries the request',
 };
-
-/** Builds an operation that transfers an amount from the contacted node's account to another node's account. */
-export function nodeTransferOperation(name: string, says: string): SingleRequestOperation {
-  return {
-    says,
-    arguments: {
-      type: 'object',
-      additionalProperties: false,
-      required: ['to', 'amount'],
-      properties: { to: { type: 'string', format: 'node' }, amount: { type: 'integer' }, tx: TX_ARGUMENT },
-    },
-    draw({ at, nodes, sampler, amount: [low, high], draw: random }) {
-      const others = nodes.filter((node) => node !== at);
-      return {
-        to: sampler?.pair(random)[1] ?? others[integerIn(random('to'), 0, others.length - 1)] ?? at,
-        amount: integerIn(random('amount'), low, high),
-      };
-    },
-    request: ({ to, amount, tx }, newTx) => ({ type: name, to, amount, tx: tx ?? newTx }),
-    outcome: createReplyParser(name, 'applied', 'refused'),
-  };
-}
 
 /**
  * Builds an operation that takes no arguments and has one possible `result`.

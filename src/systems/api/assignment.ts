@@ -119,6 +119,9 @@ export class AssignmentInputError extends UserError {
   }
 }
 
+/** A mistake in a pattern file. The message starts with file:line:column. */
+export class OutputPatternError extends Error {}
+
 /** Generates inputs of an assignment. They use only commands whose result the assignment prescribes. */
 export interface InputGenerator {
   generate(seed: number): string;

@@ -5,6 +5,7 @@ import type { MembersDefinition } from '../../runtime/members/api/members.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { UserError } from '../../support/user-error.js';
 import type {
+  AssignmentCommand,
   AssignmentFile,
   AssignmentInput,
   AssignmentPrinter,
@@ -13,6 +14,7 @@ import type {
   OutputWarning,
 } from './assignment.js';
 import type { Prompt } from './prompt.js';
+import type { Resharder, ResharderPorts } from './resharding.js';
 
 /** A system under test, built in or the user's. `defineSystem` creates one from the fields that have no default. */
 export interface System<Config = Record<string, unknown>> {
@@ -77,11 +79,15 @@ export interface System<Config = Record<string, unknown>> {
   isDefaultCheck?(name: string, config: Config): boolean;
   /** For a workload with `reads`: the operation that reads a balance, and the relative weights of the rest. */
   standardMix?: { read: string; others: Record<string, number> };
+  /** Carries out a scenario's `move` and `reshard`. A built-in system needs it if one of its operations migrates accounts. */
+  createResharder?(ports: ResharderPorts): Resharder;
   /**
    * Parses an assignment input file. Each returned part is a separate run from the initial state. Throws
    * AssignmentInputError. Absent if the system has no input format.
    */
   readInput?(text: string, file: string, settings?: InputSettings): AssignmentInput[];
+  /** For an input that is still being written: drops the last commands if they depend on what follows. */
+  withoutOpenEnd?(commands: AssignmentCommand[]): AssignmentCommand[];
   /** The inputs for a whole program, if the user gives none. */
   inputGenerator?: InputGenerator;
   /** The assignment's commands at a prompt. They go through the same parser as its input files. */
@@ -102,6 +108,8 @@ export interface System<Config = Record<string, unknown>> {
     onCompared?: (values: number, draft?: readonly string[], doubtfulLines?: readonly string[]) => void,
     settings?: InputSettings,
   ): string[];
+  /** Parses pattern files, and returns what rewrites an output for `readOutput`. Throws OutputPatternError. */
+  compilePatterns?(files: readonly AssignmentFile[]): (output: AssignmentFile) => string;
 }
 
 /** A cluster and the kind of load that suits it. Few accounts and low thresholds make a short run reach more of a node's code. */

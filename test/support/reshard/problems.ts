@@ -1,5 +1,6 @@
-import type { ReshardOptions, ReshardProblem } from '../../../src/banks/reshard/problem.js';
+import type { ReshardProblem } from '../../../src/banks/reshard/problem.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import type { ReshardOptions } from '../../../src/systems/api/resharding.js';
 
 export interface PlannerCase {
   problem: ReshardProblem & { transactions: string[][] };

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { BANKS } from '../../../engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { isNewGap } from './apply-baseline.js';
-import { LEGACY_SCENARIO_TITLES } from './legacy-titles.js';
 import { DERIVED_FORMAT_LINE, parseBaseline } from './parse-baseline.js';
 
-const LEGACY = Object.entries(LEGACY_SCENARIO_TITLES).flatMap(([system, titles]) =>
+const LEGACY = BANKS.flatMap(({ name: system, legacyTitles: titles = {} }) =>
   Object.entries(titles).map(([name, title]) => ({ system, name, title })),
 );
 

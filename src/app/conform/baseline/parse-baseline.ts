@@ -1,6 +1,6 @@
+import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import type { DerivedScenario } from '../../../engine/explore/derived/suite.js';
 import { DERIVED_PREFIX } from '../../../report/conformance/conformance-run.js';
-import { LEGACY_SCENARIO_TITLES } from './legacy-titles.js';
 
 /** The gaps that `conform` tolerates, as `SCENARIO: PROBLEM`. SCENARIO is a file name without its extension. */
 export interface Baseline {
@@ -28,7 +28,7 @@ export function parseBaseline(
   scenarios: readonly string[],
   derived: readonly Omit<DerivedScenario, 'scenario'>[] = [],
 ): Baseline {
-  const titles = LEGACY_SCENARIO_TITLES[system] ?? {};
+  const titles = BANK_SYSTEMS[system]?.legacyTitles ?? {};
   const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
   const added = scenarios.filter((name) => !Object.hasOwn(titles, name));
   const baseline: Baseline = { listed: new Set(), inherited: new Set() };

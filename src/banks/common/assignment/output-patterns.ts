@@ -1,13 +1,11 @@
 import { didYouMean } from '../../../support/did-you-mean.js';
 import { stripLinePrefix } from '../../../support/line-prefix.js';
-import { type AssignmentFile, AssignmentInputError } from '../../../systems/api/assignment.js';
-import { type PatternFields, type PatternKind, patternKindsOf, TRANSFER_FIELDS } from './pattern-kinds.js';
-
-/** A mistake in a pattern file. The message starts with file:line:column. */
-export class OutputPatternError extends Error {}
+import { type AssignmentFile, AssignmentInputError, OutputPatternError } from '../../../systems/api/assignment.js';
+import type { System } from '../../../systems/api/system.js';
+import { type PatternFields, type PatternKind, TRANSFER_FIELDS } from './pattern-kinds.js';
 
 /** One line of a pattern file. Its parts are atoms, fields such as `{node}`, and `{*}`. */
-export interface OutputPattern {
+interface OutputPattern {
   format: PatternKind['format'];
   parts: string[];
   /** Whether it ends with `{rest}`, which matches any text and has it read like a line of its own. */
@@ -21,13 +19,18 @@ const ATOM = /\p{L}+|(?:(?<![\p{L}\d-])-)?\d+(?:\.\d+)?|\S/gu;
 const PART = new RegExp(String.raw`\{(?:\*|\p{L}+)\}|${ATOM.source}`, 'gu');
 const isField = (part: string) => part.length > 1 && part.startsWith('{') && part !== '{*}';
 
+export function createPatternCompiler(kinds: Record<string, PatternKind>): NonNullable<System['compilePatterns']> {
+  return (files) => {
+    const patterns = files.flatMap((file) => parseOutputPatterns(file, kinds));
+    return (output) => applyOutputPatterns(patterns, output);
+  };
+}
+
 /** Parses a pattern file, whose lines have the form `kind: pattern`. Throws OutputPatternError. */
-export function parseOutputPatterns({ file, text }: AssignmentFile, system?: string): OutputPattern[] {
+function parseOutputPatterns({ file, text }: AssignmentFile, kinds: Record<string, PatternKind>): OutputPattern[] {
   const patterns = text
     .split('\n')
-    .flatMap((line, i) =>
-      /^\s*(?:#|$)/.test(line) ? [] : [parsePattern(line, `${file}:${i + 1}`, patternKindsOf(system))],
-    );
+    .flatMap((line, i) => (/^\s*(?:#|$)/.test(line) ? [] : [parsePattern(line, `${file}:${i + 1}`, kinds)]));
   if (patterns.length > 0) return patterns;
   throw new OutputPatternError(
     `${file}:1:1: the file has no patterns. Add a line such as "balance: {node} has {balance}".`,
@@ -81,7 +84,7 @@ const STEPS_PER_CHARACTER = 100;
  * Rewrites the lines that match a pattern in the bank's own format, and leaves the others as they are. The first matching
  * pattern wins. Throws AssignmentInputError if matching takes too long.
  */
-export function applyOutputPatterns(patterns: readonly OutputPattern[], { file, text }: AssignmentFile): string {
+function applyOutputPatterns(patterns: readonly OutputPattern[], { file, text }: AssignmentFile): string {
   const budget = { steps: BASE_STEPS + STEPS_PER_CHARACTER * text.length };
 
   function rewrite(line: string, number: number): string | undefined {

@@ -1,4 +1,4 @@
-/** The kinds of line that a pattern file can describe, for each bank. */
+/** The kinds of line that a pattern file can describe. */
 
 export type PatternFields = readonly (readonly [name: string, value: string])[];
 
@@ -17,16 +17,21 @@ function plain(allowed: string[], required: string[], suffix = '', prefix = ''):
 }
 
 /** A line that an assignment prescribes needs all of its fields. */
-function prescribed(template: string): PatternKind {
+export function prescribedLine(template: string): PatternKind {
   const field = /\{(\w+)\}/g;
   const allowed = Array.from(template.matchAll(field), ([, name]) => name);
   const format = (fields: PatternFields) => template.replace(field, (_, name) => new Map(fields).get(name)!);
   return { allowed, required: allowed, format };
 }
 
-const ignore = { allowed: ['set', 'node', 'account', 'balance', ...TRANSFER_FIELDS], required: [], format: () => '' };
+export const IGNORED_LINE = {
+  allowed: ['set', 'node', 'account', 'balance', ...TRANSFER_FIELDS],
+  required: [],
+  format: () => '',
+};
 
-const PLAIN_KINDS = {
+/** For the assignments that prescribe no format. */
+export const PLAIN_PATTERN_KINDS = {
   done: plain(TRANSFER_FIELDS, [], 'committed'),
   refused: plain(TRANSFER_FIELDS, [], 'insufficient funds'),
   failed: plain(TRANSFER_FIELDS, [], 'aborted'),
@@ -40,33 +45,5 @@ const PLAIN_KINDS = {
   nextset: plain([], [], 'Next set'),
   printbalance: plain(['account'], [], '', 'PrintBalance'),
   printdb: plain([], [], '', 'PrintDB'),
-  ignore,
+  ignore: IGNORED_LINE,
 };
-
-const reply = (name: string, result: string) =>
-  prescribed(`{"id": {customer}, "recv": [{"interface": "${name}", ${result}}]}`);
-
-const PRESCRIBED_KINDS: Record<string, Record<string, PatternKind>> = {
-  'snapshot-bank': {
-    started: prescribed('Started by Node {node}'),
-    transfer: prescribed('{from} Transfer {amount}'),
-    marker: prescribed('{from} SnapshotToken -1'),
-    refused: prescribed('ERR_SEND'),
-    nodes: prescribed('---Node states'),
-    balance: prescribed('node {node} = {balance}'),
-    channels: prescribed('---Channel states'),
-    channel: prescribed('channel ({from} -> {to}) = {amount}'),
-    ignore,
-  },
-  'branch-bank': {
-    deposit: reply('deposit', '"result": "success"'),
-    withdraw: reply('withdraw', '"result": "success"'),
-    refused: reply('withdraw', '"result": "fail"'),
-    read: reply('query', '"balance": {balance}'),
-    ignore,
-  },
-};
-
-export function patternKindsOf(system = ''): Readonly<Record<string, PatternKind>> {
-  return PRESCRIBED_KINDS[system] ?? PLAIN_KINDS;
-}

@@ -1,10 +1,8 @@
-import { BRANCH_OPERATIONS } from '../../branch-bank/operations.js';
-import { SNAPSHOT_OPERATIONS } from '../../snapshot-bank/operations.js';
-import type { ClientOperation, ClientProgram } from '../../../runtime/clients/operation.js';
-import { nodeTransferOperation } from '../../../runtime/clients/operation-builders.js';
+import type { ClientProgram } from '../../../runtime/clients/operation.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import { hasSubsetSum } from '../../../support/subset-sum.js';
 import type { EndedOperation } from '../../../systems/api/system.js';
+import { nodeTransferOperation } from '../node-transfer.js';
 
 /** The operations of the course banks as an adapter serves them. A result has what the client knew, besides the reply. */
 
@@ -12,7 +10,7 @@ type Fields = Record<string, unknown>;
 
 const NO_ARGUMENTS = { arguments: { type: 'object', additionalProperties: false, properties: {} }, draw: () => ({}) };
 
-function parseDecision({ result }: Body): Fields | undefined {
+export function parseDecision({ result }: Body): Fields | undefined {
   return result === 'applied' || result === 'refused' ? { result } : undefined;
 }
 
@@ -44,35 +42,6 @@ export const OWN_BALANCE_OPERATION: ClientProgram = {
     return typeof balance === 'number' ? { result: { result: 'read', account: at, balance } } : undefined;
   },
 };
-
-export const BEGIN_SNAPSHOT_OPERATION = {
-  ...SNAPSHOT_OPERATIONS.snapshot!,
-  outcome: ({ type, balances: states, channels }: Body) =>
-    type === 'snapshot_ok'
-      ? { result: { result: 'begun', ...(states !== undefined && { states, channels }) } }
-      : undefined,
-} as ClientOperation;
-
-/** A reply may have a `session`, such as a write set. The client sends it with its next request, to whichever branch. */
-export function branchOperation(name: 'query' | 'deposit' | 'withdraw'): ClientProgram {
-  const { says, arguments: schema, draw } = BRANCH_OPERATIONS[name]!;
-  const isRead = name === 'query';
-  return {
-    says,
-    arguments: schema,
-    draw,
-    readOnly: isRead,
-    *program(args, { at, tx, memory }) {
-      const request = { type: name, ...(!isRead && { tx }), ...args, ...memory };
-      const reply = (yield { ask: [{ to: at, body: request }] })!.body;
-      const { type, session, balance } = reply;
-      if (type !== `${name}_ok`) return undefined;
-      if (session !== undefined) memory.session = session;
-      const outcome = isRead ? { result: 'read' } : parseDecision({ result: 'applied', ...reply });
-      return outcome && { result: { ...outcome, ...(typeof balance === 'number' && { balance }) } };
-    },
-  };
-}
 
 const SIGNS: Readonly<Record<string, number>> = { deposit: 1, withdraw: -1 };
 

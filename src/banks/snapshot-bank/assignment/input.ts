@@ -81,3 +81,9 @@ export function createSnapshotTranslator(ids: ReadonlyMap<number, string>, joine
 
   return translateCommand;
 }
+
+/** Every CreateNode changes the cluster, so it is too early to start one. */
+export function withoutLastCreations(commands: AssignmentCommand[]): AssignmentCommand[] {
+  const last = commands.findLastIndex((command) => !('do' in command && command.do.operation === 'create'));
+  return commands.slice(0, last + 1);
+}

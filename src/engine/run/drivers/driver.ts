@@ -5,8 +5,8 @@ import type { ClientSession } from '../../../runtime/clients/session.js';
 import type { NodeAliases } from '../../../runtime/faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
+import type { Resharder } from '../../../systems/api/resharding.js';
 import type { Patience } from '../patience.js';
-import type { Resharder } from '../../../banks/reshard/resharder.js';
 import type { ProbeInterpreter } from './calm-replies.js';
 
 /**

@@ -5,9 +5,9 @@ import type { RunPlacement } from '../../../runtime/clients/placement.js';
 import type { ClientSession, OperationCompletion } from '../../../runtime/clients/session.js';
 import { type NodeAliases, replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { WaitCondition } from '../../../runtime/faults/fault.js';
+import type { Resharder } from '../../../systems/api/resharding.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
 import { listStepOperations } from '../expectations.js';
-import type { Resharder } from '../../../banks/reshard/resharder.js';
 import type { DriverContext } from './driver.js';
 
 export interface StepExecutorPorts {

@@ -3,12 +3,11 @@ import type { TimeBudget } from '../../../../checkers/core/checker.js';
 import { concludeIncomplete, concludeRun, type RunVerdict } from '../../../../checkers/core/obligations/conclude.js';
 import { createCheckerRequest, runCheckers } from '../../../../checkers/core/run-checkers.js';
 import type { Verdict, Violation } from '../../../../checkers/core/verdict.js';
-import { OutputPatternError, parseOutputPatterns } from '../../../banks/common/assignment/output-patterns.js';
 import type { History } from '../../../history/history.js';
 import { comparedValuesOf, setComparedValues } from '../../../history/import/warnings.js';
 import { PROGRAM_OUTPUT_FILE } from '../../../runtime/program/program-io.js';
 import { truncateText } from '../../../support/format-text.js';
-import { AssignmentInputError } from '../../../systems/api/assignment.js';
+import { AssignmentInputError, OutputPatternError } from '../../../systems/api/assignment.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { earlyStopReason } from '../expectations.js';
 import { qualifyImportedChecks } from '../imported-checks.js';
@@ -41,11 +40,9 @@ export function checkProgramRun(scenario: Scenario, history: History, budget?: T
   try {
     const outputs = [{ file: PROGRAM_OUTPUT_FILE, text }];
     const inputText = { file: input.name, text: input.text };
-    const readOutput = scenario.definition.readOutput!;
-    const described = patterns
-      ? parseOutputPatterns({ file: 'program.patterns', text: patterns }, scenario.definition.name)
-      : [];
-    printed = convertOutput({ readOutput, inputText, outputs, settings, displayName: PROGRAM_OUTPUT_FILE }, described);
+    const system = scenario.definition;
+    const described = patterns ? [{ file: 'program.patterns', text: patterns }] : [];
+    printed = convertOutput({ system, inputText, outputs, settings, displayName: PROGRAM_OUTPUT_FILE }, described);
   } catch (error) {
     if (error instanceof AssignmentInputError || error instanceof OutputPatternError)
       return undecided(`the output cannot be read: ${error.message}`);

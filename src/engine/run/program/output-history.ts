@@ -1,9 +1,3 @@
-import {
-  applyOutputPatterns,
-  type OutputPattern,
-  OutputPatternError,
-  parseOutputPatterns,
-} from '../../../banks/common/assignment/output-patterns.js';
 import type { History } from '../../../history/history.js';
 import {
   setComparedValues,
@@ -14,25 +8,37 @@ import {
 import { HistoryError } from '../../../history/io/errors.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { stripLogPrefixes } from '../../../support/plain-text.js';
-import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../../systems/api/assignment.js';
+import {
+  type AssignmentFile,
+  AssignmentInputError,
+  type InputSettings,
+  OutputPatternError,
+} from '../../../systems/api/assignment.js';
 import type { System } from '../../../systems/api/system.js';
 
 /** The texts are kept for the trial of a draft, because standard input can be read only once. */
 export interface LoadedOutput {
-  readOutput: NonNullable<System['readOutput']>;
+  system: System;
   inputText: AssignmentFile;
   outputs: readonly AssignmentFile[];
   settings: InputSettings;
   displayName: string;
 }
 
-/** Converts an assignment output into a history. Throws AssignmentInputError. */
-export function convertOutput(loaded: LoadedOutput, patterns: readonly OutputPattern[]): History {
-  const { readOutput, inputText, outputs, settings, displayName } = loaded;
+/** Throws OutputPatternError. */
+export function compilePatternFiles({ name, compilePatterns }: System, files: readonly AssignmentFile[]) {
+  if (compilePatterns === undefined) throw new OutputPatternError(`${files[0]!.file}:1:1: ${name} takes no patterns.`);
+  return compilePatterns(files);
+}
+
+/** Converts an assignment output into a history. Throws AssignmentInputError or OutputPatternError. */
+export function convertOutput(loaded: LoadedOutput, patterns: readonly AssignmentFile[]): History {
+  const { system, inputText, outputs, settings, displayName } = loaded;
   const warnings: string[] = [];
+  const rewrite = patterns.length === 0 ? undefined : compilePatternFiles(system, patterns);
   const outputTexts = outputs.map((written) => {
     const { file } = written;
-    const text = patterns.length === 0 ? written.text : applyOutputPatterns(patterns, written);
+    const text = rewrite?.(written) ?? written.text;
     const stripped = stripLogPrefixes(text);
     if (stripped !== text) warnings.push(`ignored the timestamps and log levels at the start of the lines in ${file}`);
     return { ...written, text: stripped };
@@ -41,7 +47,7 @@ export function convertOutput(loaded: LoadedOutput, patterns: readonly OutputPat
   let draft: readonly string[] = [];
   let doubtfulLines: readonly string[] = [];
   const ruledOut: { pass?: string; fail?: string } = {};
-  const lines = readOutput(
+  const lines = system.readOutput!(
     inputText,
     outputTexts,
     (text, rulesOut) => {
@@ -68,11 +74,11 @@ export function convertOutput(loaded: LoadedOutput, patterns: readonly OutputPat
 
 function convertWithDraft(
   loaded: LoadedOutput,
-  patterns: readonly OutputPattern[],
+  patterns: readonly AssignmentFile[],
   draft: readonly string[],
 ): History | undefined {
   try {
-    return convertOutput(loaded, [...patterns, ...parseOutputPatterns({ file: 'draft', text: draft.join('\n') })]);
+    return convertOutput(loaded, [...patterns, { file: 'draft', text: draft.join('\n') }]);
   } catch (error) {
     if (error instanceof OutputPatternError || error instanceof AssignmentInputError) return undefined;
     throw error;

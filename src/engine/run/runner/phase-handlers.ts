@@ -1,13 +1,13 @@
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../../history/event.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
+import type { Resharder } from '../../../systems/api/resharding.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
-import { createResharder, type Resharder } from '../../../banks/reshard/resharder.js';
 import { runTrials } from '../trials/run-trials.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
 import { type ActiveRun, awaitRunSettled, type PhaseHandler, recordSettled } from './active-run.js';
@@ -191,13 +191,14 @@ export const PHASE_HANDLERS: Readonly<Record<RunPhase, PhaseHandler>> = {
 };
 
 function createRunResharder({ run, components: { clients } }: ActiveRun): Resharder {
-  return createResharder({
+  const migration = findMigrationOperation(run.system.operations)!;
+  return run.system.createResharder!({
     seed: run.header.seed,
     accounts: Object.keys(run.header.accounts),
     placement: run.placement,
     transfers: clients.migrations.transfers,
-    session: clients.sessions.get(ADMIN_CLIENT)!,
-    migration: findMigrationOperation(run.system.operations)!,
+    migrate: (at, args, done) =>
+      clients.sessions.get(ADMIN_CLIENT)!.perform({ at, ...migration, arguments: args }, done),
     wait: (ns, then) => void run.host.schedule(run.host.now() + ns, then),
     record: run.record,
   });

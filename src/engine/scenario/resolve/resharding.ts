@@ -1,8 +1,10 @@
 import { ADMIN_CLIENT } from '../../../history/event.js';
 import { findMigrationOperation, type MigrationArguments } from '../../../runtime/clients/migration.js';
+import type { MoveRequest, ReshardRequest } from '../../../systems/api/resharding.js';
 import type { System } from '../../../systems/api/system.js';
+import { BANKS } from '../../catalog/registry.js';
 import type { ScenarioDocument } from '../document.js';
-import type { MoveRequest, ReshardingStep, ReshardRequest } from '../scenario.js';
+import type { ReshardingStep } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 
@@ -62,7 +64,8 @@ export function requireMigration(
 ): void {
   if (system === undefined || findMigrationOperation(system.operations) !== undefined) return;
   const message = `${path.at(-1)} needs a system that can migrate accounts, and ${system.name} cannot`;
-  document.report({ path, key: true, message, expected: 'system: paxos-bank' });
+  const able = BANKS.filter((bank) => bank.createResharder).map(({ name }) => name);
+  document.report({ path, key: true, message, expected: `system: ${able.join(' or ')}` });
 }
 
 /** Rejects a migration that every node must refuse. `path` locates its arguments. */

@@ -1,4 +1,4 @@
-import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../../banks/reshard/problem.js';
+import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW } from '../../../systems/api/resharding.js';
 import { type GrammarSchema, listSchema, recordSchema, SHARE_SCHEMA } from './definitions.js';
 
 const notifyClients: GrammarSchema = {

@@ -1,6 +1,5 @@
 import type { System } from '../../../systems/api/system.js';
-import { adaptBankToMembers } from '../../../banks/common/members/variant.js';
-import { SYSTEMS } from '../../catalog/registry.js';
+import { BANK_SYSTEMS, SYSTEMS } from '../../catalog/registry.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';
 import type { SystemDocument } from './definition.js';
@@ -48,11 +47,8 @@ export function loadSystemFile(
   };
   source.throwIfInvalid();
   const base = document.extends === undefined ? undefined : systems[document.extends];
-  const system = compileSystem(
-    source,
-    document,
-    (document.members && adaptBankToMembers(base, document.members)) ?? base,
-  );
+  const variant = base && document.members && BANK_SYSTEMS[base.name]?.forMembers?.(document.members);
+  const system = compileSystem(source, document, variant ?? base);
   source.throwIfInvalid();
   return system;
 }

@@ -1,6 +1,7 @@
 import type { MutualExclusionSpec, SystemSpec } from '../../../history/header.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
+import { BANKS } from '../../catalog/registry.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
@@ -32,14 +33,6 @@ const REFERENCES: Readonly<Record<Noun, readonly string[]>> = {
     'snapshots.marker',
   ],
   operation: ['snapshots.collect', 'snapshots.script.*', 'recency.*', 'totals.*'],
-};
-
-/** For a section whose events have fixed fields: a built-in system whose spec defines those fields. */
-const FIELD_TEMPLATES: Readonly<Record<string, string>> = {
-  transit: 'snapshot-bank',
-  snapshots: 'snapshot-bank',
-  postings: 'paxos-bank',
-  hashChain: 'mutex-ledger',
 };
 
 /** Returns every string that `pattern` selects, with its path. A list stands for its elements. */
@@ -129,7 +122,7 @@ function requireFields(
   [section, key]: FieldPath,
   isOfMembers: boolean,
 ): void {
-  const system = FIELD_TEMPLATES[section!];
+  const system = BANKS.find(({ definesSections }) => definesSections?.includes(String(section)))?.name;
   if (system === undefined || noun === 'operation' || key === 'begin') return;
   const template = readSystemSpec(system);
   const original = (template as unknown as Record<string, Record<string, string>>)[section!]![key!]!;

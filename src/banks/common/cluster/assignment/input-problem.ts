@@ -1,9 +1,9 @@
-import { BankLayoutError, inferBankLayouts } from './bank-layout.js';
-import { parseTransferSets, type TransferSet } from './input-parser.js';
-import { configureClusterBank, createClusterLookup } from '../config.js';
 import { pluralize } from '../../../../support/pluralize.js';
 import { type AssignmentFile, AssignmentInputError } from '../../../../systems/api/assignment.js';
 import type { LayoutFlags, ProblemOfFile } from '../../../reshard/problem-of-file.js';
+import { configureClusterBank, createClusterLookup } from '../config.js';
+import { BankLayoutError, inferBankLayouts } from './bank-layout.js';
+import { parseTransferSets, type TransferSet } from './input-parser.js';
 
 export const DEFAULT_INPUT_ITEMS = 9000;
 

@@ -260,3 +260,9 @@ function createOutageTracker({ nodes, config: { clusters } }: BankLayout) {
     },
   };
 }
+
+/** The last set may get more rows. Its summary, and the prints that follow that, must wait. */
+export function withoutLastSummary(commands: AssignmentCommand[]): AssignmentCommand[] {
+  const summary = commands.findLastIndex((command) => 'print' in command && command.print === SET_SUMMARY);
+  return summary < 0 ? commands : commands.slice(0, summary);
+}

@@ -1,6 +1,7 @@
 import { formatThousands, pluralize } from '../../../../support/pluralize.js';
+import { DEFAULT_IMBALANCE } from '../../../../systems/api/resharding.js';
 import { evaluateMoves } from '../../../reshard/evaluate.js';
-import { DEFAULT_IMBALANCE, maxClusterSize, type ReshardPlan } from '../../../reshard/problem.js';
+import { maxClusterSize, type ReshardPlan } from '../../../reshard/problem.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 import { type BankLayout, clusterIndexOf } from './bank-layout.js';
 import type { PrintedMove } from './reshard-parser.js';

@@ -1,5 +1,5 @@
 import { pluralize } from '../../../../support/pluralize.js';
-import { DEFAULT_RESHARD_WINDOW } from '../../../reshard/problem.js';
+import { DEFAULT_RESHARD_WINDOW } from '../../../../systems/api/resharding.js';
 import type { TransferTuple } from '../../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
 import { accountExists } from './balance-recorder.js';
