@@ -106,7 +106,7 @@ expect a failure. If the file extends a built-in system, it also runs that syste
 at a weaker level, use a file with "extends: bank" and "config: {consistency: eventual}".
 
 For a system with members, conform also derives scenarios from its file: each operation alone, each pair at once, and
-each tolerated fault on each group. For a service, or with --sim, it adds a crash and a lost reply at each step of each operation.
+most tolerated faults on each group. For a service, or with --sim, it adds a crash and a lost reply at each step of each operation.
 A service without rules is compared with its own serial runs instead: see docs/comparison.md.
 
 Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario or the search failed, 2 bad usage,
