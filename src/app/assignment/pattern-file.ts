@@ -1,6 +1,5 @@
 import { compilePatternFiles } from '../../engine/run/program/output-history.js';
-import type { AssignmentFile } from '../../systems/api/assignment.js';
-import { AssignmentInputError, OutputPatternError } from '../../systems/api/assignment.js';
+import { type AssignmentFile, AssignmentInputError, OutputPatternError } from '../../systems/api/assignment.js';
 import type { System } from '../../systems/api/system.js';
 import { UsageError } from '../usage-error.js';
 import { readTextArgument } from './read-text.js';

@@ -1,27 +1,12 @@
 import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
-import { readSystemSpec } from '../../systems/spec-file.js';
-import { createPatternCompiler } from '../common/assignment/output-patterns.js';
-import { PLAIN_PATTERN_KINDS } from '../common/assignment/pattern-kinds.js';
-import {
-  type AssignmentVariant,
-  createClusterInputReader,
-  withoutLastSummary,
-} from '../common/cluster/assignment/input.js';
-import { createClusterOutputReader } from '../common/cluster/assignment/output.js';
+import type { AssignmentVariant } from '../common/cluster/assignment/input.js';
 import { createClusterPrinter } from '../common/cluster/assignment/printer.js';
-import { createClusterPrompt } from '../common/cluster/assignment/prompt.js';
-import {
-  type ClusterBankConfig,
-  clusterBankBalances,
-  clusterBankMaxSilence,
-  configureClusterBank,
-  createClusterSetups,
-} from '../common/cluster/config.js';
+import { type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
 import { createMemberShardedBank } from '../common/cluster/members.js';
 import { CLUSTER_BANK_BUGS } from '../common/cluster/mutants/catalog.js';
+import { createClusterFields } from '../common/cluster/system-fields.js';
 import { adaptBankToMembers } from '../common/members/variant.js';
-import { createCourseStarter } from '../common/starter.js';
 import { createResharder } from '../reshard/resharder.js';
 import { PAXOS_BANK_CONFIG_SCHEMA } from './config.js';
 import { CLIENT_REPLY_BUGS } from './mutants/client-replies.js';
@@ -46,14 +31,9 @@ const ASSIGNMENT: AssignmentVariant = {
 
 /** Each cluster replicates a range of the accounts with Multi-Paxos. Cross-cluster transfers use two-phase commit. */
 export const paxosBank: Bank<ClusterBankConfig> = {
-  name: 'paxos-bank',
+  ...createClusterFields('paxos-bank', ASSIGNMENT),
   says: 'clusters replicate accounts with Multi-Paxos and run two-phase commit for transfers between them',
-  spec: readSystemSpec('paxos-bank'),
   configSchema: PAXOS_BANK_CONFIG_SCHEMA,
-  configure: configureClusterBank,
-  accounts: clusterBankBalances,
-  groups: ({ groups }) => groups,
-  maxIdleMs: clusterBankMaxSilence,
   program,
   mutants: defineMutants('paxos-bank', {
     ...CLUSTER_BANK_BUGS,
@@ -72,17 +52,10 @@ export const paxosBank: Bank<ClusterBankConfig> = {
       anyNode: true,
     },
   ],
-  standardMix: { read: 'balance', others: { transfer: 1 } },
-  readInput: createClusterInputReader(ASSIGNMENT),
-  prompt: createClusterPrompt(ASSIGNMENT),
-  readOutput: createClusterOutputReader('paxos-bank', { items: 9000, resetsBetweenSets: true, canReshard: true }),
   createPrinter: createClusterPrinter('n'),
   createResharder,
-  compilePatterns: createPatternCompiler(PLAIN_PATTERN_KINDS),
-  withoutOpenEnd: withoutLastSummary,
   forMembers: (members) => adaptBankToMembers(paxosBank, members, createMemberShardedBank),
   definesSections: ['postings'],
-  starter: createCourseStarter('paxos-bank', '{transfer: 4, balance: 1}', { usesPaxos: true }),
   legacyTitles: {
     'reference-clusters-apart': 'clusters that cannot hear each other',
     'reference-coordinator-falls': 'the coordinator falls before it decides',

@@ -1,5 +1,4 @@
-import type { ReshardOptions } from '../../systems/api/resharding.js';
-import { DEFAULT_IMBALANCE } from '../../systems/api/resharding.js';
+import { DEFAULT_IMBALANCE, type ReshardOptions } from '../../systems/api/resharding.js';
 import { createHypergraph, type NetList } from './hypergraph.js';
 import { fitMoveLimit, minimizeMoves } from './minimize-moves.js';
 import { searchPartition } from './multilevel.js';

@@ -1,0 +1,28 @@
+import type { Bank } from '../../../systems/api/bank.js';
+import { readSystemSpec } from '../../../systems/spec-file.js';
+import { createPatternCompiler } from '../assignment/output-patterns.js';
+import { PLAIN_PATTERN_KINDS } from '../assignment/pattern-kinds.js';
+import { createCourseStarter } from '../starter.js';
+import { type AssignmentVariant, createClusterInputReader, withoutLastSummary } from './assignment/input.js';
+import { createClusterOutputReader } from './assignment/output.js';
+import { createClusterPrompt } from './assignment/prompt.js';
+import { type ClusterBankConfig, clusterBankBalances, clusterBankMaxSilence, configureClusterBank } from './config.js';
+
+/** Returns the fields that the banks of Paxos clusters have in common. */
+export function createClusterFields(name: string, assignment: AssignmentVariant) {
+  return {
+    name,
+    spec: readSystemSpec(name),
+    configure: configureClusterBank,
+    accounts: clusterBankBalances,
+    groups: ({ groups }) => groups,
+    maxIdleMs: clusterBankMaxSilence,
+    standardMix: { read: 'balance', others: { transfer: 1 } },
+    readInput: createClusterInputReader(assignment),
+    prompt: createClusterPrompt(assignment),
+    readOutput: createClusterOutputReader(name, assignment),
+    compilePatterns: createPatternCompiler(PLAIN_PATTERN_KINDS),
+    withoutOpenEnd: withoutLastSummary,
+    starter: createCourseStarter(name, '{transfer: 4, balance: 1}', { usesPaxos: true }),
+  } satisfies Partial<Bank<ClusterBankConfig>>;
+}
