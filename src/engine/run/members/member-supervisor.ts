@@ -4,9 +4,7 @@ import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
-import { withRelativePaths } from '../../../runtime/members/project-paths.js';
 import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
-import type { RunClients } from '../runner/clients.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { tracksBackgroundWork } from '../traffic.js';
@@ -14,9 +12,10 @@ import { type AdapterCalls, createAdapterCalls } from './adapter-calls.js';
 import { captureMessage } from './captured-messages.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
-import { createLeaderWatch, isLeaderQueryDue, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
+import { createLeaderPolling, type LeaderPollingPorts } from './leader-polling.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberExitHandler } from './member-exits.js';
+import { createExecutableRecorder, recordOutputGaps } from './member-records.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
 import { createMemberReadiness } from './readiness.js';
@@ -60,17 +59,16 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   reviewAdapter(): void;
 }
 
-interface SupervisorPorts extends Pick<LeaderWatchPorts, 'report'> {
+interface SupervisorPorts extends Pick<LeaderPollingPorts, 'report' | 'clients'> {
   /** Whether a fault is active, including one such as `delay` that acts on no member. */
   hasActiveFault(): boolean;
-  clients(): Pick<RunClients, 'openCount' | 'completedCount' | 'successCount'>;
 }
 
 const EVENT_INTERVAL = 50e6;
 const WATCH_INTERVAL = 200e6;
 
 export function createMemberSupervisor(run: RunContext, host: MemberHost, ports: SupervisorPorts): MemberSupervisor {
-  const { report, hasActiveFault } = ports;
+  const { hasActiveFault } = ports;
   const plan = run.scenario.members!;
   const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
@@ -82,8 +80,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   let hasHadFault = false;
   /** When a fault last began or ended. */
   let changedAt = -Infinity;
-  const executableCounts = new Map<string, number>();
 
+  const lastFaultAt = () => changedAt;
   const isOver = () => !isPhaseBefore(run.phase(), 'stopping');
   const after = (delay: number, action: () => void) =>
     void run.host.schedule(now() + delay, () => isOver() || action());
@@ -98,17 +96,16 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   const states: MemberStates = createMemberStates(host, listStartStages(plan), (...args) =>
     readiness.whenListening(...args),
   );
-  const { shards } = run.header.spec.members!;
-  const watchPorts: LeaderWatchPorts = {
+  const { leaders, keepWatching } = createLeaderPolling(run, {
+    ...ports,
     call: adapter.call,
     isRunning: states.isRunning,
     isImpaired: (member, peers) => faults.isImpaired(member, peers),
-    report,
     abort: run.abort,
-  };
-  const leaders = shards
-    ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, watchPorts))
-    : [createLeaderWatch(undefined, plan.nodes, watchPorts)];
+    after,
+    lastFaultAt,
+    canAsk: () => hooks.leader,
+  });
   const isRealTime = run.host.kind !== 'sim';
   let starts = createStartWatch(plan, host, now, isRealTime);
   const wire = createWireWatch();
@@ -131,7 +128,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     hasStarted: () => hasStarted,
     findUnfinished: () => operator.findUnfinished(),
   });
-  const lastFaultAt = () => changedAt;
   const restarts = createRestartPolicy({ ...readiness, states, now, after, readActivity, lastFaultAt, timeout });
   const operator: Operator = createOperator(run, host, {
     states,
@@ -153,19 +149,11 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     pollAdapters,
   });
 
-  const memberCount = plan.nodes.length + run.header.spec.members!.others.length;
-  const stopFlood = (member: string, why: string) =>
-    after(0, () =>
-      run.abort(
-        `the member ${member} ${why}. Look for a message that is repeated without a pause, or lengthen the heartbeat interval`,
-      ),
-    );
-  const floodLimit = createFloodLimit(memberCount, now, stopFlood, packetLimitsOf(memberCount));
-
+  const floodLimit = createPacketLimit(run, after);
+  const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const revision = revisionOf(run.scenario);
-  const alwaysAsks = isRealTime || !revision.sparseLeaderQueries;
   const readEvents = createMemberEventReader({
     earliestOf: timing.earliestOf,
     ...(isRealTime && { order: createEventOrder(run.header) }),
@@ -198,30 +186,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   function keepPolling(): void {
     pollAdapters();
     after(WATCH_INTERVAL, keepPolling);
-  }
-
-  function keepWatching(leader: LeaderWatch): void {
-    leader.report();
-    if (hooks.leader) askWhenDue(leader);
-    else after(EVENT_INTERVAL, () => keepWatching(leader));
-  }
-
-  function askWhenDue(leader: LeaderWatch): void {
-    const clients = ports.clients();
-    const [since, completed, successes] = [now(), clients.completedCount(), clients.successCount()];
-    function check(intervals: number): void {
-      const situation = {
-        intervals,
-        isInDoubt: leader.isInDoubt(),
-        requests: clients.openCount() + clients.completedCount() - completed,
-        successes: clients.successCount() - successes,
-        // A member that returns from a fault may force an election a little later.
-        hasHadChange: changedAt > since - WATCH_INTERVAL,
-      };
-      if (alwaysAsks || isLeaderQueryDue(situation)) leader.ask(() => keepWatching(leader));
-      else after(WATCH_INTERVAL, () => check(intervals + 1));
-    }
-    after(WATCH_INTERVAL, () => check(1));
   }
 
   function migrate(then: () => void): void {
@@ -269,17 +233,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
         then();
       });
     });
-  }
-
-  /** Records what each member has executed. Later calls record only the members to which an upgrade has added a file. */
-  function recordExecutables(): void {
-    for (const [member, executables] of Object.entries(host.executables())) {
-      const count = executableCounts.get(member);
-      if (count !== undefined && !(operator.isUpgraded(member) && executables.length > count)) continue;
-      executableCounts.set(member, executables.length);
-      const paths = executables.map((path) => withRelativePaths(path, plan.folder));
-      run.record({ v: 'run', k: 'member-ready', body: JSON.stringify({ member, executables: paths }) });
-    }
   }
 
   const exited = createMemberExitHandler(run, host, {
@@ -380,16 +333,22 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       // The second poll records the receipts that still wait for their sends.
       pollEvents();
       if (hasStarted) recordExecutables();
-      const gaps = hasReviewed || !hasStarted ? undefined : host.findOutputGaps();
+      if (hasStarted && !hasReviewed) recordOutputGaps(run, host, hooks);
       hasReviewed = true;
-      if (!revision.printedAssertions) delete gaps?.falseAssertions;
-      if (!revision.outputHints || revision.errorsOnlyInLogs) delete gaps?.repeatedErrors;
-      if (revision.outputHints && gaps && hooks.misspellings) gaps.misspelledExports = hooks.misspellings;
-      if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
-        run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
       pollAdapters();
       const text = adapter.findPersistentError() ?? operator.findPersistentError();
       if (text !== undefined) blameAdapter(text);
     },
   };
+}
+
+function createPacketLimit(run: RunContext, after: (delay: number, action: () => void) => void) {
+  const memberCount = run.scenario.members!.nodes.length + run.header.spec.members!.others.length;
+  const stopFlood = (member: string, why: string) =>
+    after(0, () =>
+      run.abort(
+        `the member ${member} ${why}. Look for a message that is repeated without a pause, or lengthen the heartbeat interval`,
+      ),
+    );
+  return createFloodLimit(memberCount, run.host.now, stopFlood, packetLimitsOf(memberCount));
 }

@@ -1,4 +1,3 @@
-import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { FAULT_KINDS, type FaultKindOn } from '../../../history/fault-kinds.js';
 import type { OperatorStep } from '../../../history/operator-steps.js';
 import { revisionOf } from '../../../history/revisions.js';
@@ -12,11 +11,12 @@ import type { RunContext } from '../runner/run-context.js';
 import type { AdapterCalls } from './adapter-calls.js';
 import { createFailovers, type Failovers, type OperatorTask } from './failover.js';
 import type { MemberStates } from './member-states.js';
-import { type MemberReadiness, pauseAfter } from './readiness.js';
+import type { MemberReadiness } from './readiness.js';
+import { createReplacements, type Replacements } from './replacements.js';
 import { whyNotOperable } from './startup-plan.js';
 
 /**
- * Performs the operator's faults. The steps of `failover` are in failover.ts.
+ * Performs the operator's faults. The steps of `failover` are in failover.ts, and those of `replace` in replacements.ts.
  *
  *     action:  call
  *     wipe:    kill, reinstall                  | start
@@ -24,19 +24,13 @@ import { whyNotOperable } from './startup-plan.js';
  *     upgrade: stop, change the settings        | start
  *     replace: leave, until that succeeds       | kill, reinstall, start, join, until that succeeds
  *
- * The bar is the end of the fault. A member is never wiped before it has left, because it would still count as a voter.
+ * The bar is the end of the fault.
  */
-export interface Operator {
+export interface Operator extends Pick<Replacements, 'excuseExit' | 'findUnfinished' | 'noteRecovery'> {
   /** Calls `onBegun` once the steps before the bar are over, or `leave` has been tried once. */
   begin(fault: MemberFault, onBegun: () => void): OperatorProcedure;
-  /** Returns whether a replacement explains this exit. The member then restarts, unless it has left. */
-  excuseExit(member: string, why: string): boolean;
   isUpgraded(member: string): boolean;
   failovers: Omit<Failovers, 'begin'> | undefined;
-  /** Returns what an unfinished replacement waits for, as a sentence. */
-  findUnfinished(): { member: string; observed: string } | undefined;
-  /** Called when the cluster serves requests again, with all its members. */
-  noteRecovery(): void;
   /** Like AdapterCalls.findPersistentError. */
   findPersistentError(): string | undefined;
   /** Returns whether `leave` or `join` keeps failing, has never worked, and no other fault can be the cause. */
@@ -62,28 +56,8 @@ export interface OperatorPorts extends Pick<AdapterCalls, 'call'>, Pick<MemberRe
   hasHadOtherFault(): boolean;
 }
 
-interface Replacement {
-  /** `joined` lasts until the cluster has recovered. */
-  phase: 'leaving' | 'left' | 'joining' | 'joined' | 'over';
-  /** Whether a call of `leave` has failed, and so may still take effect after `join`. */
-  mayLeaveLater: boolean;
-  isRejoining?: boolean;
-  /** Whether it has exited after leaving, and stays down until it joins. */
-  hasExited?: boolean;
-  /** The count of the member's starts at its first one with the new folder, and when that process exited by itself. */
-  firstStart?: number;
-  refusedAt?: number;
-  lastError?: string | undefined;
-  lastExit?: string;
-  /** The later replacements of the member. */
-  queue: (() => void)[];
-}
-
-/** A server may refuse to start before it has been added. As under a service manager, it restarts after this many ns. */
-const RESTART_DELAY = 1e9;
 /** A clean shutdown may write a checkpoint. */
 const DEFAULT_STOP_TIMEOUT = '10s';
-const REJOIN_INTERVAL = 1e9;
 /** A call that a fault has swallowed must leave time for another within `members.timeout`. */
 const CALLS_PER_TIMEOUT = 3;
 
@@ -92,12 +66,13 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
   const plan = run.scenario.members!;
   const timeout = memberTimeoutOf(plan.members);
   const callTimeout = Math.ceil(timeout / CALLS_PER_TIMEOUT);
-  const replacements = new Map<string, Replacement>();
   const upgraded = new Set<string>();
   /** By the name of a function. */
   const [worked, suspects] = [new Set<string>(), new Map<string, string>()];
   const kill = (node: string) => states.apply({ do: 'kill', node });
   const start = (node: string) => states.apply({ do: 'start', node });
+  const { now } = run.host;
+  const replacements = createReplacements({ states, now, after, callTimeout, call, record, start, stop, reinstall });
   const failovers =
     host.failover &&
     createFailovers(host.failover, {
@@ -121,19 +96,6 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       else if (isSuspect && !wasDisturbed && !ports.hasOtherFault()) suspects.set(name, error);
       then(error);
     });
-  }
-
-  /** Repeats a call until it succeeds, or `onError` returns false. The history has each new error. */
-  function insist(hook: 'leave' | 'join', member: string, onError: () => boolean, then: () => void): void {
-    const [replacement, since] = [replacements.get(member)!, run.host.now()];
-    const attempt = () =>
-      call({ hook, member }, (error) => {
-        if (error === undefined || error !== replacement.lastError) record({ member, step: hook }, error);
-        replacement.lastError = error;
-        if (error === undefined) return then();
-        if (onError()) after(pauseAfter(run.host.now() - since), attempt);
-      });
-    attempt();
   }
 
   function stop(member: string, defaultSignal: 'SIGTERM' | 'SIGKILL', then: () => void): void {
@@ -186,61 +148,6 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     begun();
   }
 
-  function replace(member: string, task: OperatorTask): void {
-    const previous = replacements.get(member);
-    const { mayLeaveLater = false, queue = [] } = previous ?? {};
-    if (previous !== undefined && (previous.isRejoining || !hasJoined(previous))) {
-      queue.push(() => replace(member, task));
-      return task.begun();
-    }
-    const replacement: Replacement = { phase: 'leaving', mayLeaveLater, queue };
-    replacements.set(member, replacement);
-    const onLeaveError = () => {
-      replacement.mayLeaveLater = true;
-      task.begun();
-      return true;
-    };
-    insist('leave', member, onLeaveError, () => {
-      replacement.phase = 'left';
-      task.whenEnded(() => reinstall(member, true, join));
-      task.begun();
-    });
-    function join(): void {
-      replacement.phase = 'joining';
-      // The exit and the kill each keep the member down.
-      if (replacement.hasExited) start(member);
-      replacement.firstStart = states.countStarts(member) + 1;
-      start(member);
-      insist('join', member, onJoinError, () => {
-        replacement.phase = 'joined';
-        task.done(true);
-        if (replacement.mayLeaveLater) keepJoined(member, replacement);
-        queue.shift()?.();
-      });
-    }
-    // A member that has started before its peers knew of it may have stored the identity of its predecessor, as etcd does.
-    function onJoinError(): boolean {
-      if (run.host.now() < (replacement.refusedAt ?? Infinity) + callTimeout) return true;
-      replacement.phase = 'over';
-      replace(member, task);
-      return false;
-    }
-  }
-
-  /** Undoes a `leave` that takes effect late, as an operator would. */
-  function keepJoined(member: string, replacement: Replacement): void {
-    after(REJOIN_INTERVAL, () => {
-      if (replacements.get(member) !== replacement) return;
-      // The next replacement must not wipe a member that this call has added again.
-      replacement.isRejoining = true;
-      call({ hook: 'join', member }, () => {
-        replacement.isRejoining = false;
-        replacement.queue.shift()?.();
-        keepJoined(member, replacement);
-      });
-    });
-  }
-
   const procedures: Record<
     FaultKindOn<'operator'>,
     (member: string, task: OperatorTask, name: string, all: readonly string[]) => void
@@ -251,7 +158,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
         done(error === undefined);
         begun();
       }),
-    replace,
+    replace: replacements.begin,
     restart: (_first, task, _name, all) => restartInTurn(all, task),
     failover: (_first, task, group, all) => failovers!.begin(group, all, task),
     wipe: (member, task) => reinstall(member, false, () => restartAtEnd(member, task)),
@@ -301,45 +208,18 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
         countHits: () => hits,
       };
     },
-    excuseExit(member, why) {
-      const replacement = replacements.get(member);
-      if (replacement === undefined || (replacement.phase === 'over' && !replacement.mayLeaveLater)) return false;
-      record({ member, step: 'exit', hasJoined: hasJoined(replacement) }, why);
-      replacement.lastExit = why;
-      if (states.countStarts(member) === replacement.firstStart) replacement.refusedAt = run.host.now();
-      const restart = () => {
-        const current = replacements.get(member)!;
-        if (current.phase === 'left') current.hasExited = true;
-        else start(member);
-      };
-      stop(member, 'SIGKILL', () => after(replacement.phase === 'left' ? 0 : RESTART_DELAY, restart));
-      return true;
-    },
+    excuseExit: replacements.excuseExit,
     failovers,
     isUpgraded: (member) => upgraded.has(member),
-    findUnfinished() {
-      const [member, replacement] = [...replacements].find(([, one]) => !hasJoined(one) || one.queue.length > 0) ?? [];
-      if (member === undefined) return undefined;
-      const { lastError, lastExit } = replacement!;
-      const call = lastError ? `The adapter last failed ${lastError}` : 'Its replacement is not over';
-      return { member, observed: lastExit ? `It last exited with ${summarizeExit(lastExit)}. ${call}` : call };
-    },
+    findUnfinished: replacements.findUnfinished,
     noteRecovery() {
-      for (const replacement of replacements.values()) if (replacement.phase === 'joined') replacement.phase = 'over';
+      replacements.noteRecovery();
       for (const member of upgraded) host.noteExecutables?.(member);
     },
     findPersistentError() {
       const [name, text] = [...suspects].find(([one]) => !worked.has(one)) ?? [];
       return name && `"${name}" has never worked. It last failed ${text}`;
     },
-    isUnproven: () =>
-      !ports.hasHadOtherFault() &&
-      [...replacements.values()].some(
-        ({ phase, lastError }) => lastError !== undefined && !worked.has(phase === 'leaving' ? 'leave' : 'join'),
-      ),
+    isUnproven: () => !ports.hasHadOtherFault() && replacements.listFailingHooks().some((hook) => !worked.has(hook)),
   };
-}
-
-function hasJoined({ phase }: Replacement): boolean {
-  return phase === 'joined' || phase === 'over';
 }
