@@ -1,14 +1,8 @@
 import { splitExitWhy } from '../../src/history/recorded-why.js';
 import { collapseRepeats, truncateText } from '../../src/support/format-text.js';
-import { findFinalException } from '../../src/support/stack-traces.js';
+import { findFinalException, findRustPanic, GO_CAUSE, STACK_FRAME } from '../../src/support/stack-traces.js';
 
 export const ERROR_WORDS = /error|exception|panic|fatal/i;
-/** Go prints the cause first. The frames below it may have such words in their names. */
-const GO_CAUSE = /^(panic|fatal error): /;
-/** Rust prints the message on the next line, and then perhaps frames with such words. */
-const RUST_CAUSE = /(panicked at \S+:)\r?\n(.+)/g;
-/** Go prints a function and its place on two lines. */
-const FRAME = /^\s+at |^\t\S+\.go:\d|^[\w./-]+\.[\w.(*)]+\((?:[{0.].*)?\)$/;
 
 /** Describes a recorded exit for a report: by its exception if it has one, and never by a frame of its stack. */
 export function describeExitCause(recorded: string): string {
@@ -16,10 +10,9 @@ export function describeExitCause(recorded: string): string {
   const [code = status, first = ''] = splitExitWhy(status.trimEnd());
   // A program that a signal has killed, or that exits with 0, has survived its last exception.
   const mayHaveThrown = /^code [1-9]\d?$/.test(code);
-  const exception =
-    mayHaveThrown && recorded.search(RUST_CAUSE) < 0 ? findFinalException([first, ...output]) : undefined;
+  const exception = mayHaveThrown && !findRustPanic(recorded) ? findFinalException([first, ...output]) : undefined;
   if (exception !== undefined) return truncateNodeText(`${code}: ${exception}`);
-  return summarizeExit([status, ...output.filter((line) => !FRAME.test(line))].join('\n'));
+  return summarizeExit([status, ...output.filter((line) => !STACK_FRAME.test(line))].join('\n'));
 }
 
 /**
@@ -30,8 +23,7 @@ export function describeExitCause(recorded: string): string {
 export function summarizeExit(recorded: string): string {
   const [status, ...output] = recorded.split('\n').map((line) => line.trim());
   const [code, first] = splitExitWhy(status);
-  const panic = [...recorded.matchAll(RUST_CAUSE)].at(-1)?.slice(1).join(' ');
-  const cause = panic ?? [first ?? '', ...output].findLast((line) => GO_CAUSE.test(line));
+  const cause = findRustPanic(recorded) ?? [first ?? '', ...output].findLast((line) => GO_CAUSE.test(line));
   if (cause !== undefined) return truncateNodeText(`${code}: ${cause}`);
   const errors = output.filter((line) => ERROR_WORDS.test(line));
   const last = (errors.length > 0 ? errors : output.filter((line) => line !== '')).at(-1);

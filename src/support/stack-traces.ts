@@ -102,6 +102,16 @@ export function findUnfinishedTrace(lines: readonly string[]): string[] {
   return [];
 }
 
+/** Go prints the cause first. The frames below it may have words such as "error" in their names. */
+export const GO_CAUSE = /^(panic|fatal error): /;
+/** Go prints a function and its place on two lines. */
+export const STACK_FRAME = /^\s+at |^\t\S+\.go:\d|^[\w./-]+\.[\w.(*)]+\((?:[{0.].*)?\)$/;
+
+/** Returns the place of the last panic, and the message that Rust prints on the next line. Histories record this text. */
+export function findRustPanic(log: string): string | undefined {
+  return [...log.matchAll(/(panicked at \S+:)\r?\n(.+)/g)].at(-1)?.slice(1).join(' ');
+}
+
 const PYTHON_FRAME = /^\s+File ".*", line \d+/;
 /** A frame of Node.js or Java. */
 const AT_FRAME = /^\s+at .*(?:\)|:\d+)(?: \{)?$/;

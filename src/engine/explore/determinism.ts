@@ -10,6 +10,7 @@ import type { RecordedSimulation } from '../run/run.js';
 import { type CaptureOption, recordInSimulation, simulate } from '../run/simulate.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { splitHistoryLines, withoutMachineDetails } from './comparable-lines.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
 
@@ -134,7 +135,7 @@ function repeatWhole(scenario: Scenario, history: Uint8Array, { onRepeated, capt
 }
 
 function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
-  const lines = splitLines(history);
+  const lines = splitHistoryLines(history);
   // The adapter may have been refused only after the cut.
   const { adapterSimulator }: Header = JSON.parse(lines[0]!);
   const wasRefused = adapterSimulator === 'native' && chooseAdapterSimulator(scenario) === 'portable';
@@ -142,13 +143,13 @@ function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
   const repeated = recordInSimulation(chosen, Infinity, { cutAt: { events } }).serialize();
   // The header and the checkpoints have lines too, so these end before the cut.
   const startOf = (all: readonly string[]) => Buffer.from(all.slice(0, events).join('\n'));
-  return firstDivergence(startOf(lines), startOf(splitLines(repeated)));
+  return firstDivergence(startOf(lines), startOf(splitHistoryLines(repeated)));
 }
 
 /** Returns the first line in which two histories differ, or undefined if they record the same run. */
 export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Divergence, 'seed'> | undefined {
   if (Buffer.from(first).equals(second)) return undefined;
-  const [a, b] = [splitLines(first), splitLines(second)];
+  const [a, b] = [splitHistoryLines(first), splitHistoryLines(second)];
   const line = a.findIndex((text, index) => !isSameLine(text, b[index]));
   if (line < 0 && a.length === b.length) return undefined;
   const index = line < 0 ? a.length : line;
@@ -163,29 +164,11 @@ export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Div
 
 /** Returns a digest that is the same for two histories exactly if they have no divergence. */
 export function digestRun(history: Uint8Array): string {
-  return createHash('sha256').update(splitLines(history).map(withoutMachineDetails).join('\n')).digest('hex');
-}
-
-/**
- * What a crashed program printed does not count, because a stack trace holds the program's path, which may differ on a
- * worker, and the link's own calls, which differ under hosting. The digests in checkpoints then differ too.
- * Nor does the header's description of a native run's machine count.
- */
-function withoutMachineDetails(line: string): string {
-  if (line.startsWith('{"touchstone":')) return line.replace(/,"native":\{"cpu":[^}]*\}/, '');
-  if (line.startsWith('{"checkpoint":')) return line.replace(/"(sha256|crc32)":"\w+"/g, '');
-  return line.replace(
-    /^(\{"i":\d+,"t":\d+,"v":"run","k":"(?:exit|member-exit|member-restart|crash)",.*?"why":"[^":]*): (?:[^"\\]|\\.)*/,
-    '$1',
-  );
+  return createHash('sha256').update(splitHistoryLines(history).map(withoutMachineDetails).join('\n')).digest('hex');
 }
 
 function isSameLine(first: string, second: string | undefined): boolean {
   return first === second || (second !== undefined && withoutMachineDetails(first) === withoutMachineDetails(second));
-}
-
-function splitLines(bytes: Uint8Array): string[] {
-  return Buffer.from(bytes).toString().trimEnd().split('\n');
 }
 
 /** Returns an empty list if the line is not an event, such as the header or a checkpoint. */

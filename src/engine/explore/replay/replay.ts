@@ -6,6 +6,7 @@ import { parseRecordedScenario } from '../../run/open-scenario.js';
 import { builtInProgram } from '../../run/process-programs.js';
 import { simulate } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { splitHistoryLines, withoutReleaseDetails } from '../comparable-lines.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 
 export interface ReplayResult {
@@ -43,7 +44,7 @@ export function replayRecordedRun(
 function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array): ReplayResult {
   const sink = memorySink();
   simulate(scenario, sink);
-  const [recorded, replayed] = [splitLines(bytes), splitLines(sink.bytes())];
+  const [recorded, replayed] = [splitHistoryLines(bytes), splitHistoryLines(sink.bytes())];
   // Another release, or an edited system file, may describe the same system in other words.
   if (recorded[0] !== replayed[0]) return compareEvents(history, bytes, sink.bytes());
   return compareLines(history, recorded, replayed);
@@ -55,34 +56,10 @@ function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array):
  */
 export function compareEvents(history: History, bytes: Uint8Array, replayed: Uint8Array): ReplayResult {
   const eventLines = (text: Uint8Array): string[] =>
-    splitLines(text)
+    splitHistoryLines(text)
       .filter((line) => rowOf(line) !== undefined)
-      .map(withoutHandling)
-      .map(withoutStackTrace)
-      .map(withoutFolders);
+      .map(withoutReleaseDetails);
   return compareLines(history, eventLines(bytes), eventLines(replayed));
-}
-
-/** Older histories lack `handling`, and it is no output of a program. A body comes later in the line, and stays whole. */
-function withoutHandling(line: string): string {
-  return line.replace(/,"handling":\d+|(,"body":)/, '$1');
-}
-
-/** Keeps only the last line of a quoted log. Which earlier lines are quoted depends on the release and on the lengths of paths. */
-function withoutStackTrace(line: string): string {
-  return line.replace(
-    /^(\{[^{]*"v":"run","k":"(?:(?:exit|member-exit|member-restart|crash)",[^{]*?"why":"[^":]*: |output",.*[{,]"tail":"))(?:[^"\\]|\\.)*\\n/,
-    '$1',
-  );
-}
-
-/** The paths of executables and those in stack traces depend on where the project and its tools are installed. */
-function withoutFolders(line: string): string {
-  if (!/^\{[^{]*"v":"run","k":"(member-ready|member-exit|member-restart|exit|crash)"/.test(line)) return line;
-  const folders = line.includes('"k":"member-ready"')
-    ? /(?<=")[^"]*\//g
-    : /(?<=[\s"'(]|\\[nt]|file:)\.{0,2}\/[^\s"\\]*(?<=\/)/g;
-  return line.replace(folders, '');
 }
 
 function compareLines(history: History, recorded: readonly string[], replayed: readonly string[]): ReplayResult {
@@ -96,10 +73,6 @@ function compareLines(history: History, recorded: readonly string[], replayed: r
     return { method, compared: line, externalNodes: [], difference: { row, node, recorded: before, replayed: after } };
   }
   return { method, compared: recorded.length, externalNodes: [] };
-}
-
-function splitLines(bytes: Uint8Array): string[] {
-  return Buffer.from(bytes).toString().trimEnd().split('\n');
 }
 
 function rowOf(line: string | undefined): number | undefined {

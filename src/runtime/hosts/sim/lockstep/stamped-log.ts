@@ -1,5 +1,5 @@
 import { createBoundedLog } from '../../process/bounded-log.js';
-import { LOG_WINDOW_BYTES, quoteLogTail } from '../../process/log-tail.js';
+import { createLogWindow, quoteLogTail } from '../../process/log-tail.js';
 
 /** The output of one incarnation, within the size limit of a log on a broker. */
 export interface StampedLog {
@@ -16,14 +16,13 @@ const LONGEST_LINE = 50e6;
 export function createStampedLog(): StampedLog {
   const beginning: Buffer[] = [];
   const log = createBoundedLog((bytes) => beginning.push(bytes));
-  let tail = '';
+  const end = createLogWindow();
   let isAtLineStart = true;
   let lineStartedAt = 0;
   return {
     append(text, time, hasPrompts = false) {
       if (text === '') return;
-      tail += text;
-      if (tail.length > 2 * LOG_WINDOW_BYTES) tail = tail.slice(-LOG_WINDOW_BYTES);
+      end.append(Buffer.from(text));
       const stamp = time === undefined ? '' : `[t=${(time / 1e9).toFixed(6)}] `;
       const followsPrompt = hasPrompts && (time ?? 0) - lineStartedAt > LONGEST_LINE && !/^\r?\n/.test(text);
       const start = isAtLineStart ? stamp : followsPrompt ? `\n${stamp}` : '';
@@ -32,7 +31,7 @@ export function createStampedLog(): StampedLog {
       isAtLineStart = text.endsWith('\n');
       log.append(Buffer.from(stamped));
     },
-    tail: () => quoteLogTail(tail),
+    tail: () => quoteLogTail(end.text()),
     text: () => Buffer.concat([...beginning, log.ending()]).toString(),
   };
 }
