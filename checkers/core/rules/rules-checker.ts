@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { maskFieldValue } from '../../../src/history/traffic/masking.js';
+import { maskSecretFields } from '../../../src/history/traffic/masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
@@ -254,13 +254,6 @@ function listLikeliestCauses(operations: readonly RuleOperation[]): RuleOperatio
   const isSuspect = ({ outcome }: RuleOperation, i: number) =>
     outcome === 'info' || overlapsNext(i - 1) || overlapsNext(i);
   return [...sorted.filter((one, i) => !isSuspect(one, i)), ...sorted.filter(isSuspect)].slice(-MAX_CITED);
-}
-
-/** A login returns a token, which later requests pass on. */
-function maskSecretFields(value: unknown, name = ''): unknown {
-  if (typeof value !== 'object' || value === null) return maskFieldValue(name, value);
-  if (Array.isArray(value)) return value.map((item) => maskSecretFields(item, name));
-  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, maskSecretFields(field, key)]));
 }
 
 function describeOperation(history: History, { client, type, args, outcome, result }: RuleOperation, invoke: number) {

@@ -30,6 +30,13 @@ export function maskFieldValue(name: string, value: unknown): unknown {
   return typeof value === 'string' && value !== '' && isSecretField(name, value) ? WIRE_MASK : value;
 }
 
+/** A login returns a token, and a validation error may echo a password. */
+export function maskSecretFields(value: unknown, name = ''): unknown {
+  if (typeof value !== 'object' || value === null) return maskFieldValue(name, value);
+  if (Array.isArray(value)) return value.map((item) => maskSecretFields(item, name));
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, maskSecretFields(field, key)]));
+}
+
 /** Returns a header as it may be shown. */
 export function maskHeaderLine(line: string): string {
   const name = line.split(':', 1)[0]!;

@@ -80,11 +80,6 @@ function createNearbySchedule(document: ScenarioFields, index: number): Scenario
   const variesEachFault = random() < 0.5;
   const ownFactor = (): number => (variesEachFault && random() < 0.5 ? drawFactor() : 1);
 
-  function varyStep(step: ScenarioFields): ScenarioFields {
-    if (Array.isArray(step.together)) return { ...step, together: step.together.map(varyStep) };
-    return scaleFields(step, ['wait', 'after'], () => pace);
-  }
-
   function varyTrigger(when: ScenarioFields): ScenarioFields {
     const varied = scaleFields(when, ['since', 'after'], () => pace);
     if (typeof when.nth !== 'number' || !variesEachFault || random() < 0.5) return varied;
@@ -98,13 +93,8 @@ function createNearbySchedule(document: ScenarioFields, index: number): Scenario
     return fault.when === undefined ? varied : { ...varied, when: varyTrigger(fault.when as ScenarioFields) };
   }
 
-  const { steps, faults } = document as Record<string, ScenarioFields[] | undefined>;
-  return {
-    ...document,
-    ...(index % 2 === 0 && { seed: 1000 + index }),
-    ...(steps && { steps: steps.map(varyStep) }),
-    ...(faults && { faults: faults.map(varyFault) }),
-  };
+  const varied = mapActions(document, (step) => scaleFields(step, ['wait', 'after'], () => pace), varyFault);
+  return index % 2 === 0 ? { ...varied, seed: 1000 + index } : varied;
 }
 
 /**
@@ -139,15 +129,22 @@ function varyIntervals(document: ScenarioFields, drawFactor: (ns: number) => num
     scaleFields(fields, [key], (ns) => (moved.get(from + ns)! - moved.get(from)!) / ns);
   const moveFault = (fault: ScenarioFields): ScenarioFields =>
     scaleFields(move(move(fault, 'for', timeOf(fault.at)), 'at'), ['delay'], drawFactor);
-  const moveStep = (step: ScenarioFields): ScenarioFields =>
+  const moveStep = (step: ScenarioFields, isTogether: boolean) =>
+    isTogether ? move(step, 'after') : scaleFields(step, ['wait'], drawFactor);
+  return mapActions(document, moveStep, moveFault);
+}
+
+function mapActions(
+  document: ScenarioFields,
+  mapStep: (step: ScenarioFields, isTogether: boolean) => ScenarioFields,
+  mapFault: (fault: ScenarioFields) => ScenarioFields,
+): ScenarioFields {
+  const { steps, faults } = document as Record<string, ScenarioFields[] | undefined>;
+  const visit = (step: ScenarioFields) =>
     Array.isArray(step.together)
-      ? { ...step, together: step.together.map((one) => move(one, 'after')) }
-      : scaleFields(step, ['wait'], drawFactor);
-  return {
-    ...document,
-    ...(steps && { steps: steps.map(moveStep) }),
-    ...(faults && { faults: faults.map(moveFault) }),
-  };
+      ? { ...step, together: step.together.map((one) => mapStep(one, true)) }
+      : mapStep(step, false);
+  return { ...document, ...(steps && { steps: steps.map(visit) }), ...(faults && { faults: faults.map(mapFault) }) };
 }
 
 /** Scales those of the fields that hold a single duration, and rounds them up to microseconds. */
