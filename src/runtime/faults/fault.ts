@@ -68,8 +68,8 @@ export interface Fault<Options = unknown> {
    * and has no duration affects only that message.
    */
   lasting: boolean;
-  /** Set if `only` selects the decoded requests that the fault acts on. `resolve` gets its `message` as a sibling. */
-  selectsRequests?: true;
+  /** The key that selects the decoded requests that the fault acts on. `resolve` gets its `message` as a sibling. */
+  selectsRequests?: 'only' | 'when';
   /** Parses a value that has passed `schema`, converting durations to ns. Throws FaultError if it is invalid. */
   resolve(value: unknown, siblings: Record<string, unknown>, targets: FaultTargets): Options;
   /** Decides what happens to a message while the fault is active. `random` is in [0, 1), keyed by fault and message. */

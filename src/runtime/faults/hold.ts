@@ -7,6 +7,7 @@ export const hold: Fault<{ limit: number; message: unknown }> = {
   says: 'holds the request that "when" names, by default its first match, until another operation has ended. One that has not ended within the given duration is taken to be blocked, and the request goes on',
   schema: { title: 'duration', type: 'string', examples: ['400ms'] },
   lasting: false,
+  selectsRequests: 'when',
   resolve(value, { message }) {
     const limit = parseDuration(value);
     if (!limit)

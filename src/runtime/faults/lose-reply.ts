@@ -53,7 +53,7 @@ export const loseReply: Fault<Options> = {
     },
   },
   lasting: true,
-  selectsRequests: true,
+  selectsRequests: 'only',
   resolve(value, { to, ...choice }, targets) {
     if (!needsNoProxy(targets) || targets.outside?.proxies.includes(value as string)) {
       if (typeof value !== 'string') throw new FaultError('expected the name of one proxy', [name]);

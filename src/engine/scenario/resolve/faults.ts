@@ -110,15 +110,16 @@ function resolveFault(
     ? resolveStepTrigger(document, names, entry, path)
     : resolveTrigger(document, names, fault, entry, path);
   const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
-  if (name !== 'hold') checkScope(document, fault, entry, path);
-  const resolveOnly = fault.selectsRequests ? resolveWirePattern : resolveMessagePattern;
+  const holdsTrigger = fault.selectsRequests === 'when';
+  if (!holdsTrigger) checkScope(document, fault, entry, path);
+  const resolveOnly = fault.selectsRequests === 'only' ? resolveWirePattern : resolveMessagePattern;
   const only =
     entry.only === undefined ? undefined : resolveOnly(document, names, entry.only as RawMap, [...path, 'only']);
   const until =
     entry.until === undefined
       ? undefined
       : resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']);
-  const selected = name === 'hold' ? (entry.when as RawMap | undefined) : fault.selectsRequests && only;
+  const selected = holdsTrigger ? (entry.when as RawMap | undefined) : fault.selectsRequests && only;
   const siblings = selected ? { ...entry, message: selected.message } : entry;
   const options = resolveOptions(document, fault, name, siblings, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
@@ -133,7 +134,7 @@ function resolveFault(
     options: options.value,
     trigger,
     ...(lasts !== undefined && { lasts }),
-    ...(name === 'hold' && resolveHoldTiming(document, entry, trigger, path)),
+    ...(holdsTrigger && resolveHoldTiming(document, entry, trigger, path)),
     ...(until && { until }),
     ...(only && { only }),
     ...(stream !== undefined && { stream: stream as number }),
