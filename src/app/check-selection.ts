@@ -27,7 +27,7 @@ export interface CheckSelection {
 }
 
 /** The checker that `level` selects. */
-export const LEVEL_CHECKER = 'serializability';
+const LEVEL_CHECKER = 'serializability';
 
 /**
  * Decides which checks to run. It uses the first of these that is not empty: the user's selection (with the options in

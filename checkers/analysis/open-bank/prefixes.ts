@@ -11,12 +11,10 @@ export interface PrefixFloor {
   isRequired(transfer: TransferCall): boolean;
 }
 
-export const ANY_PREFIX: PrefixFloor = { cut: 0, isRequired: () => false };
+const ANY_PREFIX: PrefixFloor = { cut: 0, isRequired: () => false };
 
 /** `cut` is the first cut tried that was not ruled out. */
 export type PrefixMatch = { is: 'found' | 'undecided'; cut: number } | { is: 'none' };
-
-export type PrefixSearch = ReturnType<typeof createPrefixSearch>;
 
 /** A few seconds, and more for a long history. */
 const BASE_STEPS = 1e7;

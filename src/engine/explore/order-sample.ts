@@ -7,7 +7,7 @@ export interface OrderSample {
   level: number;
 }
 
-export const MAX_SAMPLED_ORDERS = 1_000_000;
+const MAX_SAMPLED_ORDERS = 1_000_000;
 
 /** Adds hashes to a sample. `level` is that of the sample that they come from, or 0 if they are complete. */
 export function addToOrderSample(

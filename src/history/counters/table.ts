@@ -31,7 +31,7 @@ const ROWS: Record<CounterName, [label: string, decimals: number]> = {
 const UNAVAILABLE = 'n/a';
 
 /** Returns the cells of the counter table: a heading row, then one row per counter with a column per node. */
-export function tabulateNodeCounters(counters: readonly NodeCounters[]): string[][] {
+function tabulateNodeCounters(counters: readonly NodeCounters[]): string[][] {
   const isSharded = counters.some(({ cluster }) => cluster !== null);
   return [
     ['Counter', ...counters.map(({ node }) => node)],

@@ -20,7 +20,7 @@ export function explainWeakCycle(context: WeakExplainContext, cycle: readonly nu
 }
 
 /** Returns the path that makes t2 visible to `read`. */
-export function explainVisibility(context: WeakExplainContext, t2: number, read: number): DependencyEdge[] {
+function explainVisibility(context: WeakExplainContext, t2: number, read: number): DependencyEdge[] {
   const { graph, out, index, family } = context;
   const t3 = index.owner[read]!;
   const path = findConstraintPath(graph, out, t2, t3, (edge) => {

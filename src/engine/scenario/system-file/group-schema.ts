@@ -3,9 +3,11 @@
  * may be unable to read the user's. The file `schema.list` names those that the group's `install` must run, one per line.
  * A single plain script becomes the group's file `schema` instead, which is how stored histories have loaded it.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { escapeMemberTemplate } from '../../../runtime/members/api/member-template.js';
 import type { MemberGroupSection } from '../../../runtime/members/api/members.js';
 import { readInitScript } from '../../../support/init-scripts.js';
 import { kindOfPath } from '../../../support/source-files.js';
@@ -22,8 +24,6 @@ const DUMP_HEADER = /^-- \w+ (database (cluster )?)?dump\b/m;
 /** A template is expanded for each run. */
 const MAX_PLAIN_LENGTH = 2 ** 20;
 const RELATIVE_INCLUDE = /^[ \t]*\\(?:ir|include_relative)[ \t]+(?:'(.+)'|([^\s;]+))/gm;
-
-const escapeBraces = (text: string) => text.replaceAll('{', '\\{');
 
 /** Returns the keys that load `names`. `dumpDatabase` is that of the group file. */
 export function compileGroupSchema(
@@ -46,7 +46,7 @@ export function compileGroupSchema(
     return reject(`there is no file ${missing}`, 'a file or a folder, relative to the system file');
   if (!takesList)
     return entries.length === 1 && kindOfPath(entries[0]!) === 'file'
-      ? { files: { schema: escapeBraces(readSourceFile(entries[0]!, 'schema')) } }
+      ? { files: { schema: escapeMemberTemplate(readSourceFile(entries[0]!, 'schema')) } }
       : reject('this group loads only a single file', `one file, or an "install" that reads ${LIST_FILE}`);
   try {
     const empty = names.find((_, i) => listScripts(entries[i]!).length === 0);
@@ -59,7 +59,7 @@ export function compileGroupSchema(
     const isSingle =
       files.schema !== undefined && keys.database === undefined && Object.keys(keys.copies!).length === 1;
     const text = isSingle ? readPlainScript(entries[0]!) : undefined;
-    return text === undefined ? keys : { files: { schema: escapeBraces(text) } };
+    return text === undefined ? keys : { files: { schema: escapeMemberTemplate(text) } };
   } catch (error) {
     return reject((error as Error).message, 'files that you can read');
   }
@@ -96,7 +96,7 @@ function copyScripts(entries: readonly string[], dumpDatabase: RegExp): GroupKey
   for (const file of needed) while (relative(root, file).startsWith('../')) root = dirname(root);
   const nameCopy = (file: string) => join('schema.d', relative(root, file));
   return {
-    files: { [LIST_FILE]: escapeBraces(scripts.map((script) => `${nameCopy(script)}\n`).join('')) },
+    files: { [LIST_FILE]: escapeMemberTemplate(scripts.map((script) => `${nameCopy(script)}\n`).join('')) },
     copies: Object.fromEntries([...needed].map((file) => [nameCopy(file), file])),
     ...(databases.size === 1 && { database: [...databases][0]! }),
   };

@@ -98,7 +98,7 @@ export function guardUserFunction<Args extends unknown[], Result>(
 }
 
 /** Whether a value can be sent in a message and recorded in a history. */
-export function isJsonValue(value: unknown): boolean {
+function isJsonValue(value: unknown): boolean {
   try {
     return JSON.stringify(value) !== undefined;
   } catch {

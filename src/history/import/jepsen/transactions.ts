@@ -143,7 +143,7 @@ function validateValuesPresent(client: JepsenClient, resultOffset: number, at: n
 }
 
 /** Creates the error for the draft's duplicate write, which makes the log impossible to check. */
-export function duplicateWriteError(
+function duplicateWriteError(
   source: LogSource,
   { duplicate, invoked, model }: TransactionsDraft,
   events: ImportedEvents,

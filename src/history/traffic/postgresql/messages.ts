@@ -68,7 +68,7 @@ export function readResultColumns(fields: MessageFields): ResultColumn[] {
 }
 
 /** `formats` has one code for each value, one for all, or none for text. */
-export function isBinaryAt(formats: readonly number[], index: number): boolean {
+function isBinaryAt(formats: readonly number[], index: number): boolean {
   return formats[formats.length === 1 ? 0 : index] === 1;
 }
 

@@ -1,6 +1,6 @@
 /** Size limit of a log. A longer one keeps its beginning and its last LOG_END_BYTES. */
 export const MAX_LOG_BYTES = 4 * 2 ** 20;
-export const LOG_END_BYTES = 2 ** 20;
+const LOG_END_BYTES = 2 ** 20;
 
 /** Splits output into the beginning of a log, which is written at once, and its end, which is known only later. */
 export interface BoundedLog {

@@ -16,7 +16,7 @@ export interface StdoutListener {
 }
 
 /** Bounds the output that the publish quota never sees: blank lines, and the rest of a line that is too long. */
-export const MAX_SKIPPED_BYTES = 64 * 2 ** 20;
+const MAX_SKIPPED_BYTES = 64 * 2 ** 20;
 
 const LINE_FEED = 10;
 

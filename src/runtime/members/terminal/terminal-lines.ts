@@ -18,7 +18,7 @@ export interface LineSplitter {
 }
 
 /** The rest of a longer line is dropped. */
-export const MAX_TERMINAL_LINE = 4096;
+const MAX_TERMINAL_LINE = 4096;
 const MAX_PROMPTS = 16;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it removes.
 const ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()].|[=>78c])/g;
