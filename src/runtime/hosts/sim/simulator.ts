@@ -1,8 +1,9 @@
 import { constants } from 'node:os';
 import { LATEST_SETTINGS, type RevisionSettings } from '../../../history/revisions.js';
 import type { Inspection, InspectionRequest } from '../../members/api/inspection.js';
+import type { NetworkLayout } from '../../network/streams/layout.js';
 import type { UdpGuarantees } from '../../network/streams/routes.js';
-import { createStreamNetwork, type NetworkLayout, type StreamNetwork } from '../../network/streams/stream-network.js';
+import { createStreamNetwork, type StreamNetwork } from '../../network/streams/stream-network.js';
 import type { NetworkTap } from '../../network/streams/tap.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { keyedRandom } from '../../node-api/random.js';

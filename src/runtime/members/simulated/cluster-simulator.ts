@@ -8,7 +8,7 @@ import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
 import { bindToCurrentCore } from '../../hosts/sim/native/shared-core.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../hosts/sim/simulator.js';
-import type { NetworkLayout, PortForward } from '../../network/streams/stream-network.js';
+import type { NetworkLayout, PortForward } from '../../network/streams/layout.js';
 import { joinTaps, type TappedPacket } from '../../network/streams/tap.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { parseConsoleCall } from '../api/console-protocol.js';

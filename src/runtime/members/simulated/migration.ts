@@ -3,7 +3,7 @@ import { getOrCreate } from '../../../support/collections.js';
 import type { FileData, FrozenContents } from '../../hosts/sim/disk-contents.js';
 import { leftoversOf } from '../../hosts/sim/native/leftovers.js';
 import { createSimulator, type Simulator } from '../../hosts/sim/simulator.js';
-import type { NetworkLayout } from '../../network/streams/stream-network.js';
+import type { NetworkLayout } from '../../network/streams/layout.js';
 import type { MembersSection } from '../api/members.js';
 import { MIGRATION_PROBLEMS, type Migration } from '../api/migration.js';
 import { createMemberTerminals } from '../terminal/member-terminals.js';

@@ -12,45 +12,24 @@ import type { RouteTraffic } from '../../../history/traffic-events.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import type { MemberChannel } from '../../members/api/members.js';
 import { type ConnectionPorts, createTcpConnection } from './connection.js';
+import { createDatagramTransport } from './datagram-transport.js';
 import { createDeadEndLog, type DeadEnd } from './dead-ends.js';
 import { createPacketExchanges, type PacketExchanges } from './exchanges.js';
 import { createMachineKernel, type MachineKernel } from './kernel.js';
+import type { NetworkLayout } from './layout.js';
 import type { WireListener } from './live-decoding.js';
-import { answerNameQuery, NAME_SERVER } from './name-server.js';
 import {
   isLocalhost,
-  type PortRefusal,
   type SocketAddress,
   type SocketInput,
   type SocketOutput,
   type SocketProtocol,
-  type UdpDatagram,
 } from './packets.js';
 import type { ReplyRule } from './reply-loss.js';
 import { createMachineRoute, type MachineRoute, RETRANSMISSION_TIME, type RoutePorts } from './routes.js';
 import type { NetworkTap } from './tap.js';
 import type { PortHolder } from './time-wait.js';
 import { createTrafficMeter } from './traffic-meter.js';
-
-/** A TCP connection to this address reaches the port `target` of the same host, unless a program listens on the address itself. */
-export interface PortForward extends SocketAddress {
-  target: number;
-}
-
-export interface NetworkLayout {
-  /** The IPv4 address of each machine that may use the network. Any other machine may only connect to itself. */
-  addresses: Readonly<Record<string, string>>;
-  /** Further host names, each with its address. */
-  aliases?: Readonly<Record<string, string>>;
-  /** Whether NAME_SERVER answers for all those names. No fault reaches it. */
-  hasNameServer?: boolean;
-  /** Addresses that can move, each with the machine to which it leads at first. They take only TCP. */
-  floating?: Readonly<Record<string, string>>;
-  /** The first that matches applies. */
-  forwards?: readonly PortForward[];
-  /** Whether a port of `localhost` leads to whichever machine listens on it. */
-  sharesLocalhost?: boolean;
-}
 
 export interface StreamNetworkOptions extends RoutePorts {
   layout: NetworkLayout;
@@ -136,6 +115,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     revision,
     awaitChange: (retry) => retries.push(retry),
   };
+  const udp = createDatagramTransport({ ...options, ...ports, findReceiver, deadEnds });
 
   function kernelOf(machine: string): MachineKernel {
     if (!kernels.has(machine)) kernels.set(machine, createMachineKernel(machine, now));
@@ -194,49 +174,6 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     if (options !== undefined) kernel.listenOptions.set(at.port, options);
   }
 
-  function resolveName(sender: MachineKernel, { from, to, bytes }: UdpDatagram): void {
-    const { reply, unknownName } =
-      answerNameQuery(bytes, { localhost: '127.0.0.1', ...layout.aliases, ...layout.addresses }) ?? {};
-    if (unknownName !== undefined) deadEnds.noteAttempt({ from: sender.name, host: unknownName });
-    if (reply !== undefined)
-      schedule(now(), () => sender.receive?.({ kind: 'datagram', from: to, to: from, bytes: reply }));
-  }
-
-  function sendDatagram(sender: MachineKernel, datagram: UdpDatagram): void {
-    if (layout.hasNameServer && datagram.to.host === NAME_SERVER) return resolveName(sender, datagram);
-    const receiver = findReceiver(sender, 'udp', datagram.to);
-    if (receiver === undefined) return;
-    const route = routeOf(sender.name, receiver.name);
-    const tapDatagram = (hasArrived: boolean) =>
-      tap?.({ time: now(), hasArrived, from: route.from, to: route.to, content: datagram });
-    meter.count(route, datagram);
-    tapDatagram(false);
-    const deliver = () => {
-      if (receiver.receive !== undefined) {
-        tapDatagram(true);
-        receiver.receive(datagram);
-      } else if (receiver.hasPower && revision.closedUdpPorts)
-        sendRefusal(receiver, { kind: 'refused', from: datagram.to, to: datagram.from });
-    };
-    for (const due of route.planArrivals(datagram))
-      schedule(due, () => {
-        if (route.isCut) route.hits++;
-        if (!route.isCut || options.udp?.isLossless) route.held.push(deliver);
-        releaseDatagrams(route);
-      });
-  }
-
-  function releaseDatagrams({ isCut, held }: MachineRoute): void {
-    if (!isCut) for (const deliver of held.splice(0)) deliver();
-  }
-
-  /** A refusal is no message of the program's, so it is not counted, and only a partition stops it. */
-  function sendRefusal(sender: MachineKernel, refusal: PortRefusal): void {
-    const receiver = findReceiver(sender, 'udp', refusal.to);
-    if (receiver !== undefined && !routeOf(sender.name, receiver.name).isCut)
-      schedule(now(), () => receiver.receive?.(refusal));
-  }
-
   function announceChange(): void {
     for (const { ends } of kernels.values()) for (const end of ends.values()) end.onNetworkChange();
     for (const retry of retries.splice(0)) retry();
@@ -260,8 +197,8 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
       if (output.kind === 'listen') listen(kernel, output);
       else if (output.kind === 'overflow') kernel.ends.get(output.id)?.overflow();
       else if (output.kind === 'window') kernel.ends.get(output.id)?.onWindow(output.isFull);
-      else if (output.kind === 'datagram') sendDatagram(kernel, output);
-      else if (output.kind === 'refused') sendRefusal(kernel, output);
+      else if (output.kind === 'datagram') udp.sendDatagram(kernel, output);
+      else if (output.kind === 'refused') udp.sendRefusal(kernel, output);
       else if (output.kind === 'connect') connect(kernel, output);
       else if (output.kind === 'timeouts') kernel.ends.get(output.id)?.configure(output.timeouts);
       else {
@@ -290,7 +227,8 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     cut(channels) {
       for (const route of routes.values()) route.isCut = false;
       for (const [from, to] of channels) routeOf(from, to).isCut = true;
-      for (const route of routes.values()) if (route.held.length > 0) schedule(now(), () => releaseDatagrams(route));
+      for (const route of routes.values())
+        if (route.held.length > 0) schedule(now(), () => udp.releaseDatagrams(route));
       announceChange();
     },
     listCuts: () => [...routes.values()].flatMap(({ from, to, isCut }) => (isCut ? [[from, to] as const] : [])),
