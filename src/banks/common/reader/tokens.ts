@@ -93,7 +93,7 @@ const RULES: readonly [OutputTokenKind, string][] = [
   ['note', String.raw`locks? (?:on|for|of) (?:(?:account|item)s? )?\d+(?: and \d+)?(?=\.?$|[)\]]| (?!to\b)\p{L})`],
   [
     'command',
-    String.raw`(?:print[ -]?(balance ?table|balance|table|db|database|data ?store|(?:block ?)?chain|log|view|status)s?|(?:print ?)?(performance))(?!\p{L})`,
+    String.raw`(?:print[ -]?(balance ?table|balance|table|db|database|data ?store|(?:block ?)?chain|log|view|status)s?|(?:print ?|get)?(performance))(?!\p{L})`,
   ],
   ['set', String.raw`^set ?, ?(\d+)$`],
   ['set', String.raw`(?:set|test ?case|scenario)${ID}(\d+)(?!\d| ?= ?\d)(?: ?(?:/|of) ?\d+)?`],

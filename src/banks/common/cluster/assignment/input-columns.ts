@@ -14,7 +14,15 @@ const NOTE_HEADING =
   /\b(?:notes?|comments?|remarks?|description|expect|explan|purpose|reason|result|outcome|status|bemerkung|kommentar|notiz)/i;
 const DATA_HEADING = /command|transaction|transfer|operation|action|print|contact|server|node|byzantine/i;
 
-const LONG_COMMANDS = ['printbalance', 'printdb', 'printlog', 'printview', 'executereshard', 'performance'];
+const LONG_COMMANDS = [
+  'printbalance',
+  'printdb',
+  'printlog',
+  'printview',
+  'executereshard',
+  'performance',
+  'getperformance',
+];
 /** `F n2`, `send 1 2 3`, `balance A eventual`, `LF`. */
 const SHORT_COMMAND =
   /^(?:(?:[fr]|fail|recover|send|balance)(?: +(?:[a-z]?-?[\d.]+|[a-z]|leader|lin\w*|eventual|ryw))+|lf|quit|exit)$/i;

@@ -141,3 +141,7 @@ test('counts neither headings nor comments toward the row limit', () => {
   expect(() => parseTransferSets(text, 'input.csv', 19)).toThrow('input.csv:22: the input has more than 19 rows');
   expect(() => parseTransferSets(text, 'input.csv', 3)).toThrow('input.csv:6: the input has more than 3 rows');
 });
+
+test.each(['GetPerformance', 'getperformance()'])('reads %s as Performance', (name) => {
+  expect(parseTransferSets(`${CLEAN},${name},`, 'x.csv')).toEqual(parseTransferSets(`${CLEAN},Performance,`, 'x.csv'));
+});

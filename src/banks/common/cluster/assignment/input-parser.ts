@@ -55,7 +55,11 @@ const PRINT_ARITY = {
 export type PrintCommandName = keyof typeof PRINT_ARITY;
 
 /** Other common names for print commands. */
-const PRINT_ALIASES: Record<string, PrintCommandName> = { printlogs: 'PrintLog', printperformance: 'Performance' };
+const PRINT_ALIASES: Record<string, PrintCommandName> = {
+  printlogs: 'PrintLog',
+  printperformance: 'Performance',
+  getperformance: 'Performance',
+};
 
 const EXPECTED_COMMANDS =
   '(FROM, TO, AMOUNT), (ACCOUNT), F(NODE), R(NODE), ' +

@@ -23,7 +23,7 @@ export interface InputRow {
 
 /** A row of column names in any language: only words, and not starting with a command. */
 const HEADING =
-  /^(?!\W*(?:print|performance|executereshard|balance|send|next|quit|exit|l?f|r)\b|\W*print)[^\d()[\]]*[,;|\t][^\d()[\]]*$/i;
+  /^(?!\W*(?:print|(?:get)?performance|executereshard|balance|send|next|quit|exit|l?f|r)\b|\W*print)[^\d()[\]]*[,;|\t][^\d()[\]]*$/i;
 /** The usual headings may be followed by an explanation, as in `Transactions (sender, receiver, amount)`. */
 const USUAL_HEADING = /^\W*(?:set|test)[^\d,;|\t]*[,;|\t]\W*(?:transaction|transfer|command)/i;
 const QUOTED_CELL = /(?<=[,;\t])"[^"]*(?:""[^"]*)*"(?=[,;\t]|$)/gm;

@@ -51,7 +51,7 @@ export const CLUSTER_PROMPT_COMMANDS: readonly PromptCommand[] = [
   },
   {
     name: 'performance',
-    aliases: ['perf', 'printperformance'],
+    aliases: ['perf', 'printperformance', 'getperformance'],
     usage: 'performance',
     description: "Show throughput, latency and every node's counters.",
     example: 'performance',
