@@ -45,3 +45,16 @@ for (const [language, ...command] of [
     expect(log!.kindOf('disk', 'flipped')).toBeGreaterThanOrEqual(0);
     expect(checks.flatMap(({ violations }) => violations.map(({ summary }) => summary))).toEqual([]);
   });
+
+for (const [style, expected] of [
+  ['UndoLog', 'pass'],
+  ['ForgetsUndo', 'fail'],
+] as const)
+  testWithPython(`an abort after a restart ends in ${expected} for ${style}`, async () => {
+    const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-abort-after-restart.yaml'));
+    const { checks, verdict } = checkInSimulation(
+      withNodeCommand(scenario, [PYTHON, join(FOLDER, 'undo_log.py'), style]),
+    );
+    const money = checks.find(({ checker }) => checker === 'money-conservation')!;
+    expect([verdict.verdict, money.verdict]).toEqual([expected, expected]);
+  });
