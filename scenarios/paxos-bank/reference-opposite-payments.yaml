@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two transfers go between the same two accounts in opposite directions. Neither may wait for the other while it holds a
-# lock, so both may be aborted. Neither may be half applied, and the accounts must be unlocked for the next transfer.
+# Two transfers go between the same two accounts in opposite directions. Neither may wait for the other
+# forever, so both may be aborted. Neither may be half applied, and the accounts must be unlocked for the next transfer.
 scenario: concurrent transfers in opposite directions
 system: paxos-bank
 nodes: {count: 6}

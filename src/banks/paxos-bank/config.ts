@@ -4,6 +4,8 @@ import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig } from '../common/cl
 export interface PaxosBankConfig extends ClusterBankConfig {
   /** Maximum number of accounts in one batch of a migration. Present only if the scenario sets it. */
   migrationBatch?: number;
+  /** How long a transfer waits for its locks. Present only if the scenario sets it. */
+  lockWaitMs?: number;
 }
 
 export const DEFAULT_MIGRATION_BATCH = 100;
@@ -15,6 +17,13 @@ export const PAXOS_BANK_CONFIG_SCHEMA = {
   ...CLUSTER_BANK_CONFIG_SCHEMA,
   properties: {
     ...CLUSTER_BANK_CONFIG_SCHEMA.properties,
+    lockWaitMs: {
+      description: 'How long a transfer waits for its locks, in milliseconds.',
+      type: 'integer',
+      minimum: 0,
+      maximum: 10_000,
+      default: 0,
+    },
     migrationBatch: {
       description: 'Maximum number of accounts in one batch of a migration.',
       type: 'integer',

@@ -8,8 +8,9 @@ import { createClusterLookup, createRequestValidator } from '../common/cluster/c
 import { createFinalReadHandlers } from '../common/cluster/final-read-handlers.js';
 import type { LogCommand } from '../common/paxos/accept-log.js';
 import type { TransactionStore } from '../common/paxos/participant.js';
-import { createTwoPhaseCommit } from '../common/paxos/two-phase-commit.js';
+import { type CrossClusterCommand, createTwoPhaseCommit } from '../common/paxos/two-phase-commit.js';
 import type { PaxosBankConfig } from './config.js';
+import { createLockWaits } from './lock-waits.js';
 import { checkMigrateRequest, type MigrateRequest, migrationCommandOf } from './migration/commands.js';
 import { createMigrationProtocol, type MigrationProtocol } from './migration/protocol.js';
 import { createMigratingStore } from './migration/store.js';
@@ -46,9 +47,15 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
     refuse: (command) => replyToWaiting(command, state.refuse(command)),
   };
   const { heartbeatMs, patienceMs, checkpointEvery } = config;
+  const { lockWaitMs = 0 } = config;
+  const lockWaits = createLockWaits(lockWaitMs, {
+    after: node.after,
+    isLocked: (account) => !log.areUnlocked([account]),
+    hasBegun: (tx) => log.isInProgress(tx) || outcome(tx) !== undefined,
+  });
   /** Undefined while the log recovers from disk. */
   let migration!: MigrationProtocol;
-  const { log, outcome, begin, handlers } = createTwoPhaseCommit(
+  const { log, outcome, begin, refuse, handlePrepare, handlers } = createTwoPhaseCommit(
     node,
     {
       clusters,
@@ -61,15 +68,25 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
     store,
     (commit) => {
       migration = createMigrationProtocol(node, config, accounts, state, commit);
-      return migration.extension;
+      return {
+        ...migration.extension,
+        admit: (command) => migration.extension.admit(command) && lockReceiver(command),
+      };
     },
   );
+
+  function lockReceiver(command: CrossClusterCommand): boolean {
+    const status = lockWaits.acquire(command.tx, accounts.keys(command), () => handlePrepare(command));
+    if (status === 'expired') refuse(command);
+    return status === 'ready';
+  }
 
   function replyToWaiting(command: LogCommand, result: Body): Body {
     const { tx, clusters } = command as TransferCommand;
     // A request may have waited here since before its account moved away. A participant has only half of the result.
     if (clusters?.[1] !== accounts.cluster) for (const request of waiting.get(tx) ?? []) reply(request, result);
     migration?.onResult(command, result);
+    lockWaits.wake();
     waiting.delete(tx);
     const reads = blockedReads;
     blockedReads = [];
@@ -116,6 +133,9 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
     if (moving !== undefined) return reply(request, errorBody('txnConflict', `account ${nameOf(moving)} is moving`));
     const pair = [accounts.cluster, migration.ownerOf(to)] as const;
     const clusters = pair[0] === pair[1] ? {} : { clusters: pair };
+    const locks = lockWaits.acquire(tx, accounts.keys({ tx, from, to, ...clusters }), () => transfer(request));
+    if (locks === 'expired') reply(request, errorBody('txnConflict', `an account stayed locked for ${lockWaitMs} ms`));
+    if (locks !== 'ready') return;
     waiting.set(tx, [...(waiting.get(tx) ?? []), request]);
     if (begin({ tx, from, to, amount, ...clusters })) return;
     waiting.delete(tx);

@@ -44,6 +44,7 @@ testSystem(paxosBank, {
   'few-payments-between-clusters': ['held-by-client', 'decision-told-once', 'old-lock-stolen'],
   'leaders-fall': ['promise-forgotten', 'gaps-passed-over', 'conflict-and-kept'],
   'clusters-apart': ['aborted-prepared-again'],
+  'lock-waits': ['funds-checked-before-wait'],
   'all-weather': ['sync-asked-again'],
   'migration-stale-client': ['source-keeps-account', 'version-reset', 'last-batch-lost'],
   'migration-lost-vote': ['write-while-frozen', 'served-before-commit', 'rollback-keeps-frozen'],
@@ -138,4 +139,24 @@ steps:
   - {client: c1, do: {transfer: {from: 1, to: 2, amount: 1}}}`;
   expect(simulate(text).verdict.verdict).toBe('pass');
   expect(() => simulate(`${text}\nlimits: {settle: 40s}`)).toThrow('can stay idle for 40000 ms');
+});
+
+test.each([
+  [0, 40, 'fail'],
+  [100, 40, '{result: applied}'],
+  [100, 150, 'fail'],
+])('with lockWaitMs %i, a transfer whose receiver is locked for %i ms ends as %s', (limit, lockedMs, outcome) => {
+  const { verdict, unmet } = simulate(`
+scenario: locked receiver
+system: paxos-bank
+seed: 1
+nodes: {count: 2}
+config: {clusters: 2, items: 20, lockWaitMs: ${limit}}
+steps:
+  - {until: settled}
+  - {fault: {delay: ${lockedMs}ms, only: {message: 2PC-PREPARE, from: n2}}}
+  - together:
+      - {client: c1, at: n2, do: {transfer: {from: 11, to: 2, amount: 1}}}
+      - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}, after: 10ms, expect: ${outcome}}`);
+  expect([verdict.verdict, unmet]).toEqual(['pass', []]);
 });

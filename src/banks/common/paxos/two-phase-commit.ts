@@ -15,7 +15,7 @@ export interface CrossClusterCommand extends LogCommand {
   clusters: readonly [coordinator: string, participant: string];
 }
 
-export interface TwoPhaseCommit<Result> extends Pick<CommitParticipant<Result>, 'log' | 'outcome'> {
+export interface TwoPhaseCommit<Result> extends Pick<CommitParticipant<Result>, 'log' | 'outcome' | 'refuse'> {
   /**
    * Starts a transaction on the serving leader, unless it is in progress. Returns false if one of its keys is locked.
    */
@@ -230,6 +230,7 @@ export function createTwoPhaseCommit<Result>(
     log,
     outcome,
     begin,
+    refuse,
     handlePrepare: (command) =>
       handlers['2PC-PREPARE']!({ src: otherLeaderOf(command), dest: node.id, body: { type: '2PC-PREPARE', command } }),
     abort(command) {

@@ -63,6 +63,19 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
       + reply(request, errorBody('txnConflict', 'another transfer has locked an account'));`,
     kills: ['exactly-once/ghost'],
   },
+  'funds-checked-before-wait': {
+    bug: 'a transfer checks the funds before it waits for its locks, so it spends money that the holder has spent',
+    diff: `
+      src/banks/paxos-bank/node.ts
+      - const { lockWaitMs = 0 } = config;
+      + const { lockWaitMs = 100 } = config;
+      + const funded = new Set<string>();
+      + store.isAllowed = (command) => funded.has(command.tx) || state.isAllowed(command);
+
+      + if (locks === 'waiting' && accounts.read(from).balance >= amount) funded.add(tx);
+        if (locks !== 'ready') return;`,
+    kills: ['money-conservation/overdraft', 'protocol/malformed'],
+  },
   'read-unconfirmed': {
     bug: 'a leader serves linearizable reads without confirming its leadership, so a deposed leader returns a stale balance',
     diff: `
