@@ -1,5 +1,5 @@
 import { digestRun } from '../src/engine/explore/determinism.js';
-import { generateWithIngredients } from '../src/engine/explore/generate/generate.js';
+import { generateWithIngredients } from '../src/engine/explore/generate/plans.js';
 import type { GeneratorInputs } from '../src/engine/explore/scenario-source.js';
 import { createSeedTally, listViolatedRules, mergeTally } from '../src/engine/explore/tally.js';
 import { runFirstSeed, type SeedBatchResult } from '../src/engine/explore/try-seeds.js';

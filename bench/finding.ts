@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { resolveSystemArgument } from '../src/app/system-argument.js';
 import { SYSTEMS } from '../src/engine/catalog/registry.js';
 import { explore } from '../src/engine/explore/explore.js';
-import { generateWithIngredients } from '../src/engine/explore/generate/generate.js';
+import { generateWithIngredients } from '../src/engine/explore/generate/plans.js';
 import { createPilotScenario, searchSetupsOf } from '../src/engine/explore/generate/setups.js';
 import { measureNodes } from '../src/engine/explore/measure-nodes.js';
 import { listViolatedRules } from '../src/engine/explore/tally.js';

@@ -29,7 +29,7 @@ export const SLOW_TESTS = [
   'src/cli/commands/{bench,check,conform,explore,init,selftest,shell,worker}',
   'src/app/distributed/{conformance/run-recording,job/admit-job}',
   'src/engine/explore/{explore,hosting,pilot-runs,generate/generate,shrink/shrink,shrink/slice-search}',
-  'src/engine/explore/{generate/themes,shrink/classify-operations}',
+  'src/engine/explore/{generate/exclusive-outages,shrink/classify-operations}',
   'src/history/{happens-before,import/malformed-logs,io/read,json/body-shape,traffic/conversation}',
   'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/{diagram,pictures/picture}',

@@ -1,7 +1,7 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
-import { generateScenario } from '../../engine/explore/generate/generate.js';
 import { measureProfile } from '../../engine/explore/generate/pilot.js';
+import { generateScenario } from '../../engine/explore/generate/plans.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { checkInSimulation } from '../../engine/run/simulate.js';

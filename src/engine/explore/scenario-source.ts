@@ -1,6 +1,7 @@
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { generateScenario, type ScenarioSpace } from './generate/generate.js';
+import type { ScenarioSpace } from './generate/generate.js';
+import { generateScenario } from './generate/plans.js';
 
 /** What a generator needs besides its pilot scenario. It is plain JSON, and names no program. */
 export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;

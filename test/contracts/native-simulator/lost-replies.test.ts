@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { generateScenario } from '../../../src/engine/explore/generate/generate.js';
 import { measureMemberProfile } from '../../../src/engine/explore/generate/member-pilot.js';
+import { generateScenario } from '../../../src/engine/explore/generate/plans.js';
 import { assumeMemberProfile } from '../../../src/engine/explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../../src/engine/explore/generate/setups.js';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';

@@ -118,7 +118,6 @@ export function fitProfileToOperations(
       episodes: [1, 2],
       hasCheapTime: false,
       contentionOperations: count,
-      waves: { first: 3, every: 4, everyWithLeader: 8 },
       minLimitsMs: {
         timeout,
         patience: Math.max(shape.patienceMs!, timeout),

@@ -7,8 +7,9 @@ import { conditionsOf } from '../../scenario/conditions.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { formatScenarioYaml } from '../shrink/yaml-writer.js';
 import { tallyRun } from '../tally.js';
-import { generateScenario, type ScenarioSpace } from './generate.js';
+import type { ScenarioSpace } from './generate.js';
 import { measureProfile } from './pilot.js';
+import { generateScenario } from './plans.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 
 function searchSpaceOf(system: System, mutant?: string): ScenarioSpace {

@@ -2,23 +2,18 @@ import { faultKindOfEntry } from '../../../history/fault-kinds.js';
 import { rolesOf } from '../../../history/groups.js';
 import { traitsOf } from '../../../history/traits.js';
 import { BUSIEST } from '../../../runtime/faults/dynamic-targets.js';
-import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { createDraws, toDuration } from './draws.js';
-import { listServingNodes } from './fault-entries.js';
+import { CRASHES_IN_STALLS, describeLongStalls, EXCLUSIVE_OUTAGES } from './exclusive-outages.js';
 import { type FaultChoice, isAllowedFault, permissionsOf, spareMembers } from './fault-model.js';
-import { chooseIncidentRate, drawIncident } from './incidents.js';
-import { type FaultContext, type FaultEntry, isNonEmpty } from './ingredient.js';
+import { type FaultContext, type FaultEntry, type Incident, isNonEmpty } from './ingredient.js';
 import { drawLargeAmounts, drawWorkload, hasFinalRead, restrictSerialOperations, thinkTimeFor } from './load.js';
-import { addOperations, hasOperator, type Storm } from './operations.js';
-import { drawPrelude, type Prelude } from './preludes.js';
 import { isFragile, type SystemProfile } from './profile.js';
-import { CONTENTION_OPERATIONS, type SeedInterval } from './run-shape.js';
+import { CONTENTION_OPERATIONS } from './run-shape.js';
 import { CHECKS_FOR_SILENT_FOLLOWERS, deriveScenario } from './setups.js';
-import { drawLaterStorms, drawStorm, type StormContext } from './storms.js';
-import { CRASHES_IN_STALLS, describeLongStalls, THEMES } from './themes.js';
+import { drawStorms, type StormContext } from './storms.js';
 import { choosePatience, drawStormLength, drawTimeScale } from './time-scales.js';
 import { arrangeInWaves } from './waves.js';
 
@@ -31,56 +26,16 @@ export interface ScenarioSpace {
   faults?: FaultChoice;
 }
 
-/** Generates the scenario of a seed. */
-export function generateScenario(space: ScenarioSpace, seed: number): Scenario {
-  return generateWithIngredients(space, seed).scenario;
-}
-
 export interface GeneratedScenario {
   scenario: Scenario;
   /** The names of its ingredients, of which the title may list only some. */
   ingredients: string[];
 }
 
-export function generateWithIngredients(space: ScenarioSpace, seed: number): GeneratedScenario {
-  const isCalm = isContentionSeed(space, seed) || hasWaves(space, seed);
-  return isCalm && findIncident(space, seed, drawBasics(space, seed).fromStartup) === undefined
-    ? { scenario: generateContention(space, seed), ingredients: ['concurrent requests'] }
-    : generateStorm(space, seed);
-}
+export type RunBasis = ReturnType<typeof drawRunBasis>;
 
-function isContentionSeed(space: ScenarioSpace, seed: number): boolean {
-  const { contention } = space.profile.shape;
-  return 'share' in contention
-    ? createDraws(seed, 'contention').chance(contention.share)
-    : isInInterval(space, contention, seed);
-}
-
-function hasWaves(space: ScenarioSpace, seed: number): boolean {
-  const { waves } = space.profile.shape;
-  return waves !== undefined && isInInterval(space, waves, seed) && drawDeployment(space, seed).clients !== 1;
-}
-
-function isInInterval(space: ScenarioSpace, interval: SeedInterval, seed: number): boolean {
-  return (seed - interval.first) % (isLeaderCluster(space) ? interval.everyWithLeader : interval.every) === 0;
-}
-
-function isLeaderCluster({ pilot, profile }: ScenarioSpace): boolean {
-  return 'lead' in profile.events && pilot.nodes.length > 2;
-}
-
-/** Returns the incident of a seed that is due for one. */
-function findIncident(space: ScenarioSpace, seed: number, context: FaultContext): Prelude | undefined {
-  const interval = space.profile.shape.incidentIntervals?.[chooseIncidentRate(context, isLeaderCluster(space))];
-  // The first seeds are left to the bugs that need less.
-  if (interval === undefined || seed <= interval || seed % interval !== 1) return undefined;
-  const others = Object.values(nameMembersByGroup(space.pilot.definition.cluster?.members));
-  const groups = [listServingNodes(context), ...others];
-  return drawIncident({ ...context, groups, draw: createDraws(seed, 'incident') }, (seed - 1) / interval - 1);
-}
-
-/** Draws all of a run but its faults. */
-function drawBasics(space: ScenarioSpace, seed: number) {
+/** Draws what the plans of a seed have in common. */
+export function drawRunBasis(space: ScenarioSpace, seed: number) {
   const { pilot, profile } = space;
   const draw = createDraws(seed, 'plan');
   const setup = drawSetup(space, seed);
@@ -89,44 +44,42 @@ function drawBasics(space: ScenarioSpace, seed: number) {
   const workload = restrictSerialOperations(load, setup, true);
   const meanDelay = profile.maxDelayMs * Math.min(1, scale / profile.scaleMs) * draw.pick(DELAYS);
   const length = drawStormLength(draw, scale, profile);
-  const fromStartup: FaultContext = {
+  const context: FaultContext = {
     ...describeParticipants(space, setup, workload.clients),
     ...{ draw, scale, hop: meanDelay + HANDLING_MS, profile, sparseness: 1 },
     ...{ earliest: 0, start: profile.startupMs, end: profile.startupMs + length },
   };
-  return { setup, workload, meanDelay, length, fromStartup };
+  const isLeaderCluster = 'lead' in profile.events && pilot.nodes.length > 2;
+  return { ...space, seed, setup, workload, meanDelay, length, context, isLeaderCluster };
 }
 
-/** Generates a run with faults: a prelude, storms of short faults or both, and then the calm phase. */
-export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScenario {
-  const { pilot, profile } = space;
-  const { hasBaseDelay, hasPreludes, stallShare = 0, longStallShare = 0 } = profile.shape;
-  const { setup, workload, meanDelay, length, fromStartup } = drawBasics(space, seed);
-  const { draw, scale } = fromStartup;
-  const drawn = hasPreludes
-    ? drawPrelude({ ...fromStartup, draw: createDraws(seed, 'prelude') })
-    : findIncident(space, seed, fromStartup);
-  const prelude = drawn?.faults.every((fault) => isAllowedFault(fault, fromStartup)) ? drawn : undefined;
-  const hasLongStalls =
-    !prelude?.isAlone &&
-    fromStartup.allows('crash') &&
-    fromStartup.allows('pause') &&
-    createDraws(seed, 'long stalls').chance(longStallShare);
+export function generateIncident(run: RunBasis, incident: Incident | undefined): GeneratedScenario | undefined {
+  const isAllowed = incident?.faults.every((fault) => isAllowedFault(fault, run.context));
+  return isAllowed ? generateWithFaults(run, { incident }) : undefined;
+}
+
+/** Generates an incident, storms or both, and then the calm phase. A short run has only one storm. */
+export function generateWithFaults(
+  run: RunBasis,
+  { incident, isShort, wantsLongStalls }: { incident?: Incident; isShort?: boolean; wantsLongStalls?: boolean } = {},
+): GeneratedScenario {
+  const { pilot, profile, seed, setup, workload, meanDelay, length } = run;
+  const { subject } = profile.shape;
+  const { draw, scale, allows } = run.context;
+  const hasLongStalls = wantsLongStalls && allows('crash') && allows('pause');
   const context: StormContext = {
-    ...fromStartup,
-    ...(prelude && { earliest: prelude.end, start: prelude.end, end: prelude.end + length / 2 }),
+    ...run.context,
+    ...(incident && { earliest: incident.end, start: incident.end, end: incident.end + length / 2 }),
     ...(hasLongStalls
-      ? { themes: [CRASHES_IN_STALLS], themeShare: 1 }
-      : { themes: THEMES, themeShare: prelude ? 0 : chooseThemeShare(profile) }),
+      ? { exclusives: [CRASHES_IN_STALLS], exclusiveShare: 1 }
+      : { exclusives: EXCLUSIVE_OUTAGES, exclusiveShare: incident ? 0 : chooseExclusiveShare(profile) }),
   };
-  const storms = prelude?.isAlone ? [] : drawStorms(space, context, seed);
-  const periods = [prelude ?? [], storms].flat().flatMap((part) => part.periods);
+  const storms = incident?.isAlone ? [] : drawStorms(context, seed, isShort);
+  const parts = [incident ?? [], storms].flat();
+  const periods = parts.flatMap((part) => part.periods);
   const ends = storms.map(({ end }) => end);
-  const duration = (ends.pop() ?? prelude!.end) + chooseRecoveryMs(space, scale);
-  const drawnFaults = [prelude ?? [], storms]
-    .flat()
-    .flatMap((part) => part.faults)
-    .flatMap((fault) => spareMembers(fault, context));
+  const duration = (ends.pop() ?? incident!.end) + chooseRecoveryMs(run, scale);
+  const drawnFaults = parts.flatMap((part) => part.faults).flatMap((fault) => spareMembers(fault, context));
   const faults = profile.shape.episodes ? drawnFaults.filter((fault) => beginsBefore(fault, duration)) : drawnFaults;
   const timing =
     profile.shape.episodes && storms.length > 0
@@ -135,35 +88,26 @@ export function generateStorm(space: ScenarioSpace, seed: number): GeneratedScen
   // Only a patient client can show a missing reply, but it would spend the whole run waiting for a request that was lost.
   const isPatient = profile.failoverMessages.length === 0 && !faults.some(mayLoseRequests) && draw.chance(0.8);
   const timeout = isPatient ? undefined : Math.max(scale, profile.scaleMs) * draw.pick([2, 4]);
-  const names = [...new Set([...(prelude ? [prelude.name] : []), ...storms.flatMap((storm) => storm.names)])];
+  const names = [...new Set([...(incident ? [incident.name] : []), ...storms.flatMap((storm) => storm.names)])];
   // Reads alone would not show that updates never work again. Serial operations need the calm phase that they have.
-  const calm = prelude?.mayBlockUpdates && setup.serialOperations === undefined ? 'all' : workload.calm;
+  const calm = incident?.mayBlockUpdates && setup.serialOperations === undefined ? 'all' : workload.calm;
   const scenario = deriveScenario(pilot, setup.nodes, {
     scenario: `${formatDeployment(pilot, setup)} with ${formatIngredients(names)}`,
     seed,
     config: setup.config,
     workload: { ...workload, calm, ...timing, ...(periods.length > 0 && { periods }) },
-    ...(hasBaseDelay && { network: { delay: { exponential: toDuration(meanDelay) } } }),
+    ...(subject === 'nodes' && { network: { delay: { exponential: toDuration(meanDelay) } } }),
     ...(faults.length > 0 && { faults }),
-    ...(createDraws(seed, 'stalls').chance(stallShare) && { stalls: 'random' }),
+    ...(subject === 'simulatedMembers' && createDraws(seed, 'stalls').chance(0.1) && { stalls: 'random' }),
     ...(hasLongStalls && { stalls: describeLongStalls(context) }),
-    ...chooseRequirements(space, duration, timeout, prelude?.backoffMs),
+    ...chooseRequirements(run, duration, timeout, incident?.backoffMs),
   });
   return { scenario, ingredients: names };
 }
 
-function drawStorms(space: ScenarioSpace, context: StormContext, seed: number): Storm[] {
-  const { shortRuns } = space.profile.shape;
-  const first = drawStorm(context, (purpose) => createDraws(seed, purpose));
-  const isShort = shortRuns !== undefined && isInInterval(space, shortRuns, seed);
-  const later =
-    !isShort && (first.faults.length > 0 || hasOperator(context)) ? drawLaterStorms(context, first.end, seed) : [];
-  return addOperations([first, ...later], context, seed);
-}
-
-/** On nodes that fail over, themes have found fewer planted bugs per CPU second than the usual outages. */
-function chooseThemeShare({ shape, failoverMessages }: SystemProfile): number {
-  return failoverMessages.length > 0 ? shape.themeShare / 3 : shape.themeShare;
+/** On nodes that fail over, exclusive outages have found fewer planted bugs per CPU second than the others. */
+function chooseExclusiveShare({ shape, failoverMessages }: SystemProfile): number {
+  return failoverMessages.length > 0 ? shape.exclusiveShare / 3 : shape.exclusiveShare;
 }
 
 /** The later faults of an ingredient may fall after the end of its storm. */
@@ -196,11 +140,10 @@ function mayLoseRequests(fault: FaultEntry): boolean {
  * Generates a short run without faults, in which every node handles several requests at once. Goroutines race only within
  * the few milliseconds of a stall, and the other scenarios spread their operations over many failovers.
  */
-function generateContention(space: ScenarioSpace, seed: number): Scenario {
-  const { pilot, profile } = space;
-  const isInWaves = hasWaves(space, seed);
+export function generateContention(run: RunBasis, isInWaves: boolean): GeneratedScenario {
+  const { pilot, profile, seed } = run;
   // Large amounts would empty the accounts at once, and leave no transfers for later waves or a snapshot's markers.
-  const setup = isInWaves || pilot.definition.spec.snapshots ? drawDeployment(space, seed) : drawSetup(space, seed);
+  const setup = isInWaves || pilot.definition.spec.snapshots ? drawDeployment(run, seed) : run.setup;
   const draw = createDraws(seed, 'concurrent requests');
   const { startupMs, scaleMs, failoverMessages } = profile;
   // Nodes with a leader may need several elections before they serve a request. Others may have periodic work.
@@ -212,9 +155,9 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
   // Transfers must go on while slow markers travel, so clients neither finish early nor queue at the initiator's console.
   const hasSlowMarkers = pilot.definition.spec.snapshots !== undefined && profile.shape.minLimitsMs !== undefined;
   const think = thinkTimeFor(hasSlowMarkers ? scaleMs / 4 : (workload.clients * duration) / operations);
-  const { nodes, allows } = describeParticipants(space, setup, clients);
+  const { nodes, allows } = run.context;
   const slowPair = nodes.length > 2 && allows('delay') ? draw.sample(nodes, 2) : [];
-  return deriveScenario(pilot, setup.nodes, {
+  const scenario = deriveScenario(pilot, setup.nodes, {
     scenario: `${formatDeployment(pilot, setup)} with concurrent requests${isInWaves ? ' in waves' : ''}`,
     seed,
     config: setup.config,
@@ -223,9 +166,10 @@ function generateContention(space: ScenarioSpace, seed: number): Scenario {
       workload.clients > 1 &&
       arrangeInWaves(workload, { ...pilot, nodes: nodes.slice(0, setup.nodes) }, scaleMs, slowPair)),
     network: { delay: { exponential: '1ms' } },
-    ...(profile.shape.stallShare !== undefined && { stalls: 'random' }),
-    ...chooseRequirements(space, duration),
+    ...(profile.shape.subject === 'simulatedMembers' && { stalls: 'random' }),
+    ...chooseRequirements(run, duration),
   });
+  return { scenario, ingredients: ['concurrent requests'] };
 }
 
 function drawSetup(space: ScenarioSpace, seed: number): SearchSetup {
@@ -290,7 +234,8 @@ export function chooseRequirements(
   const raised = Object.entries(profile.shape.minLimitsMs ?? {})
     .filter(([name, ms]) => ms * 1e6 > (parseDuration(stated?.[name as keyof typeof stated]) ?? 0))
     .map(([name, ms]) => [name, toDuration(ms)]);
-  if (!profile.shape.scalesTimeouts) {
+  // Timeouts that follow the time scale would make a run of members much longer.
+  if (profile.shape.subject !== 'nodes') {
     const limits = { patience, ...stated, ...Object.fromEntries(raised) };
     if (backoffMs > 0) limits.patience = `${Math.ceil(parseDuration(limits.patience)! / 1e9 + backoffMs / 1000)}s`;
     const hasJobQueue = profile.requests?.some(({ waitsForJob }) => waitsForJob);

@@ -5,6 +5,9 @@ import type { SystemProfile } from './profile.js';
 /** An entry of a scenario's `faults`. */
 export type FaultEntry = Readonly<Record<string, unknown>>;
 
+/** An entry of a workload's `periods`. */
+export type PeriodEntry = Readonly<Record<string, unknown>>;
+
 /** What a generated scenario may do to a system. */
 export interface FaultPermissions {
   /** Returns whether a correct system must keep all its guarantees under this kind of fault. */
@@ -49,7 +52,7 @@ export interface FaultContext extends FaultPermissions {
   profile: SystemProfile;
 }
 
-/** One way to disturb a system. A generated scenario combines a few of them. */
+/** One way to disturb a system. A storm combines a few of them. */
 export interface Ingredient {
   /** It appears in the scenario's title. */
   name: string;
@@ -61,6 +64,23 @@ export interface Ingredient {
   needs?: readonly FaultKind[];
   applies?(context: FaultContext): boolean;
   create(context: FaultContext): FaultEntry[];
+  /** For an exclusive outage, returns the load that goes with its faults. It replaces the storm's bursts. */
+  drawLoad?(context: FaultContext, faults: readonly FaultEntry[]): PeriodEntry[];
+}
+
+/** One thing that happens to a healthy system, with the load that goes with it. */
+export interface Incident {
+  name: string;
+  /** When it is over, in ms from the start of the workload. */
+  end: number;
+  faults: FaultEntry[];
+  periods: PeriodEntry[];
+  /** No storm follows it, because a restart would repair its damage before the final reads. */
+  isAlone?: boolean;
+  /** It may leave a member that serves only reads, such as one that stays with a demoted primary. */
+  mayBlockUpdates?: boolean;
+  /** How much longer than usual a correct system may take to recover from it. */
+  backoffMs?: number;
 }
 
 /** Picks a name from a profile's counts. Frequent names are picked less often, because every run exercises them anyway. */

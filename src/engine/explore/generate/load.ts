@@ -4,11 +4,8 @@ import { sum } from '../../../support/numbers.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type Draws, toDuration } from './draws.js';
-import type { FaultContext, FaultEntry } from './ingredient.js';
+import type { FaultContext, FaultEntry, PeriodEntry } from './ingredient.js';
 import type { SystemProfile } from './profile.js';
-
-/** An entry of a workload's `periods`. */
-export type PeriodEntry = Readonly<Record<string, unknown>>;
 
 /** Nodes that reject most requests, as followers may, get up to this many times as many. */
 const MAX_EXTRA_LOAD = 3;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { openSystemFile } from '../../run/open-system.js';
-import { generateScenario } from './generate.js';
+import { generateScenario } from './plans.js';
 import { assumeMemberProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 

@@ -4,8 +4,8 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { FaultChoice } from './fault-model.js';
-import { generateScenario } from './generate.js';
 import type { FaultEntry } from './ingredient.js';
+import { generateScenario } from './plans.js';
 import { assumeMemberProfile, type OperatorProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 

@@ -3,8 +3,7 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { createDraws, toDuration } from './draws.js';
 import { cut, cutOff, drawTimes, hasPeers, listServingNodes, restart } from './fault-entries.js';
 import { isAllowedFault, labelFaultKinds } from './fault-model.js';
-import type { FaultContext, FaultEntry } from './ingredient.js';
-import type { PeriodEntry } from './load.js';
+import type { FaultContext, FaultEntry, PeriodEntry } from './ingredient.js';
 
 /**
  * Adds what an operator does to the storms of a run. It has draws of its own, so the other faults of a seed do not depend on

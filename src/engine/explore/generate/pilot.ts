@@ -8,7 +8,7 @@ import { extractOperations } from '../shrink/freeze.js';
 import { withSources } from '../shrink/sources.js';
 import { toDuration } from './draws.js';
 import { type FaultChoice, selectFaultKinds } from './fault-model.js';
-import { findLeadership, generateStorm } from './generate.js';
+import { drawRunBasis, findLeadership, generateWithFaults } from './generate.js';
 import {
   countTriggers,
   findCommonFeatures,
@@ -107,10 +107,9 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
-  const plain = { ...scaled, shape: { ...scaled.shape, hasPreludes: false, themeShare: 0 } };
-  const storms = STORM_SEEDS.map(
-    (seed) => observe(generateStorm({ pilot, setups, profile: plain, faults }, seed).scenario, { isStorm: true }).log,
-  );
+  const plain = { ...scaled, shape: { ...scaled.shape, exclusiveShare: 0 } };
+  const bases = STORM_SEEDS.map((seed) => drawRunBasis({ pilot, setups, profile: plain, faults }, seed));
+  const storms = bases.map((run) => observe(generateWithFaults(run).scenario, { isStorm: true }).log);
   const stormy = countTriggers(storms);
   return {
     ...scaled,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { whyConfigUntrusted } from '../../run/members/foreign-config.js';
 import { openSystemFile } from '../../run/open-system.js';
-import { generateScenario } from './generate.js';
+import { generateScenario } from './plans.js';
 import { assumeMemberProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 

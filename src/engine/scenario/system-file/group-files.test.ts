@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { findMissingServer } from '../../../runtime/members/requirements.js';
 import { maskSecrets } from '../../../support/redact.js';
 import { spareMembers } from '../../explore/generate/fault-model.js';
-import { generateScenario } from '../../explore/generate/generate.js';
+import { generateScenario } from '../../explore/generate/plans.js';
 import { assumeMemberProfile } from '../../explore/generate/profile.js';
 import { createPilotScenario, searchSetupsOf } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';

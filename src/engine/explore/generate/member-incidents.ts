@@ -1,50 +1,46 @@
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
-import { toDuration } from './draws.js';
-import { cut, listCallers, listDependencies, resetConnectionsOf } from './fault-entries.js';
-import type { FaultContext, FaultEntry } from './ingredient.js';
-import { lullAt, type PeriodEntry, spreadOperations } from './load.js';
-import type { Prelude } from './preludes.js';
-import type { IncidentRate } from './run-shape.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
+import { createDraws, toDuration } from './draws.js';
+import { cut, listCallers, listDependencies, listServingNodes, resetConnectionsOf } from './fault-entries.js';
+import type { RunBasis } from './generate.js';
+import type { FaultContext, FaultEntry, Incident, PeriodEntry } from './ingredient.js';
+import { lullAt, spreadOperations } from './load.js';
 
 /**
- * An incident is a prelude of members that no storm follows: one thing happens to a healthy system, such as a deploy or a long
- * outage of its database, and the clients then go on for a while. A storm would soon restart the worker that is stuck.
- *
  * A search of members has only dozens of seeds, so incidents and their targets take turns instead of being drawn.
  * A server is a member to which others connect, and a caller one that connects. Peers are both.
  */
 
-export interface IncidentContext extends FaultContext {
+/** An incident's faults begin at `start`. */
+interface Turn extends FaultContext {
   /** The members of each group. Those that serve clients count as one. */
   groups: readonly (readonly string[])[];
+  /** How often the incident has had its turn. */
+  round: number;
 }
 
-/** `round` counts how often the incident has had its turn. Its faults begin at `start`. */
-type Turn = IncidentContext & { round: number };
-
 /** Returns undefined if the system has no member that may get its faults. */
-type Incident = (turn: Turn) => Prelude | undefined;
+type IncidentKind = (turn: Turn) => Incident | undefined;
 
 /** No storm has these kinds. */
 const INCIDENT_KINDS: readonly FaultKind[] = ['restart', 'failover', 'drop-connections'];
 
 /** Incidents find the bugs of services that rely on other servers, and storms those of consensus protocols. */
-export function chooseIncidentRate(context: FaultContext, isLeaderCluster: boolean): IncidentRate {
+export function favoursIncidents(context: FaultContext, isLeaderCluster: boolean): boolean {
   const { backends, isRequested } = context;
-  if (INCIDENT_KINDS.some(isRequested)) return 'high';
-  if (backends.length === 0) return isLeaderCluster ? 'low' : 'medium';
   // Members that never connect to each other have elected their leader with a lock on a backend.
   const hasPeerTraffic = listDependencies(context).some((pair) => !pair.some((member) => backends.includes(member)));
-  return isLeaderCluster && hasPeerTraffic ? 'low' : 'high';
+  return INCIDENT_KINDS.some(isRequested) || (backends.length > 0 && !(isLeaderCluster && hasPeerTraffic));
 }
 
 /** Returns the nth incident of a search, counted from 0. */
-export function drawIncident(base: IncidentContext, nth: number): Prelude | undefined {
-  const { draw, scale } = base;
-  const context = { ...base, start: base.start + scale * draw.between(1.5, 2.5) };
+export function drawMemberIncident({ context: base, pilot, seed }: RunBasis, nth: number): Incident | undefined {
+  const [draw, { scale }] = [createDraws(seed, 'incident'), base];
+  const groups = [listServingNodes(base), ...Object.values(nameMembersByGroup(pilot.definition.cluster?.members))];
+  const context = { ...base, draw, groups, start: base.start + scale * draw.between(1.5, 2.5) };
   const possible = ROTATION.filter((create) => create({ ...context, round: 0 }) !== undefined);
   const [create, cycles] = [possible[nth % possible.length], Math.floor(nth / possible.length)];
-  const countIn = (incidents: Incident[]) => incidents.filter((other) => other === create).length;
+  const countIn = (incidents: IncidentKind[]) => incidents.filter((other) => other === create).length;
   const round = cycles * countIn(possible) + countIn(possible.slice(0, nth % possible.length));
   const incident = create?.({ ...context, round });
   if (incident === undefined) return undefined;
@@ -58,7 +54,7 @@ const MAX_TAIL_MS = 30_000;
 const TAIL_OPERATIONS = 24;
 
 /** Outlasts the retry limits of callers, whose connections are refused meanwhile. */
-const stopServerForLong: Incident = (turn) =>
+const stopServerForLong: IncidentKind = (turn) =>
   createLongOutage(turn, 'a long outage of a server', (length) => {
     const group = takeTurns(turn, groupMembers(turn, listTargets(turn, 'crash', listServers(turn))));
     // Among peers, one must be left to miss the others.
@@ -68,7 +64,7 @@ const stopServerForLong: Incident = (turn) =>
   });
 
 /** Callers get no error, so only their own timeouts tell them. */
-const silenceServerForLong: Incident = (turn) =>
+const silenceServerForLong: IncidentKind = (turn) =>
   createLongOutage(turn, 'a long silence of a server', (length) => {
     const servers = listServers(turn);
     const [cutOff, paused] = [listTargets(turn, 'partition', servers), listTargets(turn, 'pause', servers)];
@@ -78,7 +74,7 @@ const silenceServerForLong: Incident = (turn) =>
   });
 
 /** Its leases and claims expire, others take over its work, and then it returns. */
-const stopCallerForLong: Incident = (turn) =>
+const stopCallerForLong: IncidentKind = (turn) =>
   createLongOutage(turn, 'a long outage of a caller', (length) => {
     const listFor = (kind: FaultKind) => listTargets(turn, kind, listCallingMembers(turn));
     const kinds = (['pause', 'partition', 'pause', 'crash'] as const).filter((kind) => listFor(kind).length > 0);
@@ -122,7 +118,7 @@ function createLongOutage(turn: Turn, name: string, createFault: (length: number
 }
 
 /** Callers must reconnect several times, also while they are still restoring their subscriptions after the last time. */
-const interruptServer: Incident = (turn) => {
+const interruptServer: IncidentKind = (turn) => {
   const { draw, scale } = turn;
   const servers = takeTurns(turn, groupMembers(turn, listTargets(turn, 'crash', listServers(turn))));
   if (servers === undefined || servers.length === turn.nodes.length || !mayLoseConnections(turn)) return undefined;
@@ -142,7 +138,7 @@ const interruptServer: Incident = (turn) => {
 };
 
 /** Each member must finish or hand back the work that it has, and that which arrives while it stops. */
-const restartSingly: Incident = (turn) => {
+const restartSingly: IncidentKind = (turn) => {
   const { draw, scale } = turn;
   const all = listTargets(turn, 'restart', turn.nodes);
   // Other incidents restart the servers of a service.
@@ -155,7 +151,7 @@ const restartSingly: Incident = (turn) => {
   });
 };
 
-const restartInTurn: Incident = (turn) => {
+const restartInTurn: IncidentKind = (turn) => {
   const { draw, scale } = turn;
   const group = takeTurns(turn, groupMembers(turn, listTargets(turn, 'restart', turn.nodes)));
   if (group === undefined) return undefined;
@@ -166,7 +162,7 @@ const restartInTurn: Incident = (turn) => {
 };
 
 /** There is only one, because a second could lead back to the server that a caller has never left. */
-const failOver: Incident = (turn) => {
+const failOver: IncidentKind = (turn) => {
   const { draw, start, scale, round, profile, allows } = turn;
   const group = takeTurns({ ...turn, round: round >> 1 }, profile.operator?.failoverGroups ?? []);
   if (group === undefined || !allows('failover')) return undefined;
@@ -188,7 +184,7 @@ const failOver: Incident = (turn) => {
 };
 
 /** A caller that only waits, for a job or for a reply, learns nothing unless it has a timeout or a heartbeat. */
-const dropConnections: Incident = (turn) => {
+const dropConnections: IncidentKind = (turn) => {
   const { draw, start, round, isRequested } = turn;
   const servers = listTargets(turn, 'drop-connections', listServers(turn));
   if (servers.length === 0 || listDependencies(turn).length === 0 || !turn.profile.shape.hasCheapTime) return undefined;
@@ -209,7 +205,7 @@ const dropConnections: Incident = (turn) => {
   };
 };
 
-const ROTATION: readonly Incident[] = [
+const ROTATION: readonly IncidentKind[] = [
   stopServerForLong,
   restartSingly,
   dropConnections,
@@ -229,9 +225,9 @@ function repeatUnderLoad(
   name: string,
   count: number,
   create: (at: number, index: number) => { faults: FaultEntry[]; length: number },
-): Prelude {
+): Incident {
   const { draw, start, scale, allows } = turn;
-  const incident: Prelude = { name, end: start, faults: [], periods: [] };
+  const incident: Incident = { name, end: start, faults: [], periods: [] };
   // A worker's polls count from its start, so similar gaps would always find it in the same phase.
   for (let index = 0, at = start; index < count; index++, at = incident.end + scale * draw.between(0.7, 3.5)) {
     const { faults, length } = create(at, index);

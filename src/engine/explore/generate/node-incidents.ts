@@ -1,34 +1,21 @@
 import { toDuration } from './draws.js';
 import { cut, cutOff, drawReaction, hasPeers, restart } from './fault-entries.js';
-import { type FaultContext, type FaultEntry, isNonEmpty } from './ingredient.js';
-import { burstAt, type PeriodEntry, spreadOperations, thinkTimeFor } from './load.js';
+import { type FaultContext, type FaultEntry, type Incident, isNonEmpty } from './ingredient.js';
+import { burstAt, spreadOperations, thinkTimeFor } from './load.js';
 import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
 
-/** What happens before a run's ordinary faults, to take the nodes to a state that a short, small run never reaches. */
-export interface Prelude {
-  name: string;
-  /** When it is over, in ms from the start of the workload. */
-  end: number;
-  faults: FaultEntry[];
-  periods: PeriodEntry[];
-  /** No storm follows it, because a restart would repair its damage before the final reads. */
-  isAlone?: boolean;
-  /** It may leave a member that serves only reads, such as one that stays with a demoted primary. */
-  mayBlockUpdates?: boolean;
-  /** How much longer than usual a correct system may take to recover from it. */
-  backoffMs?: number;
-}
+/** These incidents take nodes to a state that a short, small run never reaches. */
 
 const HEAVY_LOAD_SHARE = 0.07;
 /** A rare outage may cost this many budgets. With more, an isolated node would exceed its quota of messages. */
 const MAX_OVERSPENDING = 6;
 const LONG_OUTAGE_SHARES = { min: 0.06, max: 0.2 };
 const SHARE_OF_LONG_OUTAGES_ALONE = 0.3;
-/** Nodes that fail over have more to fear from the storms that this prelude displaces. */
+/** Nodes that fail over have more to fear from the storms that this incident displaces. */
 const LOADED_OUTAGE_SHARES = { withFailover: 0.03, otherwise: 0.08 };
 
-/** Most seeds get no prelude, because one costs as much as several ordinary runs. */
-export function drawPrelude(context: FaultContext): Prelude | undefined {
+/** Most seeds get no incident, because one costs as much as several ordinary runs. */
+export function drawNodeIncident(context: FaultContext): Incident | undefined {
   const { draw, profile } = context;
   if (draw.chance(HEAVY_LOAD_SHARE)) return createHeavyLoad(context);
   const { min, max } = LONG_OUTAGE_SHARES;
@@ -44,7 +31,7 @@ export function drawPrelude(context: FaultContext): Prelude | undefined {
 }
 
 /** Overflows what the others keep for a node that is away, such as a buffer of messages to resend. */
-function createLoadedOutage(context: FaultContext): Prelude {
+function createLoadedOutage(context: FaultContext): Incident {
   const { draw, start, scale, hop, nodes, clients, profile } = context;
   const operations = draw.magnitude(100, 1600);
   const needed = (3 * (profile.latencyMs + 3 * hop) * operations) / clients.length;
@@ -60,7 +47,7 @@ function createLoadedOutage(context: FaultContext): Prelude {
 }
 
 /** Fills logs, segments, batches and caches. A node may miss it all and have to catch up, or restart and have to load it. */
-function createHeavyLoad(context: FaultContext): Prelude {
+function createHeavyLoad(context: FaultContext): Incident {
   const { draw, start, hop, nodes, clients, profile, allows } = context;
   const operations = draw.magnitude(350, 2800);
   const latency = profile.latencyMs + 3 * hop;
@@ -77,7 +64,7 @@ function createHeavyLoad(context: FaultContext): Prelude {
 }
 
 /** Outlasts leases, sessions, retry limits and other timeouts, with work in progress when it begins. */
-function createLongOutage(context: FaultContext, length: number): Prelude {
+function createLongOutage(context: FaultContext, length: number): Incident {
   const { draw, start, clients } = context;
   const scale = Math.min(context.scale, length / 10);
   const at = start + scale * draw.between(1, 3);

@@ -4,12 +4,11 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { FaultChoice } from './fault-model.js';
-import { generateWithIngredients } from './generate.js';
-import { chooseIncidentRate } from './incidents.js';
 import type { FaultContext, FaultEntry } from './ingredient.js';
+import { favoursIncidents } from './member-incidents.js';
+import { generateWithIngredients } from './plans.js';
 import { assumeMemberProfile, type SystemProfile } from './profile.js';
 import { listRequestKinds } from './request-faults.js';
-import type { IncidentRate } from './run-shape.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
 
 const system = openSystemFile(join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/job-queue/system.yaml'));
@@ -79,19 +78,18 @@ test('busy members get the shortest of the long outages', () => {
 });
 
 test('a program that tolerates neither crashes nor loss gets no incident', () => {
-  const listSources = (shape: SystemProfile['shape']) =>
-    generate(1, { shape }, { crash: false, loss: false, restart: false }).map(({ scenario }) => scenario.source);
-  expect(listSources(PROFILE.shape)).toEqual(listSources({ ...PROFILE.shape, incidentIntervals: undefined }));
+  const names = generate(1, {}, { crash: false, loss: false, restart: false }).map(({ name }) => name);
+  expect(names.join()).not.toMatch(/a long|short outages|restarts|dropped connections/);
 });
 
-test.each<[IncidentRate, string, Partial<FaultContext>]>([
-  ['low', 'peers that elect a leader', { profile: { ...PROFILE, connections: [['n1', 'n2']] } }],
-  ['high', 'members that elect one through a backend', {}],
-  ['high', 'peers whose user asks for restarts', { backends: [], isRequested: (kind) => kind === 'restart' }],
-])('the rate of incidents is %s for %s', (rate, _, changes) => {
+test.each<[boolean, string, Partial<FaultContext>]>([
+  [false, 'peers that elect a leader', { profile: { ...PROFILE, connections: [['n1', 'n2']] } }],
+  [true, 'members that elect one through a backend', {}],
+  [true, 'peers whose user asks for restarts', { backends: [], isRequested: (kind) => kind === 'restart' }],
+])('favoursIncidents is %s for %s', (expected, _, changes) => {
   const profile = { ...PROFILE, connections: [['n1', 'db1']] };
   const context = { nodes: ['n1', 'n2', 'n3', 'db1'], backends: ['db1'], profile, isRequested: () => false };
-  expect(chooseIncidentRate({ ...context, ...changes } as FaultContext, true)).toBe(rate);
+  expect(favoursIncidents({ ...context, ...changes } as FaultContext, true)).toBe(expected);
 });
 
 test('a group with a replica fails over once when idle, and once under load', () => {

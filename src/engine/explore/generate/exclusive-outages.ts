@@ -1,13 +1,7 @@
 import { toDuration } from './draws.js';
 import { cut, cutOff, drawTimes, hasPeers, listDependencies, listServingNodes, restart } from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare, usesDisk } from './ingredient.js';
-import { burstAt, lullAt, type PeriodEntry, readPeriod, spreadOperations, thinkTimeFor } from './load.js';
-
-/** An ingredient that is the only outage of its storm, because it needs nodes that are otherwise healthy. */
-export interface Theme extends Ingredient {
-  /** Returns the load that goes with the theme's faults. It replaces the storm's bursts. */
-  drawLoad?(context: FaultContext, faults: readonly FaultEntry[]): PeriodEntry[];
-}
+import { burstAt, lullAt, readPeriod, spreadOperations, thinkTimeFor } from './load.js';
 
 /** A node may be wrong only briefly, and an update and a read must both fall into that time. */
 const OPERATIONS_WHILE_OUTDATED = 40;
@@ -15,7 +9,8 @@ const OPERATIONS_WHILE_OUTDATED = 40;
 const SLOW_SYNC_MS = 200;
 const REQUESTS_PER_CLIENT_TO_TWO_LEADERS = 4;
 
-export const THEMES: readonly Theme[] = [
+/** Each of these is the only outage of its storm, because it needs nodes that are otherwise healthy. */
+export const EXCLUSIVE_OUTAGES: readonly Ingredient[] = [
   {
     // One end of a step of the failover is cut off just after that step, and the other end may forget it.
     name: 'broken failovers',
@@ -255,7 +250,7 @@ export const THEMES: readonly Theme[] = [
     },
   },
   {
-    // Buffers overflow and logs are compacted, so the member needs a snapshot. For nodes, a prelude does this.
+    // Buffers overflow and logs are compacted, so the member needs a snapshot. For nodes, an incident does this.
     name: 'an outage under heavy load',
     weight: 0.7,
     applies: (context) => hasPeers(context) && context.profile.shape.load.backlog !== undefined,
@@ -278,8 +273,8 @@ export const THEMES: readonly Theme[] = [
   },
 ];
 
-/** The theme of every storm in a run with long stalls. The rest of the node has gone on working, and may have saved a half-made change. */
-export const CRASHES_IN_STALLS: Theme = {
+/** The outage of every storm in a run with long stalls. The rest of the node has gone on working, and may have saved a half-made change. */
+export const CRASHES_IN_STALLS: Ingredient = {
   name: 'crashes during long stalls',
   create(context) {
     const { draw, nodes } = context;
@@ -293,7 +288,7 @@ export const CRASHES_IN_STALLS: Theme = {
   },
 };
 
-/** Returns the scenario's `stalls` for that theme. */
+/** Returns the scenario's `stalls` for such a run. */
 export function describeLongStalls(context: FaultContext): { for: string; every: string } {
   return { for: toDuration(longStallMs(context)), every: toDuration(0.4 * context.scale * context.nodes.length) };
 }

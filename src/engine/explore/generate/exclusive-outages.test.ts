@@ -3,36 +3,39 @@ import { createStallSites } from '../../../runtime/node-api/stall-sites.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { openSystemFile } from '../../run/open-system.js';
+import { CRASHES_IN_STALLS, EXCLUSIVE_OUTAGES } from './exclusive-outages.js';
 import { countFailoverLines } from './failover-lines.js';
-import { generateWithIngredients } from './generate.js';
+import { drawRunBasis, generateWithFaults } from './generate.js';
 import { measureProfile } from './pilot.js';
+import { generateWithIngredients } from './plans.js';
 import { assumeMemberProfile, type SystemProfile } from './profile.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
-import { CRASHES_IN_STALLS, THEMES } from './themes.js';
 
 const system = openSystemFile(join(PACKAGE_ROOT, 'examples', 'databases', 'etcd', 'system.yaml'));
 const setups = searchSetupsOf(system);
 const pilot = createPilotScenario(system, setups[0]!, {}, true);
-const themeNames = [...THEMES, CRASHES_IN_STALLS].map(({ name }) => name);
+const exclusiveNames = [...EXCLUSIVE_OUTAGES, CRASHES_IN_STALLS].map(({ name }) => name);
 
-function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}, scaleMs = 2000) {
+function generate(kinds: string[], shape: Partial<SystemProfile['shape']> = {}, scaleMs = 2000, longStallSeeds = 0) {
   const assumed = assumeMemberProfile(true, kinds, true);
   const profile: SystemProfile = {
     ...assumed,
     scaleMs,
     connections: [['n0', 'n1']],
     failoverLines: { 'became candidate': 1 },
-    shape: { ...assumed.shape, incidentIntervals: undefined, ...shape },
+    shape: { ...assumed.shape, ...shape },
   };
-  return Array.from({ length: 40 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed));
+  return Array.from({ length: 40 }, (_, seed) =>
+    generateWithFaults(drawRunBasis({ pilot, setups, profile }, seed), { wantsLongStalls: seed < longStallSeeds }),
+  );
 }
 
 const KINDS = ['crash', 'pause', 'partition', 'delay', 'power-loss', 'slow-sync'];
 
-test('members get every theme that needs no message type, and triggers on what they show', () => {
-  const runs = generate(KINDS, { themeShare: 1, longStallShare: 0.2 });
+test('members get every exclusive outage that needs no message type, and triggers on what they show', () => {
+  const runs = generate(KINDS, { exclusiveShare: 1 }, 2000, 4);
   const used = runs.flatMap(({ ingredients }) => ingredients);
-  expect(themeNames.filter((name) => !used.includes(name))).toEqual(['a blocked message type', 'outdated nodes']);
+  expect(exclusiveNames.filter((name) => !used.includes(name))).toEqual(['a blocked message type', 'outdated nodes']);
   const faults = JSON.stringify(runs.map(({ scenario }) => scenario.faults));
   for (const key of ['prints', 'silence', 'connect', 'stall']) expect(faults).toContain(`"${key}"`);
 });
@@ -42,9 +45,9 @@ test('nodes without a failover are cut off under load, while the others restart 
   const pilot = createPilotScenario(SYSTEMS.bank!, setups[0]!);
   const measured = measureProfile(pilot);
   const listSources = (failoverMessages: string[]) => {
-    const shape = { ...measured.shape, themeShare: 1, hasPreludes: false };
+    const shape = { ...measured.shape, exclusiveShare: 1 };
     const profile = { ...measured, messages: { grant: 1 }, failoverMessages, shape };
-    return Array.from({ length: 30 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed))
+    return Array.from({ length: 40 }, (_, seed) => generateWithIngredients({ pilot, setups, profile }, seed))
       .filter(({ ingredients }) => ingredients.includes('outdated nodes'))
       .map(({ scenario }) => JSON.stringify(scenario.source));
   };
@@ -56,9 +59,9 @@ test('nodes without a failover are cut off under load, while the others restart 
 });
 
 test.each([250, 60_000])(
-  'with failovers of %d ms, an episode includes the load and the faults of its theme',
+  'with failovers of %d ms, an episode includes the load and the faults of its exclusive outage',
   (scaleMs) => {
-    const runs = generate(['partition'], { themeShare: 1 }, scaleMs).filter(
+    const runs = generate(['partition'], { exclusiveShare: 1 }, scaleMs).filter(
       ({ scenario }) => scenario.workload!.episodes,
     );
     expect(runs.filter(({ ingredients }) => ingredients.includes('requests to two leaders'))).not.toEqual([]);
@@ -86,29 +89,26 @@ test('members that fail over get fewer seeds without faults', () => {
 });
 
 test('a run with long stalls has restarts even if no thread stalls', () => {
-  const runs = generate(KINDS, { longStallShare: 1 }).filter(({ scenario }) => scenario.faults.length > 0);
+  const runs = generate(KINDS, {}, 2000, 40).filter(({ scenario }) => scenario.faults.length > 0);
   const untriggered = runs.map(({ scenario }) =>
     scenario.faults.filter(({ fault, trigger }) => ['crash', 'power-loss'].includes(fault) && 'at' in trigger),
   );
-  expect(Math.min(...untriggered.map(({ length }) => length))).toBeGreaterThan(1);
-  const ofLongRuns = untriggered.filter((_, i) => runs[i]!.scenario.workload!.episodes!.length > 1);
-  expect(ofLongRuns).not.toEqual([]);
-  expect(Math.min(...ofLongRuns.map(({ length }) => length))).toBeGreaterThan(2);
+  expect(Math.min(...untriggered.map(({ length }) => length))).toBeGreaterThan(2);
 });
 
-test('a theme adds no kind of fault that is off', () => {
-  const runs = generate(['partition'], { themeShare: 1, longStallShare: 1 });
+test('an exclusive outage adds no kind of fault that is off', () => {
+  const runs = generate(['partition'], { exclusiveShare: 1 }, 2000, 20);
   const kinds = runs.flatMap(({ scenario }) => scenario.faults.map(({ fault }) => fault));
   expect(new Set(kinds)).toEqual(new Set(['partition']));
 });
 
-test('a seed without a theme has the scenario that it would have if there were none', () => {
-  const plain = generate(KINDS, { themeShare: 0, longStallShare: 0 });
-  const unthemed = [...generate(KINDS).entries()].filter(
-    ([, { ingredients }]) => !ingredients.some((name) => themeNames.includes(name)),
+test('a seed without an exclusive outage has the scenario that it would have if there were none', () => {
+  const plain = generate(KINDS, { exclusiveShare: 0 });
+  const others = [...generate(KINDS).entries()].filter(
+    ([, { ingredients }]) => !ingredients.some((name) => exclusiveNames.includes(name)),
   );
-  expect(unthemed.filter(([, { scenario }]) => scenario.faults.length > 0)).not.toEqual([]);
-  for (const [seed, { scenario }] of unthemed) expect(scenario.source).toEqual(plain[seed]!.scenario.source);
+  expect(others.filter(([, { scenario }]) => scenario.faults.length > 0)).not.toEqual([]);
+  for (const [seed, { scenario }] of others) expect(scenario.source).toEqual(plain[seed]!.scenario.source);
 });
 
 test('a failover line is reduced to plain words, unless it is also printed under load', () => {
