@@ -36,6 +36,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   ...searchFor('set', 'no-retry'),
   ...searchFor('set', 'no-resend'),
   ...searchFor('set', 'no-sync'),
+  ...searchFor('set', 'overflow'),
   ...searchFor('counter', 'applied-twice'),
   ...searchFor('ids', 'no-recovery'),
   test: { prepare: 'git clone --quiet "$CHECKOUT" .', command: 'npm ci && npm test', rounds: 1 },

@@ -23,7 +23,8 @@ def apply(key, value):
 
 def enqueue(key, value):
     for outbox in outboxes.values():
-        outbox.put({"type": "push", "key": key, "value": value})
+        if bug != "overflow" or outbox.qsize() < 500:
+            outbox.put({"type": "push", "key": key, "value": value})
 
 
 def store(key, value):

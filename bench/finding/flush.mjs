@@ -17,7 +17,10 @@ serve(start, {
   topology: (request, client) => ok(client, request),
   broadcast(request, client) {
     seen.add(request.message);
-    for (const peer of me.peers) (owed[peer] ??= []).push(request.message);
+    for (const peer of me.peers) {
+      (owed[peer] ??= []).push(request.message);
+      if (bug === 'overflow' && owed[peer].length > 1024) owed[peer].shift();
+    }
     ok(client, request);
   },
   read: (request, client) => ok(client, request, { messages: [...seen] }),

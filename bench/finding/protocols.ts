@@ -35,7 +35,7 @@ export const PROTOCOLS: readonly Protocol[] = [
     system: 'kafka',
     bugs: ['joiner-not-awaited', 'segments-sorted-as-text', 'truncate-to-watermark', 'unclean-election'],
   },
-  { name: 'flush', system: 'broadcast', bugs: ['never-resends'] },
+  { name: 'flush', system: 'broadcast', bugs: ['never-resends', 'overflow'] },
   {
     name: 'caspaxos',
     system: 'lin-kv',

@@ -152,6 +152,8 @@ export interface WorkloadPeriod {
   think: DurationDistribution;
   /** Whether most operations get the same keys and values. */
   contend: boolean;
+  /** How many clients, from the first on, send requests. By default, all do. */
+  senders?: number;
   /** How many clients, from the first on, only read, if the mix has reads. */
   readers: number;
 }

@@ -78,7 +78,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario.workload.keys.hotspot', 'setting', 'accounts accesses'],
   ['scenario.workload.keys.clustered', 'setting', 'size locality'],
   ['scenario.workload.periods', ['workload'], 'at readers'],
-  ['scenario.workload.periods', 'setting', 'for think contend'],
+  ['scenario.workload.periods', 'setting', 'for think contend senders'],
   ['scenario.workload.reshard', 'setting', 'at'],
   [under('scenario', 'workload.reshard steps.reshard'), 'setting', 'last imbalance maxMoves minGain planOnly'],
   [under('scenario', 'workload.reshard steps.reshard steps.move'), 'setting', 'notifyClients'],

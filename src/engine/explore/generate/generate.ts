@@ -234,22 +234,29 @@ export function chooseRequirements(
   const raised = Object.entries(profile.shape.minLimitsMs ?? {})
     .filter(([name, ms]) => ms * 1e6 > (parseDuration(stated?.[name as keyof typeof stated]) ?? 0))
     .map(([name, ms]) => [name, toDuration(ms)]);
+  const addBackoff = (usual: string) =>
+    backoffMs > 0 ? `${Math.ceil(parseDuration(usual)! / 1e9 + backoffMs / 1000)}s` : usual;
   // Timeouts that follow the time scale would make a run of members much longer.
   if (profile.shape.subject !== 'nodes') {
     const limits = { patience, ...stated, ...Object.fromEntries(raised) };
-    if (backoffMs > 0) limits.patience = `${Math.ceil(parseDuration(limits.patience)! / 1e9 + backoffMs / 1000)}s`;
+    limits.patience = addBackoff(limits.patience);
     const hasJobQueue = profile.requests?.some(({ waitsForJob }) => waitsForJob);
     if (hasJobQueue && parseDuration(limits.patience)! < LEASE_MS * 1e6) limits.patience = `${LEASE_MS / 1000}s`;
     return { limits };
   }
   // Where no reply is owed, a longer wait would prove nothing.
-  const patientTimeout = traitsOf(spec).toleratesErrors ? toDuration(Math.max(1000, 10 * scaleMs)) : patience;
+  const patientTimeout = traitsOf(spec).toleratesErrors
+    ? toDuration(Math.max(1000, 10 * scaleMs))
+    : addBackoff(patience);
   const limits = {
     timeout: timeoutMs === undefined ? patientTimeout : toDuration(timeoutMs),
     patience,
     ...(scaleMs * 1e6 > 2 * pilot.limits.quiet && { quiet: toDuration(scaleMs) }),
   };
-  return { limits: { ...limits, ...stated }, ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }) };
+  return {
+    limits: { ...limits, ...stated, patience: addBackoff(patience) },
+    ...(ignoresRequests && { checks: CHECKS_FOR_SILENT_FOLLOWERS }),
+  };
 }
 
 /** By default, BullMQ retries a stalled job within 90 s, and Celery looks for expired tasks every 100 s. */

@@ -72,6 +72,10 @@ test('a long outage is the only fault of its run, and adds to the patience that 
   }
 });
 
+test('the first incident is the longest outage', () => {
+  expect(generate(4)[0]!.faults).toMatchObject([{ for: '300000ms' }]);
+});
+
 test('busy members get the shortest of the long outages', () => {
   const runs = generate(1, { idleStepsPerSecond: 4096 }).filter(isLong);
   expect(new Set(runs.map(({ faults }) => faults[0]!.for))).toEqual(new Set(['20000ms']));

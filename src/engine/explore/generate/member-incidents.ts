@@ -5,6 +5,7 @@ import { cut, listCallers, listDependencies, listServingNodes, resetConnectionsO
 import type { RunBasis } from './generate.js';
 import type { FaultContext, FaultEntry, Incident, PeriodEntry } from './ingredient.js';
 import { lullAt, spreadOperations } from './load.js';
+import { LONG_OUTAGE_MS } from './time-scales.js';
 
 /**
  * A search of members has only dozens of seeds, so incidents and their targets take turns instead of being drawn.
@@ -17,6 +18,8 @@ interface Turn extends FaultContext {
   groups: readonly (readonly string[])[];
   /** How often the incident has had its turn. */
   round: number;
+  /** Whether a long outage lasts as long as the run can afford. */
+  isLongest?: boolean;
 }
 
 /** Returns undefined if the system has no member that may get its faults. */
@@ -54,24 +57,31 @@ const MAX_TAIL_MS = 30_000;
 const TAIL_OPERATIONS = 24;
 
 /** Outlasts the retry limits of callers, whose connections are refused meanwhile. */
-const stopServerForLong: IncidentKind = (turn) =>
-  createLongOutage(turn, 'a long outage of a server', (length) => {
-    const group = takeTurns(turn, groupMembers(turn, listTargets(turn, 'crash', listServers(turn))));
+const stopServerForLong: IncidentKind = (turn) => {
+  const groups = groupMembers(turn, listTargets(turn, 'crash', listServers(turn)));
+  const isLongest = Math.floor(turn.round / groups.length) % 2 === 0;
+  return createLongOutage({ ...turn, isLongest }, 'a long outage of a server', (length) => {
+    const group = takeTurns(turn, groups);
     // Among peers, one must be left to miss the others.
     const count = turn.draw.integer(1, Math.max(1, turn.nodes.length - 1));
     const servers = group?.length === turn.nodes.length ? turn.draw.sample(group, count) : group;
     return servers && { for: toDuration(length), [drawStop(turn, servers)]: servers };
   });
+};
 
 /** Callers get no error, so only their own timeouts tell them. */
 const silenceServerForLong: IncidentKind = (turn) =>
-  createLongOutage(turn, 'a long silence of a server', (length) => {
-    const servers = listServers(turn);
-    const [cutOff, paused] = [listTargets(turn, 'partition', servers), listTargets(turn, 'pause', servers)];
-    if (cutOff.length > 0 && turn.nodes.length > 1 && (paused.length === 0 || turn.draw.chance(0.7)))
-      return cut(turn, { isolate: takeTurns(turn, cutOff) }, length);
-    return paused.length > 0 ? { for: toDuration(length), pause: takeTurns(turn, paused) } : undefined;
-  });
+  createLongOutage(
+    { ...turn, isLongest: !turn.allows('crash') && turn.round % 2 === 0 },
+    'a long silence of a server',
+    (length) => {
+      const servers = listServers(turn);
+      const [cutOff, paused] = [listTargets(turn, 'partition', servers), listTargets(turn, 'pause', servers)];
+      if (cutOff.length > 0 && turn.nodes.length > 1 && (paused.length === 0 || turn.draw.chance(0.7)))
+        return cut(turn, { isolate: takeTurns(turn, cutOff) }, length);
+      return paused.length > 0 ? { for: toDuration(length), pause: takeTurns(turn, paused) } : undefined;
+    },
+  );
 
 /** Its leases and claims expire, others take over its work, and then it returns. */
 const stopCallerForLong: IncidentKind = (turn) =>
@@ -86,7 +96,6 @@ const stopCallerForLong: IncidentKind = (turn) =>
     return { ...drawBusyMoment(turn, caller, turn.start), ...fault };
   });
 
-export const LONG_OUTAGE_MS = { min: 20_000, max: 300_000 };
 /** The steps that idle members may take during one outage. They cost about as much as a run of several episodes. */
 const IDLE_STEP_BUDGET = 24_000;
 const SPARSE_OPERATIONS = 12;
@@ -98,7 +107,8 @@ function createLongOutage(turn: Turn, name: string, createFault: (length: number
   const { min, max } = LONG_OUTAGE_MS;
   const longest = Math.max(min, Math.min(max, (1000 * IDLE_STEP_BUDGET) / profile.idleStepsPerSecond));
   // A longer outage exceeds every limit that a shorter one does, but may also outlast a timeout that repairs the damage.
-  const length = draw.chance(0.6) ? draw.between(Math.max(min, longest / 2), longest) : draw.magnitude(min, longest);
+  const drawn = draw.chance(0.6) ? draw.between(Math.max(min, longest / 2), longest) : draw.magnitude(min, longest);
+  const length = turn.isLongest ? longest : drawn;
   const fault = createFault(length);
   if (fault === undefined) return undefined;
   const edge = Math.min(scale, length / 10);

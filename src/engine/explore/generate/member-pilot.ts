@@ -8,7 +8,7 @@ import { createPilotRuns, type PilotObservation, type PilotRuns } from '../pilot
 import { workloadStartTime } from '../shrink/timeline.js';
 import { countFailoverLines, type TimedLog } from './failover-lines.js';
 import { createStepScenario } from './pilot.js';
-import { countTriggers, measureOperations, median, type SystemProfile } from './profile.js';
+import { countTriggers, measureOperationCost, measureOperations, median, type SystemProfile } from './profile.js';
 import { listRequestKinds } from './request-faults.js';
 
 /** Servers that have not replaced their leader by then are taken to wait for it. */
@@ -40,7 +40,7 @@ export async function measureMemberProfile(
     onNotice(`Note: each run of ${pilot.nodes.length} members can take minutes, and up to two pilot runs come first.`);
   const calmRun = knownCalmRun ?? (await observeMembers({ ...pilot, seed: 1 }, runs));
   if (calmRun === undefined) return assumed;
-  const calm = calmRun.log;
+  const { log: calm, stepCounts } = calmRun;
   const workloadStart = workloadStartTime(calm);
   const hasLeader = 'lead' in { ...assumed.events, ...countTriggers([calm]).events };
   const [shard, members = pilot.nodes] = Object.entries(pilot.definition.spec.members!.shards ?? {})[0] ?? [];
@@ -53,12 +53,14 @@ export async function measureMemberProfile(
   if (hasLeader && canFailOver && failoverMs === undefined && clientOperationsOf(calm).count > 0)
     onNotice(isolation?.isCut ? CUT_FAILOVER : NO_FAILOVER);
   const scaleMs = failoverMs && (SCALES_MS.find((ms) => 1.25 * ms >= failoverMs) ?? SCALES_MS.at(-1));
+  const idleStepsPerSecond = measureIdleRate(calmRun, workloadStart);
   return {
     ...assumed,
     events: hasLeader ? { lead: 1 } : {},
     connections: listConnections(calm),
     requests: listRequestKinds(calmRun.traffic?.exchanges.filter(({ start }) => start >= workloadStart) ?? []),
-    idleStepsPerSecond: measureIdleRate(calmRun, workloadStart),
+    idleStepsPerSecond,
+    operationCost: measureOperationCost(calm, idleStepsPerSecond, (row) => stepCounts[row] ?? stepCounts.at(-1) ?? 0),
     memberEvents: listOwnEvents(calm),
     ...(isolation && { failoverLines: countFailoverLines([calmRun, isolation].flatMap(listMemberLogs)) }),
     answeredShare: 1 / Math.round(1 / measureOperations(calm).answeredShare),

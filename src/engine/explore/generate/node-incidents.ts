@@ -2,7 +2,7 @@ import { toDuration } from './draws.js';
 import { cut, cutOff, drawReaction, hasPeers, restart } from './fault-entries.js';
 import { type FaultContext, type FaultEntry, type Incident, isNonEmpty } from './ingredient.js';
 import { burstAt, spreadOperations, thinkTimeFor } from './load.js';
-import { affordableMs, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
+import { affordableMs, LONG_OUTAGE_MS, LONGEST_HIDDEN_TIMEOUT_MS } from './time-scales.js';
 
 /** These incidents take nodes to a state that a short, small run never reaches. */
 
@@ -63,8 +63,21 @@ function createHeavyLoad(context: FaultContext): Incident {
   return { name: 'heavy load', end, faults, periods: [period] };
 }
 
+export function createLongestOutage(context: FaultContext): Incident | undefined {
+  const { draw, nodes, profile } = context;
+  if (!hasPeers(context)) return undefined;
+  const length = Math.min(Math.max(LONG_OUTAGE_MS.max, 15 * profile.scaleMs), MAX_OVERSPENDING * affordableMs(profile));
+  const isolate = (at: number) => [{ at: toDuration(at), ...cut(context, { isolate: draw.pick(nodes) }, length) }];
+  const outage = createLongOutage(context, length, isolate);
+  return { ...outage, name: 'the longest outage', isAlone: true, backoffMs: 2 * length };
+}
+
 /** Outlasts leases, sessions, retry limits and other timeouts, with work in progress when it begins. */
-function createLongOutage(context: FaultContext, length: number): Incident {
+function createLongOutage(
+  context: FaultContext,
+  length: number,
+  createFaults?: (at: number) => FaultEntry[],
+): Incident {
   const { draw, start, clients } = context;
   const scale = Math.min(context.scale, length / 10);
   const at = start + scale * draw.between(1, 3);
@@ -74,7 +87,7 @@ function createLongOutage(context: FaultContext, length: number): Incident {
   return {
     name: 'a long outage',
     end: at + length + 2 * scale,
-    faults: Array.from({ length: draw.pick([1, 2]) }, () => drawLongFault(context, at, length)),
+    faults: createFaults?.(at) ?? Array.from({ length: draw.pick([1, 2]) }, () => drawLongFault(context, at, length)),
     periods: [burstAt(context, at), lull],
   };
 }

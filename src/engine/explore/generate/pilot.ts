@@ -14,6 +14,7 @@ import {
   findCommonFeatures,
   hasIgnoredRequest,
   measureAnsweredShare,
+  measureOperationCost,
   measureOperations,
   measureReaction,
   measureRetryRate,
@@ -114,6 +115,7 @@ export function measureProfile(pilot: Scenario, faults: FaultChoice = {}, runs =
   return {
     ...scaled,
     answeredShareInFaults: measureAnsweredShare(storms),
+    operationCost: measureOperationCost(calm.log, profile.idleStepsPerSecond),
     writeShares: measureWriteShares([calm.log, ...storms]),
     messages: { ...scaled.messages, ...stormy.messages },
     serviceRequests: { ...scaled.serviceRequests, ...stormy.serviceRequests },

@@ -9,6 +9,7 @@
 
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasStallableNodes } from '../user-programs.js';
+import { generateBacklog } from './backlog.js';
 import { createDraws } from './draws.js';
 import {
   drawRunBasis,
@@ -20,7 +21,7 @@ import {
   type ScenarioSpace,
 } from './generate.js';
 import { drawMemberIncident, favoursIncidents } from './member-incidents.js';
-import { drawNodeIncident } from './node-incidents.js';
+import { createLongestOutage, drawNodeIncident } from './node-incidents.js';
 import type { RunShape } from './run-shape.js';
 
 interface RunPlan {
@@ -32,9 +33,24 @@ interface RunPlan {
 /** A seed gets the first plan that selects it and suits the system. */
 const RUN_PLANS: readonly RunPlan[] = [
   {
-    // One incident and no storm, whose restarts would repair a stuck worker.
+    // One incident and no storm, whose restarts would repair a stuck worker. The first is the longest outage.
     seeds: { realMembers: isIncidentDue, simulatedMembers: isIncidentDue },
     generate: (run) => generateIncident(run, drawMemberIncident(run, (run.seed - 1) / incidentInterval(run) - 1)),
+  },
+  {
+    // The most updates during one outage. For members, it replaces concurrent requests and no storm.
+    seeds: {
+      nodes: (run) => isDue(run, { seed: 6, every: 30 }),
+      simulatedMembers: (run) =>
+        !isSlow(run) && isDue(run, { seed: 17, every: run.context.backends.length > 0 ? 36 : 12 }),
+    },
+    // With these intervals, every second such run is focused.
+    generate: (run) => generateBacklog(run, run.seed % 60 === 6 || run.seed % 24 === 5),
+  },
+  {
+    // The longest outage, which outlasts leases and retry limits.
+    seeds: { nodes: (run) => isDue(run, { seed: 9, every: 50 }) },
+    generate: (run) => generateIncident(run, createLongestOutage(run.context)),
   },
   {
     // Slow programs get requests all at once, with rests in between.

@@ -27,6 +27,8 @@ export interface SystemProfile {
   startupMs: number;
   /** How long a typical operation of the slowest kind takes. */
   latencyMs: number;
+  /** The steps and the time of one operation without faults. It is missing if no pilot has measured them. */
+  operationCost?: { steps: number; ms: number };
   /** The share of the operations that get an answer: without faults once the nodes have started, and under faults. */
   answeredShare: number;
   answeredShareInFaults: number;
@@ -140,6 +142,21 @@ export function measureOperations(history: History) {
     latencyMs: Math.max(0, ...latencies) / MS,
     answeredShare: measureAnsweredShare([history], started),
   };
+}
+
+/** `stepsAt` counts the steps up to an event. The results are coarse, so that they are the same on most machines. */
+export function measureOperationCost(
+  calm: History,
+  idleStepsPerSecond: number,
+  stepsAt = (row: number) => row,
+): SystemProfile['operationCost'] {
+  const { invoke, isHarness } = clientOperationsOf(calm);
+  const rows = [...invoke].filter((_, i) => !isHarness(i));
+  if (rows.length < 2) return undefined;
+  const [first, last] = [rows[0]!, rows.at(-1)!];
+  const idleSteps = (idleStepsPerSecond * (calm.time[last]! - calm.time[first]!)) / 1e9;
+  const steps = Math.max(1, (stepsAt(last) - stepsAt(first) - idleSteps) / (rows.length - 1));
+  return { steps: 2 ** Math.round(Math.log2(steps)), ms: Math.round(measureOperations(calm).latencyMs) };
 }
 
 /** Whether some operation of a client got no reply, not even a late one. */

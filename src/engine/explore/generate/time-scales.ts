@@ -19,6 +19,8 @@ export function affordableMs(
   return (1000 * IDLE_STEP_BUDGET) / Math.max(idleStepsPerSecond + backlog * retryStepsPerSecond, 0.1);
 }
 
+export const LONG_OUTAGE_MS = { min: 20_000, max: 300_000 };
+
 /** A node that compares clocks sets no timer for its timeout, so some seeds guess one of up to this many ms. */
 export const LONGEST_HIDDEN_TIMEOUT_MS = 60_000;
 const BLIND_SHARE = 0.08;

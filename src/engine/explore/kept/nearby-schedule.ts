@@ -1,7 +1,7 @@
 import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../runtime/node-api/random.js';
 import type { ScenarioLimits } from '../../scenario/scenario.js';
-import { LONG_OUTAGE_MS } from '../generate/member-incidents.js';
+import { LONG_OUTAGE_MS } from '../generate/time-scales.js';
 import type { ScenarioFields } from '../shrink/candidate.js';
 
 /** By how much a schedule may stretch or compress times, as the logarithm of the factor. */

@@ -12,12 +12,15 @@ export function periodAt({ periods }: Pick<ScenarioWorkload, 'periods'>, time: n
  */
 export function sampleThinkTime(
   workload: Pick<ScenarioWorkload, 'periods' | 'think'>,
+  clientIndex: number,
   now: number,
   random: () => number,
 ): number {
   const changes = (workload.periods ?? []).flatMap(({ from, to }) => [from, to]);
   for (let start = now; ; ) {
-    const end = start + sampleDuration((periodAt(workload, start) ?? workload).think, random);
+    const period = periodAt(workload, start);
+    const isSilent = clientIndex >= (period?.senders ?? Infinity);
+    const end = isSilent ? Infinity : start + sampleDuration((period ?? workload).think, random);
     const change = Math.min(...changes.filter((time) => time > start));
     if (end < change) return end - now;
     start = change;

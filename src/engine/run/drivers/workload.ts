@@ -103,7 +103,7 @@ export function runWorkload(
 
   function think(client: WorkloadClient, wasInstant: boolean): void {
     const load = position() === BETWEEN_EPISODES ? { think: workload.think } : workload;
-    const usual = sampleThinkTime(load, position(), () =>
+    const usual = sampleThinkTime(load, client.index, position(), () =>
       keyedRandom(ports.seed, 'think', client.name)(client.ordinal),
     );
     const pause = Math.max(usual, episodes?.shortestPause() ?? 0);

@@ -23,7 +23,7 @@ interface WorkloadFields
   episodes?: string[];
   warmup?: string;
   think?: unknown;
-  periods?: { at: string; for: string; think?: unknown; contend?: boolean; readers?: number }[];
+  periods?: { at: string; for: string; think?: unknown; contend?: boolean; senders?: number; readers?: number }[];
   reshard?: ReshardFields & { at?: number | string };
   reads?: Share;
   crossShard?: Share;
@@ -130,6 +130,7 @@ function resolvePeriods(document: ScenarioDocument, periods: NonNullable<Workloa
       to,
       think: resolveSpan(document, [...path, 'think'], period.think),
       contend: period.contend === true,
+      senders: period.senders,
       readers: period.readers ?? 0,
     };
   });

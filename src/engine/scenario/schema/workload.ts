@@ -62,6 +62,11 @@ const period = recordSchema(
       type: 'boolean',
       default: false,
     },
+    senders: {
+      description: 'Only this many of the first clients send requests. By default, all do.',
+      type: 'integer',
+      minimum: 1,
+    },
     readers: {
       description:
         'This many of the first clients send only reads, if the mix has any, so that they do not get stuck in updates.',
