@@ -33,7 +33,7 @@ export function createRealTimeTracer(
   let problem: string | undefined;
   let hasBypass = false;
 
-  /** Returns why the run is of no use, if it is. */
+  /** Returns the reason if the run did not finish. */
   async function traceOne(scenario: Scenario): Promise<TracedRun | string | undefined> {
     if (problem !== undefined || options.signal.aborted) return undefined;
     onStart(scenario);
@@ -52,8 +52,11 @@ export function createRealTimeTracer(
     );
     if (!over.signal.aborted || log === undefined) return broken ?? verdict.because;
     const bypass = findProxyBypass(log);
-    hasBypass ||= bypass !== undefined;
-    if (bypass !== undefined) return bypass;
+    if (bypass !== undefined) {
+      // Connections are only sampled, so another try could miss the bypass.
+      [problem, hasBypass] = [bypass, true];
+      return undefined;
+    }
     rmSync(dirname(history!), { recursive: true });
     return { log, traffic, connections: [...connections.values()] };
   }
@@ -63,9 +66,11 @@ export function createRealTimeTracer(
     const isAlone = limit === 1;
     running++;
     const traced = await traceOne(scenario).finally(() => running--);
-    // Members that start at once on a busy machine may run into their own timeouts.
-    if (typeof traced === 'string')
-      [limit, problem] = [1, problem ?? (isAlone ? (earlierProblem ?? traced) : undefined)];
+    if (typeof traced === 'string') {
+      // Members that start at once on a busy machine may run into their own timeouts, so they get another try alone.
+      limit = 1;
+      if (isAlone) problem ??= earlierProblem ?? traced;
+    }
     for (const resume of waiting.splice(0)) resume();
     return typeof traced === 'string' ? trace(scenario, traced) : traced;
   }
