@@ -2,13 +2,13 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { type ComparisonFinding, findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
-import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { EARLY_REDELIVERY } from '../../engine/run/trials/pace.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { isHurriedRun } from '../../history/trials.js';
+import { isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { maskSecrets } from '../../support/redact.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
@@ -52,9 +52,10 @@ export async function confirmFinding(
     if (trials.first !== undefined && !cameLater) return undefined;
 
     const mayClear = isHurriedRun(run.scenario, run.host) && test.list === 'breaks';
-    const hasTrialsLeft = mayClear && test.index < trials.breaks.length - 1;
     const second = await rerun(
-      hasTrialsLeft ? withFirstTrial(run.scenario, test.name) : withOnlyTrial(run.scenario, test),
+      mayClear && hasOtherOpenTrials(run, test)
+        ? withFirstTrial(run.scenario, test.name)
+        : withOnlyTrial(run.scenario, test),
     );
     if (second.broken !== undefined) return second;
     // The second run may have failed in another way, which needs its own confirmation.
@@ -66,6 +67,11 @@ export async function confirmFinding(
   }
 
   return confirm(screened, false);
+}
+
+/** Whether other requests are untried or undecided, which a pass of only this fault's request would hide. */
+function hasOtherOpenTrials({ scenario, verdict }: RunResult, { index }: TrialTest): boolean {
+  return index < scenario.trials!.breaks.length - 1 || verdict.obligations.some(isBlocking);
 }
 
 /** Confirms a failure that the comparison did not find, such as an exit. */
