@@ -101,8 +101,12 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
     const { steps, shared, limitMs, fault: kind } = planHolds(held, other, held.isRealTime);
     const longestMs = Math.min(limitMs, 2 * other.latencyMs + MAX_BACKGROUND_HOLD_MS);
     return limitSteps([...shared, ...steps], scenario, omit).map((step): PlannedTest => {
-      const limit = Math.round(1e6 * limitHoldAt(step, longestMs, other.latencyMs, held.isRealTime));
-      const fault = { kind, limit, matches: createStepMatcher(step, false, held) };
+      const holdMs = limitHoldAt(step, longestMs, other.latencyMs, held.isRealTime);
+      if (kind === 'delay' && holdMs < longestMs && other.steps.some(({ lagMs }) => lagMs > holdMs))
+        omit(
+          `races of ${step.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
+        );
+      const fault = { kind, limit: Math.round(1e6 * holdMs), matches: createStepMatcher(step, false, held) };
       const name = `${step.operation} held at ${labelOf(step)}`;
       return { name, plans: [{ requests: [held.request, other.request], fault }] };
     });

@@ -73,6 +73,6 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
   }
 
   runTask(runAll(), (action) => host.schedule(host.now(), () => run.phase() === 'working' && action()));
-  if (pace.isRealTime && !pace.isHurried) return () => `confirming a finding, which waits for all of the patience`;
+  if (pace.isRealTime && !pace.isHurried) return () => 'in trials that wait for all of the patience';
   return () => (mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs');
 }
