@@ -15,3 +15,12 @@ test.each([
 ])('in %s, %j has a built-in address on line %s', (path, text, line) => {
   expect(findBuiltInAddress({ path, text }, compileLocalAddress(5432, 'postgresql://'), ['DATABASE_URL'])).toBe(line);
 });
+
+test.each([
+  ['redis.Redis()', true],
+  ["redis.Redis(host='localhost', db=1, decode_responses=True)", true],
+  ['redis.Redis(host=url.hostname, port=url.port)', false],
+  ['redis.Redis(connection_pool=pool)', false],
+])('%s uses the usual port: %s', (text, expected) => {
+  expect(compileLocalAddress(6379, 'redis://').test(text)).toBe(expected);
+});

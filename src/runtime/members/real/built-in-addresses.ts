@@ -46,9 +46,11 @@ export function compileLocalAddress(port: number, url = ''): RegExp {
       String.raw`${scheme}[\w+]*://(?:[^\s/]*@)?${LOCALHOST}(?![:\w.])`,
       String.raw`(?:port["']?[\])]*(?:[ :=,|?]|or)+["']?|-p ?|["']:|redis\()${port}\b`,
     );
-  // Unlike those of databases, a Redis client without arguments reads no variable.
+  // Unlike those of databases, a Redis client without a port reads no variable.
   if (scheme === 'redis')
-    forms.push(String.raw`(?:new (?:IO)?|redis\.(?:Strict)?|= )Redis\(\)|redis\.createClient\(\)`);
+    forms.push(
+      String.raw`(?:new (?:IO)?|redis\.(?:Strict)?|= )Redis\((?:(?:host|db|password|decode_responses)=[^,()]*(?:,\s*|(?=\))))*\)|redis\.createClient\(\)`,
+    );
   return new RegExp(forms.join('|'), 'i');
 }
 

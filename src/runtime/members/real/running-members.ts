@@ -131,13 +131,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       if (usualPorts.some((one) => one.port === port)) {
         // An orderly shutdown would let it go on writing there.
         for (const root of serverOf(caller).listRoots()) signalGroup(root, 'SIGKILL');
-        strays.set(
-          plan.members,
-          `nothing was started, because ${caller} connected to localhost:${port} in an earlier run`,
-        );
-        options.onFailure(
-          `${caller} connected to localhost:${port}, which is not this run's ${member.name}, and was killed. It may have changed that server's data. ${advice}`,
-        );
+        const why = `${caller} connected to localhost:${port}, which is not this run's ${member.name}, and was killed. It may have changed that server's data. ${advice}`;
+        strays.set(plan.members, `nothing was started, because earlier ${why}`);
+        options.onFailure(why);
       } else if (!hasBypass && planned[indexOf(caller)]!.group !== planned[indexOf(member.name)]!.group) {
         hasBypass = true;
         onBypass(
