@@ -112,6 +112,12 @@ describe('beside a server that is not ours', () => {
       expect(await runVariant(`${port - 1} + 1`, {}, usual())).toEqual(broken(`n1 connected to localhost:${port}`));
     });
 
+    testWith(WALLET)('a suite starts that member again only in namespaces', async () => {
+      const system = writeVariant(`${port - 1} + 1`, {}, usual(), { limits: { patience: '1s' } });
+      const [, text] = await touchstone('conform', system, '--jobs', '1');
+      expect(text).toMatch(/Fix next: (nothing was started|no scenario failed).*may have changed that server's data/);
+    });
+
     testWith(WALLET)('a fixed port works once it is free', async () => {
       await once(decoy.close(), 'close');
       expect(await runVariant('REDIS_URL', { ports: { http: port }, env: { PORT: port } })).toEqual([
@@ -139,7 +145,9 @@ if (sample(false, true))
       rules,
       "export default { always: { 'is served': ({ result }) => { if (result?.status >= 500) throw new Error('not served'); } } };",
     );
-    const system = writeVariant(DIRECT_PORT, {}, {}, { checks: [rules], limits: { patience: '1s' } });
+    // The scenarios run in namespaces if the machine has them, where the store is not on localhost.
+    const url = `Object.assign(new URL(REDIS_URL), { port: ${DIRECT_PORT} }).href`;
+    const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
     expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
   });
 

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
-import { isBlocking, obligate } from '../../../checkers/core/obligations/obligation.js';
+import { decide, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { authorOf } from '../../engine/run/scenario-author.js';
@@ -143,11 +143,11 @@ export async function testConformance(
   const { interrupted } = results;
   const whyUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
   const isSelection = summary.notRun.some(({ reason }) => reason === 'first' || reason === 'only');
-  // The scenario that should show why there are no trials may work, and then lacks only their check.
+  // The scenario that should show why there are no trials may run, and then would ask for rules instead.
   const showsNoCause =
     suite.plan.derived?.isDiagnostic === true &&
     code === EXIT.undecided &&
-    runs.every(({ report }) => report.obligations?.filter(isBlocking).every(({ kind }) => kind === 'safety'));
+    runs.every(({ report }) => decide(sortObligations(report.obligations ?? [])).reason?.kind === 'safety');
   const lacksSteps =
     request.baseline === undefined && !isSelection && (code === EXIT.asExpected || showsNoCause) && whyUnknown !== '';
   const obligations = lacksSteps ? [STEPS_KNOWN.open(whyUnknown)] : [];
