@@ -51,6 +51,8 @@ export async function holdEachRace(
       for (const held of race.subjects[0] === race.subjects[1] ? [0] : [0, 1]) {
         const points = findHoldPoints(requests[held], requests[1 - held]);
         const wanted = points.filter(({ step }) => step.effect !== 'repeated' || maxSteps !== undefined);
+        if (wanted.some(({ endsEarly }) => endsEarly))
+          omissions.push(`In "${race.title}": background work that outlasts a hold in real time.`);
         for (const [turn, point] of wanted.entries()) all.push({ ...scriptHold(race, held, point), turn });
       }
   }
@@ -61,7 +63,7 @@ export async function holdEachRace(
     omissions.push(
       `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`,
     );
-  return { chosen: all.filter((one) => !beyond.has(one)), omissions };
+  return { chosen: all.filter((one) => !beyond.has(one)), omissions: [...new Set(omissions)] };
 }
 
 function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {
@@ -85,6 +87,8 @@ interface HoldPoint {
   after: string;
   /** The longest time for which the first is held. */
   limit: string;
+  /** Whether the hold was shortened so much that it misses background work of the second. */
+  endsEarly: boolean;
   fault: FaultEntry;
 }
 
@@ -94,13 +98,15 @@ export function findHoldPoints(held: LoneRequest & { trace: BreakableTrace }, ot
   return steps
     .filter(({ exchange }) => !isRealTime || exchange.message)
     .map((step) => {
-      const limit = toDuration(limitHoldAt(step, limitMs, other.latencyMs, isRealTime));
+      const { holdMs, endsEarly } = limitHoldAt(step, limitMs, other, isRealTime);
+      const limit = toDuration(holdMs);
       const { from, to, message, start } = step.exchange;
       const since = formatScenarioDuration(start - held.trace.start);
       const fault =
         message === undefined
           ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
           : { when: step.aim(), [kind]: limit };
-      return { step, after: toDuration(Math.ceil(step.lagMs) + (isRealTime ? SCHEDULING_MARGIN_MS : 1)), limit, fault };
+      const after = toDuration(Math.ceil(step.lagMs) + (isRealTime ? SCHEDULING_MARGIN_MS : 1));
+      return { step, after, limit, endsEarly: endsEarly && kind === 'delay', fault };
     });
 }

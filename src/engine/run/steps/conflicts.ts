@@ -52,10 +52,11 @@ const MAX_AWAITED_HOLD_MS = 400;
 export function limitHoldAt(
   { afterReplyMs }: WireStep,
   limitMs: number,
-  otherLatencyMs: number,
+  other: LoneRequest,
   isRealTime = false,
-): number {
-  return isRealTime && afterReplyMs < 0 ? Math.min(limitMs, otherLatencyMs + MAX_AWAITED_HOLD_MS) : limitMs;
+): { holdMs: number; endsEarly: boolean } {
+  const holdMs = isRealTime && afterReplyMs < 0 ? Math.min(limitMs, other.latencyMs + MAX_AWAITED_HOLD_MS) : limitMs;
+  return { holdMs, endsEarly: holdMs < limitMs && other.steps.some(({ lagMs }) => lagMs > holdMs) };
 }
 
 function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {

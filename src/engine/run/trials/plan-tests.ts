@@ -101,8 +101,8 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
     const { steps, shared, limitMs, fault: kind } = planHolds(held, other, held.isRealTime);
     const longestMs = Math.min(limitMs, 2 * other.latencyMs + MAX_BACKGROUND_HOLD_MS);
     return limitSteps([...shared, ...steps], scenario, omit).map((step): PlannedTest => {
-      const holdMs = limitHoldAt(step, longestMs, other.latencyMs, held.isRealTime);
-      if (kind === 'delay' && holdMs < longestMs && other.steps.some(({ lagMs }) => lagMs > holdMs))
+      const { holdMs, endsEarly } = limitHoldAt(step, longestMs, other, held.isRealTime);
+      if (kind === 'delay' && endsEarly)
         omit(
           `races of ${step.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
         );
