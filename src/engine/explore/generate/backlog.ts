@@ -30,6 +30,8 @@ const OPERATIONS_PER_SCALE = 24;
 
 export function generateBacklog(drawn: RunBasis, wantsFocus: boolean): GeneratedScenario | undefined {
   const { pilot, profile, seed } = drawn;
+  // The markers of a snapshot may wait behind the backlog, which leaves nothing to check.
+  if (pilot.definition.spec.snapshots) return undefined;
   // The measurements hold only for the pilot's size.
   const setups = drawn.setups.filter(({ nodes }) => nodes === pilot.nodes.length);
   if (profile.operationCost === undefined || setups.length === 0) return undefined;
@@ -40,8 +42,7 @@ export function generateBacklog(drawn: RunBasis, wantsFocus: boolean): Generated
   if (nodes.length < 2 || updates.length === 0) return undefined;
 
   const failsOver = run.isLeaderCluster || profile.failoverMessages.length > 0;
-  // The markers of a snapshot would wait behind the one node's messages.
-  const isFocused = wantsFocus && !failsOver && profile.answeredShare > 0.9 && !pilot.definition.spec.snapshots;
+  const isFocused = wantsFocus && !failsOver && profile.answeredShare > 0.9;
   const clients = setup.clients ?? (isFocused || failsOver ? run.workload.clients : CLIENTS_PER_NODE * nodes.length);
   const senders = isFocused ? 1 : clients;
   // A node may begin to buffer only after a timeout that no pilot has seen.

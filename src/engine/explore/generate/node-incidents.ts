@@ -65,7 +65,7 @@ function createHeavyLoad(context: FaultContext): Incident {
 
 export function createLongestOutage(context: FaultContext): Incident | undefined {
   const { draw, nodes, profile } = context;
-  if (!hasPeers(context)) return undefined;
+  if (!hasPeers(context) || !context.allows('partition')) return undefined;
   const length = Math.min(Math.max(LONG_OUTAGE_MS.max, 15 * profile.scaleMs), MAX_OVERSPENDING * affordableMs(profile));
   const isolate = (at: number) => [{ at: toDuration(at), ...cut(context, { isolate: draw.pick(nodes) }, length) }];
   const outage = createLongOutage(context, length, isolate);
