@@ -1,5 +1,6 @@
 import { hasComparedChange } from '../../../../checkers/compare/obligations.js';
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { BANKS } from '../../../engine/catalog/registry.js';
 import { isDeath } from '../../../engine/explore/tally.js';
 import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
 import {
@@ -14,7 +15,7 @@ import { deriveReportOutcome } from '../../../report/outcome.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../../exit-code.js';
 import { writeOutputFile } from '../../reports/output-paths.js';
-import { type Baseline, DERIVED_FORMAT_LINE } from './parse-baseline.js';
+import { type Baseline, DERIVED_FORMAT_LINE, formatSeenLine } from './parse-baseline.js';
 
 /**
  * Lists what did not pass as `SCENARIO: FINDING`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
@@ -114,8 +115,7 @@ export function createBaseline(
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
     return refuse('the test stopped early', EXIT.broken);
   const gaps = listGaps(runs);
-  const hasDerived = runs.some(({ report }) => scenarioNameOf(report.file!).startsWith(DERIVED_PREFIX));
-  const lines = hasDerived && gaps.length > 0 ? [DERIVED_FORMAT_LINE, ...gaps] : gaps;
+  const lines = gaps.length > 0 ? [...describeSuite(runs), ...gaps] : [];
   writeOutputFile('--baseline', file, lines.map((line) => `${line}\n`).join(''));
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
@@ -126,6 +126,14 @@ export function createBaseline(
       print(`The baseline does not cover the ${pluralize(omitted, 'scenario')} that --${flag} left out.\n`);
   }
   return EXIT.asExpected;
+}
+
+/** Returns the comments from which a later version sees which scenarios the baseline cannot know. */
+function describeSuite(runs: readonly ConformanceRun[]): string[] {
+  const names = runs.map(({ report }) => scenarioNameOf(report.file!));
+  if (names.some((name) => name.startsWith(DERIVED_PREFIX))) return [DERIVED_FORMAT_LINE];
+  const added = BANKS.flatMap(({ addedScenarios = [] }) => addedScenarios);
+  return added.filter((name) => names.includes(name)).map(formatSeenLine);
 }
 
 function inconclusiveExitCodes(runs: readonly ConformanceRun[]): number[] {

@@ -29,6 +29,17 @@ test('applies the problems of an old baseline to the scenarios added since, and 
   );
 });
 
+test("a baseline excuses its problems in a bank's added scenario, unless it has seen that", () => {
+  const isNew = (header: string, problem: string) =>
+    isNewGap(
+      `reference-lock-waits: ${problem}`,
+      parseBaseline(`${header}reference-payments: unknown`, 'paxos-bank', []),
+    );
+  expect(isNew('', 'unknown')).toBe(false);
+  expect(isNew('', 'protocol/died')).toBe(true);
+  expect(isNew('# includes reference-lock-waits\n', 'unknown')).toBe(true);
+});
+
 test('a baseline without derived scenarios excuses its problems in them', () => {
   const inherit = (text: string) => [...parseBaseline(text, 'shop', ['own', 'derived-order']).inherited];
   expect(inherit('own: rules/a\n')).toEqual(['derived-order: rules/a']);

@@ -12,6 +12,9 @@ export interface Baseline {
 /** The first line of a baseline for a derived suite. Versions that tried fewer steps and pairs did not write it. */
 export const DERIVED_FORMAT_LINE = '# derived suite 2';
 
+/** The line by which a baseline says that it has seen one of a bank's `addedScenarios`. */
+export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;
+
 /**
  * Parses a `conform` baseline. `scenarios` holds the names of today's reference scenarios.
  *
@@ -28,11 +31,12 @@ export function parseBaseline(
   scenarios: readonly string[],
   derived: readonly Omit<DerivedScenario, 'scenario'>[] = [],
 ): Baseline {
-  const titles = BANK_SYSTEMS[system]?.legacyTitles ?? {};
+  const { legacyTitles: titles = {}, addedScenarios = [] } = BANK_SYSTEMS[system] ?? {};
   const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
   const added = scenarios.filter((name) => !Object.hasOwn(titles, name));
   const baseline: Baseline = { listed: new Set(), inherited: new Set() };
   const lines = text.split('\n').map((one) => one.trim());
+  const unseen = addedScenarios.filter((name) => !lines.includes(formatSeenLine(name)));
   const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
   const [isCurrent, namesDerived] = [lines.includes(DERIVED_FORMAT_LINE), lines.some(isDerived)];
   const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
@@ -49,7 +53,7 @@ export function parseBaseline(
     const end = line.lastIndexOf(': ');
     const name = end < 0 ? undefined : nameByTitle.get(line.slice(0, end));
     baseline.listed.add(name === undefined ? line : `${name}${line.slice(end)}`);
-    for (const scenario of end < 0 ? [] : listUnknownDerived(line))
+    for (const scenario of end < 0 ? [] : [...unseen, ...listUnknownDerived(line)])
       baseline.inherited.add(`${scenario}${line.slice(line.indexOf(': '))}`);
     if (name !== undefined) for (const scenario of added) baseline.inherited.add(`${scenario}${line.slice(end)}`);
   }
