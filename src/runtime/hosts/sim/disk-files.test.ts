@@ -2,7 +2,8 @@ import { findModelMismatch } from '../../../../test/support/disk/disk-model.js';
 import { findLostSave, type SaveStyle } from '../../../../test/support/disk/save-by-rename.js';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
 import { revisionOf, WORKLOAD_REVISION } from '../../../history/revisions.js';
-import type { DiskLoss, DiskOptions, FileSystem } from './disk.js';
+import type { DiskLoss, DiskOptions } from './disk.js';
+import type { FileSystem } from './disk-mount.js';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 

@@ -1,6 +1,7 @@
 import type { RevisionSettings } from '../../../history/revisions.js';
-import type { FileSystem, SimulatedDisk } from '../../hosts/sim/disk.js';
+import type { SimulatedDisk } from '../../hosts/sim/disk.js';
 import { type FileData, type FrozenContents, freezeContents } from '../../hosts/sim/disk-contents.js';
+import type { FileSystem } from '../../hosts/sim/disk-mount.js';
 import type { Inode } from '../../hosts/sim/disk-tree.js';
 
 /** All that a disk holds, as plain data that another process can read. */
