@@ -113,9 +113,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let startedMs = 0;
   let wasPaused = false;
   let incarnation = 0;
-  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
-  const eventFiles = new Map<number, EventFiles>();
-  const fileUse = createEventFileUse(name, group.command);
+  const events = createServerEvents(name, dir, options);
   let terminal: MemberTerminal | undefined;
   const isIsolated = options.prefix.length > 0;
   const readyWatch = createReadyWatch(group);
@@ -158,9 +156,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 
   async function start(): Promise<void> {
     const stdin = group.terminal ? await openTerminal(incarnation + 1) : 'pipe';
-    // The files are beside the member's folder, where a power loss cannot undo a report.
-    const files = createEventFiles(`${dir}.events.${++incarnation}`, owner);
-    eventFiles.set(incarnation, files);
+    const files = events.open(++incarnation);
     readyWatch.reset();
     const started = run(group.command, stdin, files.environment);
     current = started;
@@ -253,28 +249,11 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       readyWatch.isReady(scope.member, listListeningSockets(current.pid, startedMs)),
     pid: () => current?.pid,
     listRoots: () => [current, migrationJob].flatMap((one) => one?.pid ?? []),
-    listEventFiles(openPaths = []) {
-      for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
-      return fileUse.listOpened();
-    },
+    listEventFiles: events.listFiles,
     readPrinted: () => Buffer.concat(printed).toString(),
     listExecutables: async () => current?.listExecutables() ?? [],
     hasProcess: () => current !== undefined,
-    *readEvents() {
-      for (const [life, files] of eventFiles) {
-        if (life < incarnation) {
-          fileUse.inspect(files, []);
-          eventFiles.delete(life);
-        }
-        try {
-          for (const text of files.readLines()) yield { member: name, life, text };
-        } catch (error) {
-          eventFiles.delete(life);
-          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
-          yield { member: name, life, text: '', problem };
-        }
-      }
-    },
+    readEvents: events.read,
     async install(timeoutMs) {
       writeFiles(dir, listInitialFiles(group, scope));
       await runInstall(timeoutMs);
@@ -335,6 +314,42 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       await setImmediate();
       log.close();
       if (wasPaused) await confirmPortsClosed();
+    },
+  };
+}
+
+/** Creates and reads the event files of a member's incarnations. */
+function createServerEvents(name: string, dir: string, { group, owner }: MemberServerOptions) {
+  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
+  const eventFiles = new Map<number, EventFiles>();
+  const fileUse = createEventFileUse(name, group.command);
+  let latest = 0;
+  return {
+    open(incarnation: number): EventFiles {
+      latest = incarnation;
+      // The files are beside the member's folder, where a power loss cannot undo a report.
+      const files = createEventFiles(`${dir}.events.${incarnation}`, owner);
+      eventFiles.set(incarnation, files);
+      return files;
+    },
+    listFiles(openPaths: readonly string[] = []): OpenedEventFile[] {
+      for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
+      return fileUse.listOpened();
+    },
+    *read(): Iterable<MemberLine> {
+      for (const [life, files] of eventFiles) {
+        if (life < latest) {
+          fileUse.inspect(files, []);
+          eventFiles.delete(life);
+        }
+        try {
+          for (const text of files.readLines()) yield { member: name, life, text };
+        } catch (error) {
+          eventFiles.delete(life);
+          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
+          yield { member: name, life, text: '', problem };
+        }
+      }
     },
   };
 }
