@@ -117,38 +117,6 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
     return (then) => then(count() - before);
   }
 
-  function watchStrayConnections(onBypass: (why: string) => void): ConnectionWatch {
-    const { usualPorts, network, servers } = machines;
-    const planned = planMembers(plan);
-    const realPorts = (options.proxyUse === 'required' ? network.places : []).flatMap(({ ports }, i) =>
-      Object.entries(ports).map(([portName, port]) => ({ port, portName, member: planned[i]! })),
-    );
-    const watched = [...usualPorts, ...realPorts];
-    let hasBypass = false;
-    function onConnection(caller: string, port: number): void {
-      const { member, portName } = watched.find((one) => one.port === port)!;
-      const advice = adviseOnMemberAddress(plan, member.name, portName);
-      if (usualPorts.some((one) => one.port === port)) {
-        // An orderly shutdown would let it go on writing there.
-        for (const root of serverOf(caller).listRoots()) signalGroup(root, 'SIGKILL');
-        const why = `${caller} connected to localhost:${port}, which is not this run's ${member.name}, and was killed. It may have changed that server's data. ${advice}`;
-        strays.set(plan.members, `nothing was started, because earlier ${why}`);
-        options.onFailure(why);
-      } else if (!hasBypass && planned[indexOf(caller)]!.group !== planned[indexOf(member.name)]!.group) {
-        hasBypass = true;
-        onBypass(
-          `${caller} connected to ${member.name} without its proxy, so steps were neither seen nor broken. ${advice}. An address that is built in or advertised, as by Sentinel, needs --sim`,
-        );
-      }
-    }
-    return watchConnections(
-      servers,
-      watched.map(({ port }) => port),
-      onConnection,
-      closing.signal,
-    );
-  }
-
   return {
     async open() {
       const problem =
@@ -171,7 +139,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         machines.proxies?.observe(observer, (connection) => listener.connectionClosed?.(connection));
         replyLosses =
           machines.proxies && createReplyLosses(machines.proxies, listener.isAdapterCalled, listener.lostReply);
-        connections = watchStrayConnections((why) => dispatch(() => listener.bypassedProxy?.(why)));
+        connections = watchStrayConnections(plan, options, machines, closing.signal, (why) =>
+          dispatch(() => listener.bypassedProxy?.(why)),
+        );
         onLoss = listener.wentDown;
         onExit = (member, why) => dispatch(() => listener.exited(member, why));
         const onLine = (line: string) => dispatch(() => listener.adapterWrote(line));
@@ -287,4 +257,43 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       for (const cleanup of cleanups) await cleanup();
     },
   };
+}
+
+/** Kills a member that connects to a foreign server, and reports the first that bypasses a proxy. */
+function watchStrayConnections(
+  plan: MembersPlan,
+  options: Pick<MachineOptions, 'proxyUse' | 'onFailure'>,
+  { usualPorts, network, servers }: MemberMachines,
+  signal: AbortSignal,
+  onBypass: (why: string) => void,
+): ConnectionWatch {
+  const indexOf = (member: string) => servers.findIndex(({ name }) => name === member);
+  const planned = planMembers(plan);
+  const realPorts = (options.proxyUse === 'required' ? network.places : []).flatMap(({ ports }, i) =>
+    Object.entries(ports).map(([portName, port]) => ({ port, portName, member: planned[i]! })),
+  );
+  const watched = [...usualPorts, ...realPorts];
+  let hasBypass = false;
+  function onConnection(caller: string, port: number): void {
+    const { member, portName } = watched.find((one) => one.port === port)!;
+    const advice = adviseOnMemberAddress(plan, member.name, portName);
+    if (usualPorts.some((one) => one.port === port)) {
+      // An orderly shutdown would let it go on writing there.
+      for (const root of servers[indexOf(caller)]!.listRoots()) signalGroup(root, 'SIGKILL');
+      const why = `${caller} connected to localhost:${port}, which is not this run's ${member.name}, and was killed. It may have changed that server's data. ${advice}`;
+      strays.set(plan.members, `nothing was started, because earlier ${why}`);
+      options.onFailure(why);
+    } else if (!hasBypass && planned[indexOf(caller)]!.group !== planned[indexOf(member.name)]!.group) {
+      hasBypass = true;
+      onBypass(
+        `${caller} connected to ${member.name} without its proxy, so steps were neither seen nor broken. ${advice}. An address that is built in or advertised, as by Sentinel, needs --sim`,
+      );
+    }
+  }
+  return watchConnections(
+    servers,
+    watched.map(({ port }) => port),
+    onConnection,
+    signal,
+  );
 }
