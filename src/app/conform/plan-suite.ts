@@ -95,7 +95,7 @@ export async function planSuite(
     unselected,
     defaultJobs:
       host === 'sim' ? availableParallelism() : canOverlap ? Math.min(...selected.map(countRealTimeJobs)) : 1,
-    baseline: readBaseline(request.baseline, plan, suite),
+    baseline: readBaseline(request.baseline, system, plan, suite),
     selected: planRuns(selected, request, context, { isRemote: isOnWorkers }).map((run, i) => ({
       ...run,
       derivedSeeds: derived.includes(selected[i]) ? derivedSeeds : undefined,
@@ -126,14 +126,15 @@ function selectClaims({ definition: { spec }, checks }: Scenario): ConformancePl
 /** Returns the baseline if its file exists. Otherwise checks that it can be written. Throws UsageError. */
 function readBaseline(
   file: string | undefined,
-  { system, scenarios }: ConformancePlan,
+  system: System,
+  { scenarios }: ConformancePlan,
   suite: DerivedSuite | undefined,
 ): Baseline | undefined {
   if (file === undefined || !existsSync(file)) return void ensureFileWritable('--baseline', file);
   try {
     return parseBaseline(
       readFileSync(file, 'utf8'),
-      system,
+      system.inheritsScenariosOf ?? system.name,
       scenarios.map(({ name }) => name),
       suite?.scenarios,
     );

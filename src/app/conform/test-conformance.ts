@@ -171,7 +171,10 @@ export async function testConformance(
   if (search !== undefined) code = worstExitCode([code, search.code]);
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
-  else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
+  else if (request.baseline !== undefined) {
+    const tested = { system: system.inheritsScenariosOf ?? system.name, notRun: summary.notRun };
+    code = createBaseline(request.baseline, runs, tested, interrupted, addNote);
+  }
   if (request.baseline !== undefined && code === EXIT.asExpected && whyUnknown !== '')
     addNote(`The suite is incomplete, which does not count with --baseline: ${whyUnknown}\n`);
 

@@ -1,6 +1,6 @@
 import { hasComparedChange } from '../../../../checkers/compare/obligations.js';
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { BANKS } from '../../../engine/catalog/registry.js';
+import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import { isDeath } from '../../../engine/explore/tally.js';
 import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
 import {
@@ -95,7 +95,7 @@ export function compareWithBaseline(
 export function createBaseline(
   file: string,
   runs: readonly ConformanceRun[],
-  { notRun }: ConformanceSummary,
+  { system, notRun }: Pick<ConformanceSummary, 'system' | 'notRun'>,
   interrupted: boolean,
   print: (text: string) => void,
 ): number {
@@ -115,7 +115,7 @@ export function createBaseline(
   if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
     return refuse('the test stopped early', EXIT.broken);
   const gaps = listGaps(runs);
-  const lines = gaps.length > 0 ? [...describeSuite(runs), ...gaps] : [];
+  const lines = gaps.length > 0 ? [...describeSuite(system, runs), ...gaps] : [];
   writeOutputFile('--baseline', file, lines.map((line) => `${line}\n`).join(''));
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
@@ -129,11 +129,10 @@ export function createBaseline(
 }
 
 /** Returns the comments from which a later version sees which scenarios the baseline cannot know. */
-function describeSuite(runs: readonly ConformanceRun[]): string[] {
-  const names = runs.map(({ report }) => scenarioNameOf(report.file!));
-  if (names.some((name) => name.startsWith(DERIVED_PREFIX))) return [DERIVED_FORMAT_LINE];
-  const added = BANKS.flatMap(({ addedScenarios = [] }) => addedScenarios);
-  return added.filter((name) => names.includes(name)).map(formatSeenLine);
+function describeSuite(system: string, runs: readonly ConformanceRun[]): string[] {
+  const hasDerived = runs.some(({ report }) => scenarioNameOf(report.file!).startsWith(DERIVED_PREFIX));
+  // A scenario that did not run is named too, or it would inherit the others' problems.
+  return hasDerived ? [DERIVED_FORMAT_LINE] : (BANK_SYSTEMS[system]?.addedScenarios ?? []).map(formatSeenLine);
 }
 
 function inconclusiveExitCodes(runs: readonly ConformanceRun[]): number[] {

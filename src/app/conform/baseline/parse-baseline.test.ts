@@ -37,6 +37,7 @@ test("a baseline excuses its problems in a bank's added scenario, unless it has 
     );
   expect(isNew('', 'unknown')).toBe(false);
   expect(isNew('', 'protocol/died')).toBe(true);
+  expect(isNew('# reference-one-node: protocol/died\n', 'protocol/died')).toBe(true);
   expect(isNew('# includes reference-lock-waits\n', 'unknown')).toBe(true);
 });
 

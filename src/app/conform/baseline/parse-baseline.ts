@@ -53,7 +53,7 @@ export function parseBaseline(
     const end = line.lastIndexOf(': ');
     const name = end < 0 ? undefined : nameByTitle.get(line.slice(0, end));
     baseline.listed.add(name === undefined ? line : `${name}${line.slice(end)}`);
-    for (const scenario of end < 0 ? [] : [...unseen, ...listUnknownDerived(line)])
+    for (const scenario of end < 0 || line.startsWith('#') ? [] : [...unseen, ...listUnknownDerived(line)])
       baseline.inherited.add(`${scenario}${line.slice(line.indexOf(': '))}`);
     if (name !== undefined) for (const scenario of added) baseline.inherited.add(`${scenario}${line.slice(end)}`);
   }
