@@ -209,7 +209,16 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     apply(transfer);
   }
 
-  const REPLAY = { promise, accept, choose };
+  const lastRequests = new Map(); // the highest forwarded msg_id, by client
+  /** Logs a forwarded request. Returns false if this node has seen it, or a later one of its client. */
+  function recordRequest({ client, msgId }) {
+    if (msgId <= (lastRequests.get(client) ?? -1)) return false;
+    lastRequests.set(client, msgId);
+    persist('recordRequest', { client, msgId });
+    return true;
+  }
+
+  const REPLAY = { promise, accept, choose, recordRequest };
   for (const [kind, record] of recovered) REPLAY[kind](record); // recover the state from before the restart
   persist = write;
   resetDeadline();
@@ -220,6 +229,7 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     handle,
     campaign,
     confirmLeadership,
+    recordRequest,
     /** The promised ballot, which belongs to the current leader or candidate. */
     ballot: () => promised,
     isLeaderOrCandidate: () => isLeader || acks !== undefined,

@@ -18,6 +18,7 @@ class Paxos:
         self.executed, self.open, self.changed_by = 0, {}, {}
         # Candidate and leader state. It belongs to the promised ballot; promising a higher ballot ends either role.
         self.acks, self.is_leader, self.votes, self.round, self.rounds = None, False, {}, 0, {}
+        self.last_requests = {}  # the highest forwarded msg_id, by client
         self.write = lambda *record: None
         for method, argument in node.read_log():  # recover the state from before a restart
             getattr(self, method)(argument)
@@ -59,6 +60,14 @@ class Paxos:
             case {'type': 'HEARTBEAT_OK', 'ballot': self.promised, 'round': round, 'progress': progress} if self.is_leader:
                 self.catch_up(src, progress)
                 self.on_heartbeat_ok(src, round)
+
+    def record_request(self, request):
+        """Logs a forwarded request. Returns False if this node has seen it, or a later one of its client."""
+        client, msg_id = request
+        if is_new := msg_id > self.last_requests.get(client, -1):
+            self.last_requests[client] = msg_id
+            self.write('record_request', request)
+        return is_new
 
     # Phase 1: a candidate collects promises and learns which values have been accepted.
     def campaign(self):

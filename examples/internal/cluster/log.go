@@ -11,11 +11,14 @@ import (
 	"path/filepath"
 )
 
-// A record is one change to an acceptor's state.
+// A record is one change to a node's durable state.
 type record struct {
 	Promise Ballot     `json:",omitzero"`
 	Accept  []proposal `json:",omitempty"`
 	Choose  []instance `json:",omitempty"`
+	// A forwarded request.
+	Client string `json:",omitempty"`
+	MsgID  int    `json:",omitempty"`
 }
 
 // openLog returns the records on disk, without the first damaged one and all that follow it. write returns once its

@@ -44,6 +44,8 @@ type Paxos struct {
 	round    int
 	rounds   map[int]heartbeatRound
 	deadline time.Time
+
+	lastRequests map[string]int // the highest forwarded msg_id, by client
 }
 
 type heartbeatRound struct {
@@ -55,16 +57,28 @@ type heartbeatRound struct {
 func (p *Paxos) start(heartbeat time.Duration) {
 	p.accepted, p.chosen = map[instance]proposal{}, map[instance]bool{}
 	p.open, p.changedBy = map[int]Value{}, map[string]int{}
+	p.lastRequests = map[string]int{}
 	recovered, write := openLog()
 	p.persist = func(record) {}
 	for _, r := range recovered {
 		p.promise(r.Promise)
 		p.accept(r.Accept)
 		p.choose(r.Choose)
+		p.RecordRequest(r.Client, r.MsgID)
 	}
 	p.persist = write
 	p.resetDeadline()
 	p.link.Every(heartbeat, p.tick)
+}
+
+// RecordRequest logs a forwarded request. It returns false if this node has seen it, or a later one of its client.
+func (p *Paxos) RecordRequest(client string, msgID int) bool {
+	if last, isKnown := p.lastRequests[client]; isKnown && msgID <= last {
+		return false
+	}
+	p.lastRequests[client] = msgID
+	p.persist(record{Client: client, MsgID: msgID})
+	return true
 }
 
 func (p *Paxos) handle(src string, body []byte) {

@@ -88,6 +88,8 @@ func (n *node) onRequest(client string, body json.RawMessage, forwardedBy string
 	}
 	leader := n.Paxos.Ballot().Node
 	switch {
+	case forwardedBy != "" && r.Type == "transfer" && !n.Paxos.RecordRequest(client, r.MsgID):
+		// A duplicate of a FORWARD must not apply a transfer that was rejected.
 	case err != nil || !isValid:
 		n.respond(r, stdio.Failure(12, "expected valid accounts (the sender in this cluster), a positive amount and a tx"))
 	case r.Read == "eventual",

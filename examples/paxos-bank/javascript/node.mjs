@@ -39,6 +39,8 @@ function onMessage(src, body) {
 function onRequest(request) {
   const { client, body, forwardedBy } = request;
   const [, leader] = paxos.ballot();
+  // A duplicate of a FORWARD must not apply a transfer that was rejected.
+  if (forwardedBy && body.type === 'transfer' && !paxos.recordRequest({ client, msgId: body.msg_id })) return;
   if (!isValidRequest(body) || !accounts.has(body.from ?? body.account))
     return fail(request, 12, 'expected valid accounts (the sender in this cluster), a positive amount and a tx');
   const isNewEnough = body.read === 'own-writes' && accounts.get(body.account).version >= body.since;

@@ -21,7 +21,8 @@ class Node(Replica):
             case {'type': 'transfer' | 'balance'}:
                 self.on_request((src, body, None))
             case {'type': 'FORWARD', 'from': client, 'question': request}:
-                self.on_request((client, request, src))
+                if request['type'] == 'balance' or self.paxos.record_request([client, request['msg_id']]):
+                    self.on_request((client, request, src))  # a duplicate must not apply a rejected transfer
             case {'type': 'ANSWER', 'to': client, 'answers': msg_id, 'answer': response}:
                 if (client, msg_id) in self.forwarded:  # else a duplicate, or forwarded before a restart
                     self.forwarded.remove((client, msg_id))

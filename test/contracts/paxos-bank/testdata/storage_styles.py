@@ -55,7 +55,7 @@ class SeveralFiles(node.Node):
         if record[0] == 'promise':
             os.pwrite(self.promise_file, json.dumps(record).encode().ljust(64), 0)
             os.fsync(self.promise_file)
-        elif record[0] == 'accept':
+        elif record[0] in ('accept', 'record_request'):
             super().write(*record)
 
 class GroupCommit(node.Node):
