@@ -21,7 +21,8 @@ export const PAXOS_BANK_CONFIG_SCHEMA = {
       description: 'How long a transfer waits for its locks, in milliseconds.',
       type: 'integer',
       minimum: 0,
-      maximum: 10_000,
+      // A transfer may wait in both clusters, and its client gives up after 3 s.
+      maximum: 1000,
       default: 0,
     },
     migrationBatch: {

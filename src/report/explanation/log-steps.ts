@@ -95,7 +95,7 @@ function quoteNewLines(
 /** Returns a remark about the new line that was printed most often, for a run that has no violation to explain. */
 export function describeRepeatedLine(history: History, logs: readonly NodeLog[]): string[] {
   const line = findMostRepeated(history, findNewLines(history, logs));
-  return line === undefined ? [] : [`${line.member} printed this line ${line.count} times: ${quoteLine(line.text)}`];
+  return line === undefined ? [] : [`${line.member} printed such a line ${line.count} times: ${quoteLine(line.text)}`];
 }
 
 function quoteLine(line: string): string {

@@ -17,7 +17,7 @@ test.each([
   [`bad record '${'\0'.repeat(40)}'`, "bad record '\\x00…(40 times)'"],
   [`balance 1${'0'.repeat(20)}`, `balance 1${'0'.repeat(20)}`],
 ])('%j is quoted, because only a fault brings it out', (line, quoted) => {
-  expect(describeLog('ready', line, 1)).toEqual([`db printed this line 6 times: ${quoted}`]);
+  expect(describeLog('ready', line, 1)).toEqual([`db printed such a line 6 times: ${quoted}`]);
 });
 
 test.each([

@@ -27,7 +27,11 @@ const LISTED_STALL = recordSchema(
 const LONG_STALLS = recordSchema(
   {
     for: { ...schemaRef('duration'), description: 'The length of each stall.' },
-    every: { ...schemaRef('duration'), description: 'The mean time between two stalls of a node.' },
+    every: {
+      ...schemaRef('duration'),
+      description:
+        'The mean pause between two stalls of a node. A seed uses only some places, so it may have no stall.',
+    },
   },
   ['for', 'every'],
 );
