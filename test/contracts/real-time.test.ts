@@ -39,6 +39,14 @@ testWith(WALLET)('a kept finding fails with its statements, until the fix', asyn
   expect(await run('atomic')).toEqual([0, expect.stringMatching(/^PASS.*ran in real time/)]);
 });
 
+if (sample(false, true))
+  testWith(WALLET)('a serial run that times out once is repeated with the same members', async () => {
+    const trials = { races: [[pay('c1'), pay('c2')]], wait: '100ms' };
+    const [code, text] = await runOnWallet('hangs-once', { trials, limits: { patience: '1s' } }, '--json');
+    expect([code, text]).toEqual([0, expect.stringContaining('timed out, and were repeated')]);
+    expect(text).not.toContain('fresh members');
+  });
+
 testWith(WALLET)('a trigger counts from an earlier request, and a missed one leaves the run undecided', async () => {
   const when = { message: 'GET total', replied: true, nth: 1, following: { message: 'SET total' } };
   const faults = [

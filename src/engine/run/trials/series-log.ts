@@ -25,11 +25,12 @@ export interface SeriesOptions extends TrialMode {
 
 /** Long enough to see a poll a few times, in ns. */
 const MIN_IDLE_TIME = 3e9;
+const ATTEMPTS_AFTER_TIMEOUT = 2;
 
 export type SeriesLog = ReturnType<typeof createSeriesLog>;
 
 /** Records the trials of a series, and performs its serial runs. */
-export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, wait }: SeriesOptions) {
+export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, wait, pace }: SeriesOptions) {
   const serialEvents: TrialEvent[] = [];
   const traces = new Map<string, LoneTrace[]>();
   /** For how many ns each order has been watched. */
@@ -50,9 +51,18 @@ export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, 
     return event;
   }
 
+  /** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials. */
+  function* perform(order: readonly OperationStep[]): ReturnType<TrialRunner['runSerially']> {
+    for (let left = pace.isRealTime ? ATTEMPTS_AFTER_TIMEOUT : 0; ; left--) {
+      const trial = yield* runner.runSerially(order, Math.max(MIN_IDLE_TIME, 2 * wait));
+      if (left === 0 || trial.requests.every(({ outcome }) => outcome !== 'timeout')) return trial;
+      runner.state.omissions.add('serial runs that timed out, and were repeated');
+    }
+  }
+
   /** Returns whether the state has changed during the further wait. */
   function* runOnce(order: readonly OperationStep[], furtherWait?: number): TrialTask<boolean> {
-    const { trace, ...trial } = yield* runner.runSerially(order, Math.max(MIN_IDLE_TIME, 2 * wait));
+    const { trace, ...trial } = yield* perform(order);
     const count = tracesOf(order).push(trace);
     const settled = yield* look(trial, 'settled');
     if (furtherWait !== undefined) yield* runner.settle(furtherWait);

@@ -19,6 +19,7 @@ const modes = {
   'stays-broken': () => modes.atomic().catch(() => (modes[MODE] = modes.dead)()),
   timer: () => void setTimeout(modes.atomic, 4000),
   'pops-job': () => redis.lpush('jobs', 5),
+  'hangs-once': () => (++total === 2 ? modes.dead() : modes.atomic()),
   dead: () => new Promise(() => {}),
   memory: () => (total += 5),
   async 'memory-race'() {
