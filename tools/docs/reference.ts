@@ -303,7 +303,7 @@ function revisionsPage(): string[] {
   ];
 }
 
-/** The keys of a spec that Touchstone derives from a system file, and that nobody writes. */
+/** The keys of a spec that Touchstone derives from a system file. */
 const DERIVED_SPEC_KEYS = [
   'optionalChecks',
   'definedAt',

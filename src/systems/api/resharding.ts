@@ -40,7 +40,7 @@ export interface ReshardRequest extends Omit<ReshardOptions, 'seed'>, Pick<MoveR
 export interface Resharder {
   /** Moves the accounts to one cluster, from wherever they are. */
   move(request: MoveRequest, done: () => void): void;
-  /** Plans from the run's transfers so far, then carries out the plan unless the request is `planOnly`. */
+  /** Plans from the run's transfers so far, then executes the plan unless the request is `planOnly`. */
   reshard(request: ReshardRequest, done: () => void): void;
 }
 
