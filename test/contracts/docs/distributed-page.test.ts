@@ -2,12 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import {
-  ACK_WAIT_MS,
-  JOB_EXPIRY_DAYS,
-  MAX_DELIVERIES,
-  PROGRESS_SIGNAL_MS,
-} from '../../../src/app/distributed/queue/limits.js';
+import { ACK_WAIT_MS, JOB_EXPIRY_DAYS, MAX_DELIVERIES } from '../../../src/app/distributed/queue/limits.js';
 import { splitCommand } from '../../../src/app/split-command.js';
 import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
@@ -56,8 +51,7 @@ testUnlessMissing(MISSING_NATS_SERVER)('nats-server accepts the configuration', 
 
 test.each([
   `given up after ${MAX_DELIVERIES} deliveries`,
-  `| ${ACK_WAIT_MS / 1000} s. A worker sends`,
-  `every ${PROGRESS_SIGNAL_MS / 1000} s`,
+  `after ${ACK_WAIT_MS / 1000} s of silence`,
   `${JOB_EXPIRY_DAYS} or more days later`,
 ])('the reference agrees with the code on "%s"', (text) => {
   expect(readRepositoryFile('docs/reference/machines.md').replace(/\s+/g, ' ')).toContain(text);
