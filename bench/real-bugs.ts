@@ -3,9 +3,10 @@ import { join, relative } from 'node:path';
 import { saveScenarioDocument } from '../src/app/scenario-files.js';
 import { repeatRun } from '../src/engine/explore/determinism.js';
 import { scenarioOfSeed } from '../src/engine/explore/scenario-source.js';
-import { simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
+import { isRestored, reviewSnapshots, simulateFromSnapshots } from '../src/engine/explore/snapshot-runs.js';
 import { createSeedTally, FINDING_GROUPS, mergeTally, type SeedTally, tallyRun } from '../src/engine/explore/tally.js';
-import { checkInSimulation } from '../src/engine/run/simulate.js';
+import { type CheckedRecording, checkInSimulation } from '../src/engine/run/simulate.js';
+import type { Scenario } from '../src/engine/scenario/scenario.js';
 import { discardPooledProcesses } from '../src/runtime/hosts/sim/lockstep/pool.js';
 import { groupByKey } from '../src/support/collections.js';
 import { discardCommandCache } from '../src/support/command-cache.js';
@@ -70,26 +71,14 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   };
   for (let seed = firstSeed; missing.size > 0 && spent() < budget; seed++) {
     const scenario = scenarioOfSeed(source, seed);
-    const { result } = simulateFromSnapshots(scenario, (snapshots) =>
-      checkInSimulation(scenario, Infinity, {}, { snapshots }),
-    );
+    const result = simulateSeed(scenario, (run) => listShownBugs(run, missing).length > 0);
     const tally = tallyRun(result, { isGenerated: true });
     if (Object.keys(tally.rules).length > 0) {
       saveScenarioDocument(scenario, folder, `seed-${seed}`);
       writeFileSync(join(folder, `seed-${seed}.jsonl`), result.serialize());
     }
     mergeTally(total, tally);
-    const shown = [...missing].flatMap((bug) => {
-      const [finding] =
-        Object.entries(tally.rules).find(
-          ([id, { summary }]) => bug.finding.test(id) && (bug.summary?.test(summary) ?? true),
-        ) ?? [];
-      return finding === undefined || bug.history?.test(Buffer.from(result.serialize()).toString()) === false
-        ? []
-        : [{ bug, finding }];
-    });
-    if (shown.length > 0 && repeatRun(scenario, result.serialize())) throw new Error(`seed ${seed} did not repeat`);
-    for (const { bug, finding } of shown) {
+    for (const { bug, finding } of listShownBugs(result, missing)) {
       report(bug, `seed ${seed}: ${finding}`);
       missing.delete(bug);
     }
@@ -102,6 +91,33 @@ async function searchRelease(release: Release, bugs: readonly RealBug[], firstSe
   discardCommandCache();
   for (const name of Object.keys(variables)) delete process.env[name];
   Object.assign(process.env, environment);
+}
+
+/** As in a search, a run that shows a bug must repeat without snapshots. */
+function simulateSeed(scenario: Scenario, showsBug: (run: CheckedRecording) => boolean): CheckedRecording {
+  const { result, use } = simulateFromSnapshots(
+    scenario,
+    (snapshots) => checkInSimulation(scenario, Infinity, {}, { snapshots }),
+    { isGenerated: true, isRepeatedAnyway: showsBug },
+  );
+  if (!showsBug(result)) return result;
+  const repeats = repeatRun(scenario, result.serialize()) === undefined;
+  reviewSnapshots(use, repeats);
+  if (repeats) return result;
+  if (isRestored(use)) return simulateSeed(scenario, showsBug);
+  throw new Error(`seed ${scenario.seed} did not repeat`);
+}
+
+function listShownBugs(run: CheckedRecording, bugs: Iterable<RealBug>): { bug: RealBug; finding: string }[] {
+  if (run.verdict.verdict === 'pass') return [];
+  const findings = Object.entries(tallyRun(run, { isGenerated: true }).rules);
+  return [...bugs].flatMap((bug) => {
+    const [finding] =
+      findings.find(([id, { summary }]) => bug.finding.test(id) && (bug.summary?.test(summary) ?? true)) ?? [];
+    return finding === undefined || bug.history?.test(Buffer.from(run.serialize()).toString()) === false
+      ? []
+      : [{ bug, finding }];
+  });
 }
 
 /** A release may have other bugs than those in the catalog. */

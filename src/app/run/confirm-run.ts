@@ -68,7 +68,7 @@ export async function confirmRun(
   // New processes also show a dependence on what an earlier run has left in the adapter's.
   if (isDue) discardPooledProcesses();
   const repeated = await recordInterruptibly(signal, scenario, Infinity, {
-    snapshots: isDue ? undefined : allowSnapshots(scenario, 'tested'),
+    snapshots: isDue ? undefined : allowSnapshots(scenario, 'dated', { onlyTested: true }),
   });
   if (repeated === undefined) return { result, isConfirmed: false };
   const divergence = firstDivergence(readFileSync(history), repeated.serialize());

@@ -19,12 +19,16 @@ const withdrawn = (kind: SnapshotKind) => openCacheEntry('snapshots withdrawn', 
 const trusted = (kind: SnapshotKind) => openCacheEntry('snapshots trusted', kind);
 const isTrusted = (kind: SnapshotKind) => trusted(kind).locate() !== undefined;
 
-/** Returns what lets one run use snapshots, if it may. `tested` is for the repetition that tests the other kinds. */
-export function allowSnapshots(scenario: Scenario, choice: 'all' | 'dated' | 'tested'): SnapshotUse | undefined {
+/** Returns what lets one run use snapshots, if it may. */
+export function allowSnapshots(
+  scenario: Scenario,
+  choice: 'all' | 'dated',
+  { onlyTested = false } = {},
+): SnapshotUse | undefined {
   if (!hasNativeNodes(scenario) || process.env.TOUCHSTONE_NO_SNAPSHOTS) return undefined;
   return {
     allowsWrongDate: choice === 'all',
-    allows: (kind) => (choice !== 'tested' || isTrusted(kind)) && withdrawn(kind).locate() === undefined,
+    allows: (kind) => (!onlyTested || isTrusted(kind)) && withdrawn(kind).locate() === undefined,
     restored: [],
   };
 }
@@ -57,15 +61,18 @@ export interface SnapshotPolicy<Run> {
   /** Whether the caller repeats the run without snapshots, and calls `reviewSnapshots`. */
   isRepeatedAnyway?(run: Run): boolean;
   choice?: 'all' | 'dated';
+  /** A test doubles the cost of a run, so a search of generated scenarios leaves it to those with one episode. */
+  isGenerated?: boolean | undefined;
 }
 
 /** Returns the result of `simulate`, and the snapshots that it has used. */
 export function simulateFromSnapshots<Run extends SimulatedRun>(
   scenario: Scenario,
   simulate: (snapshots?: SnapshotUse) => Run,
-  { isRepeatedAnyway, choice = 'all' }: SnapshotPolicy<Run> = {},
+  { isRepeatedAnyway, choice = 'all', isGenerated = false }: SnapshotPolicy<Run> = {},
 ): { result: Run; use?: SnapshotUse | undefined } {
-  const use = allowSnapshots(scenario, choice);
+  const isLong = (scenario.workload?.episodes?.length ?? 1) > 1;
+  const use = allowSnapshots(scenario, choice, { onlyTested: isGenerated && isLong });
   let result: Run | undefined;
   try {
     result = simulate(use);
@@ -77,7 +84,7 @@ export function simulateFromSnapshots<Run extends SimulatedRun>(
     return { result: simulate() };
   }
   if (!hasUntestedSnapshot(use) || isRepeatedAnyway?.(result)) return { result, use };
-  const tested = allowSnapshots(scenario, 'tested');
+  const tested = allowSnapshots(scenario, 'dated', { onlyTested: true });
   const exact = withActivity('repeating', `seed ${scenario.seed}, to test its snapshots`, () => simulate(tested));
   reviewSnapshots(use, firstDivergence(result.serialize(), exact.serialize()) === undefined);
   return { result: exact, use: tested };

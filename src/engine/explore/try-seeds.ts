@@ -121,7 +121,10 @@ export function trySeeds(
       return once;
     };
     const { result, use } = usesSnapshots
-      ? simulateFromSnapshots<CheckedRecording>(seeded, simulate, { isRepeatedAnyway: isNewFailure })
+      ? simulateFromSnapshots<CheckedRecording>(seeded, simulate, {
+          isRepeatedAnyway: isNewFailure,
+          isGenerated: policy.isGenerated,
+        })
       : { result: simulate(), use: undefined };
     let repeated: RecordedSimulation | undefined;
     const record = () => repeated ?? toRecordedSimulation(result, result.serialize(), performance.now() - startedAt);

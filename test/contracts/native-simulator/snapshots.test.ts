@@ -99,6 +99,23 @@ testNatively('a member that depends on the time of its start gets only dated sna
   expect([isRestored(uses[2]), uses.some(hasWrongDate)]).toEqual([true, false]);
 });
 
+testNatively('a generated run with several episodes uses only tested snapshots', async () => {
+  const [file] = writeRestart({ command: PYTHON }, [1]);
+  const system = join(file!, '../system.yaml');
+  const workload = { clients: 1, think: '100ms', episodes: ['300ms', '600ms'] };
+  const [long] = openRestarts({}, [1], { system, steps: undefined, workload, limits: { patience: '3s' } });
+  const attempts = [long!, openScenario(file!), long!].map((scenario) => {
+    const uses: (SnapshotUse | undefined)[] = [];
+    const record = (snapshots?: SnapshotUse) => {
+      uses.push(snapshots);
+      return simulate(scenario, snapshots);
+    };
+    simulateFromSnapshots(scenario, record, { isGenerated: true });
+    return uses.map(isRestored);
+  });
+  expect(attempts).toEqual([[false], [true, false], [true]]);
+});
+
 testNatively('restarts after long outages share a snapshot, although the member depends on the time', async () => {
   const starts = new Set<string>();
   for (const scenario of openRestarts({ command: `${PYTHON} dated` }, [1, 1, 1], {}, '1s')) {
