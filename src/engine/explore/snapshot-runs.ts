@@ -1,10 +1,11 @@
+import type { History } from '../../history/history.js';
 import type { SnapshotKind, SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { withActivity } from '../../support/activity.js';
 import { openCacheEntry } from '../../support/command-cache.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { firstDivergence } from './determinism.js';
+import { countEventsToRepeat, firstDivergence, repeatRun } from './determinism.js';
 
 /**
  * Decides which runs of a command may restore members from snapshots. A snapshot changes a run if it lacks something, or if it is
@@ -53,6 +54,7 @@ export function reviewSnapshots(use: SnapshotUse | undefined, isFaithful: boolea
 }
 
 interface SimulatedRun {
+  log?: History | undefined;
   hung?: boolean | undefined;
   serialize(): Uint8Array;
 }
@@ -61,7 +63,7 @@ export interface SnapshotPolicy<Run> {
   /** Whether the caller repeats the run without snapshots, and calls `reviewSnapshots`. */
   isRepeatedAnyway?(run: Run): boolean;
   choice?: 'all' | 'dated';
-  /** A test doubles the cost of a run, so a search of generated scenarios leaves it to those with one episode. */
+  /** Generated runs are costly to repeat. Only those with one episode test snapshots, and only their start if that suffices. */
   isGenerated?: boolean | undefined;
 }
 
@@ -84,10 +86,21 @@ export function simulateFromSnapshots<Run extends SimulatedRun>(
     return { result: simulate() };
   }
   if (!hasUntestedSnapshot(use) || isRepeatedAnyway?.(result)) return { result, use };
+  if (isGenerated && passesShortTest(scenario, result, use!)) {
+    reviewSnapshots(use, true);
+    return { result, use };
+  }
   const tested = allowSnapshots(scenario, 'dated', { onlyTested: true });
   const exact = withActivity('repeating', `seed ${scenario.seed}, to test its snapshots`, () => simulate(tested));
   reviewSnapshots(use, firstDivergence(result.serialize(), exact.serialize()) === undefined);
   return { result: exact, use: tested };
+}
+
+/** Repeats the start of a run. That cannot test the snapshot of a restart, which may come later. */
+function passesShortTest(scenario: Scenario, run: SimulatedRun, { restored }: SnapshotUse): boolean {
+  if (restored.some((kind) => kind.isRestart && !isTrusted(kind))) return false;
+  const events = run.log && countEventsToRepeat(scenario, run.log.length);
+  return events !== undefined && repeatRun(scenario, run.serialize(), { events }) === undefined;
 }
 
 /** Whether a run that has thrown `error` deserves another attempt without snapshots. */

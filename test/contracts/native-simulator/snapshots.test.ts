@@ -99,20 +99,30 @@ testNatively('a member that depends on the time of its start gets only dated sna
   expect([isRestored(uses[2]), uses.some(hasWrongDate)]).toEqual([true, false]);
 });
 
+/** Treats a scenario as a generated one. Returns for each whole simulation whether it used a snapshot. */
+function listRestoredAttempts(scenario: Scenario): boolean[] {
+  const uses: (SnapshotUse | undefined)[] = [];
+  const record = (snapshots?: SnapshotUse) => {
+    uses.push(snapshots);
+    return simulate(scenario, snapshots);
+  };
+  simulateFromSnapshots(scenario, record, { isGenerated: true });
+  return uses.map(isRestored);
+}
+
+testNatively('a generated run without a restart is repeated in full only if its start differs', async () => {
+  const fields = { steps: undefined, faults: undefined, workload: { clients: 1, operations: 120, mix: { read: 1 } } };
+  // Only the first seed starts at the time of its snapshot.
+  const attempts = openRestarts({ command: `${PYTHON} dated` }, [1, 2], fields).map(listRestoredAttempts);
+  expect(attempts).toEqual([[true], [true, false]]);
+});
+
 testNatively('a generated run with several episodes uses only tested snapshots', async () => {
   const [file] = writeRestart({ command: PYTHON }, [1]);
   const system = join(file!, '../system.yaml');
   const workload = { clients: 1, think: '100ms', episodes: ['300ms', '600ms'] };
   const [long] = openRestarts({}, [1], { system, steps: undefined, workload, limits: { patience: '3s' } });
-  const attempts = [long!, openScenario(file!), long!].map((scenario) => {
-    const uses: (SnapshotUse | undefined)[] = [];
-    const record = (snapshots?: SnapshotUse) => {
-      uses.push(snapshots);
-      return simulate(scenario, snapshots);
-    };
-    simulateFromSnapshots(scenario, record, { isGenerated: true });
-    return uses.map(isRestored);
-  });
+  const attempts = [long!, openScenario(file!), long!].map(listRestoredAttempts);
   expect(attempts).toEqual([[false], [true, false], [true]]);
 });
 
