@@ -93,8 +93,8 @@ function thinWorkload(file: string): void {
 
 const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
 
-const SAMPLED_CASES = SIMULATED_CASES.filter(
-  ([database, scenario]) => ['postgresql', 'redis'].includes(database) || `${database} ${scenario}` === 'nats correct',
+const SAMPLED_CASES = SIMULATED_CASES.filter(([database, scenario]) =>
+  ['postgresql correct', 'redis anomaly'].includes(`${database} ${scenario}`),
 );
 
 for (const [database, scenario, verdict] of sample(SAMPLED_CASES, SIMULATED_CASES)) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
-import { sample } from '../support/sample.js';
+import { sample, sampleEvery } from '../support/sample.js';
 
 /** Each example node conforms to its contract, and a copy with a planted bug fails with the expected violation. */
 
@@ -193,7 +193,7 @@ async function runConform(system: string, node: string, first: number): Promise<
   return { code, message: out.slice(out.lastIndexOf('\n\n')) };
 }
 
-describe.each(EXAMPLES)('$system in $language', (example) => {
+describe.each(sampleEvery(3, EXAMPLES))('$system in $language', (example) => {
   const { system, language, first, scenario, message } = example;
 
   if (first !== undefined)
@@ -218,7 +218,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
   });
 });
 
-describe.each(THROWING)('%s that throws', (_what, example) => {
+describe.each(sampleEvery(2, THROWING))('%s that throws', (_what, example) => {
   testWithLanguages(example.language)(`terminates a ${example.language} node, and the error is reported`, async () => {
     const expected = {
       code: 1,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { pipedInput, runCli } from '../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../support/external-programs.js';
+import { sample } from '../support/sample.js';
 
 const FIND_INITDB = 'command -v initdb || ls /usr/lib/postgresql/*/bin/initdb';
 const testWithPostgres = testUnlessMissing(
@@ -43,7 +44,7 @@ async function expectFailure(scenario: string, explanation: RegExp): Promise<voi
 }
 
 describe('PostgreSQL', () => {
-  testWithPostgres('passes at SERIALIZABLE', async () => {
+  sample(test.skip, testWithPostgres)('passes at SERIALIZABLE', async () => {
     await expectPass(example('postgresql/scenarios/serializable.yaml'));
   });
 
@@ -52,7 +53,7 @@ describe('PostgreSQL', () => {
     expect(readRunFile('n1.member.log')).toContain('automatic recovery in progress');
   });
 
-  testWithPostgres('passes with lost COMMIT replies', async () => {
+  sample(test.skip, testWithPostgres)('passes with lost COMMIT replies', async () => {
     expect(await expectPass(example('postgresql/scenarios/lost-commit-replies.yaml'))).toMatch(/\d+ in doubt/);
   });
 
@@ -69,7 +70,7 @@ describe('PostgreSQL', () => {
     expect(readRunFile('n1.member.log')).toContain('could not serialize access');
   });
 
-  testWithPostgres('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
+  sample(test.skip, testWithPostgres)('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
     expectFailure(example('postgresql/bugs/asynchronous-commit.yaml'), /acknowledged transfer c1-1 .* was lost.*crash/),
   );
 });

@@ -8,3 +8,8 @@ export function sample<T>(few: T, all: T): T {
 
 /** Like `test`, but the sample leaves it out. For a costly variation of what another test covers. */
 export const testUnlessSampled = sample(test.skip, test);
+
+/** For a table of costly variations. The sample has its first case, and then every nth. */
+export function sampleEvery<const Case>(nth: number, cases: readonly Case[]): readonly Case[] {
+  return cases.filter((_, index) => index % sample(nth, 1) === 0);
+}

@@ -66,7 +66,7 @@ test('stops at the lowest failing seed, and the printed command repeats its hist
   expect(readFileSync(JSON.parse(rerun.out).runs[0].history, 'utf8')).toBe(readFileSync(failure.histories[0], 'utf8'));
 });
 
-test('parallel jobs and merged shards give the result of one process', async () => {
+testUnlessSampled('parallel jobs and merged shards give the result of one process', async () => {
   expect(resultOf(await explore(...BUGGY, ...seeds, '--jobs', '2'))).toEqual(resultOf(single));
   const files = [];
   for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...seeds, '--shard', part)).shard.file);

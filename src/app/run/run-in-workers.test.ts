@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { sampleEvery } from '../../../test/support/sample.js';
 import { compiledEntry } from '../../support/package-root.js';
 
 const root = mkdtempSync(join(tmpdir(), 'run-in-workers-'));
@@ -74,15 +75,17 @@ test.each([
   expect(Object.values(readThirdRun(folder)).join()).toContain(`hosted: ${isHosted}`);
 });
 
-test.each([
-  ['logs a secret', "console.error('it is', process.env.MY_TOKEN);", 0],
-  ['logs a stack trace', "console.error(new Error('harmless'));", 0],
-  ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
-  ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
-  ['replies wrongly', 'echo = 0;', 1],
-  ['throws', "throw new Error('fatal');", 1],
-  ['kills its process', 'process.reallyExit(9);', 1],
-])('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
+test.each(
+  sampleEvery(3, [
+    ['logs a secret', "console.error('it is', process.env.MY_TOKEN);", 0],
+    ['logs a stack trace', "console.error(new Error('harmless'));", 0],
+    ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
+    ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
+    ['replies wrongly', 'echo = 0;', 1],
+    ['throws', "throw new Error('fatal');", 1],
+    ['kills its process', 'process.reallyExit(9);', 1],
+  ]),
+)('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
   const folder = createProject(statement);
   expect(await startRun(folder, ['3.yaml']).code).toBe(code);
   const alone = readThirdRun(folder);
@@ -121,11 +124,13 @@ function listProcesses(folder: string): string[] {
   });
 }
 
-(existsSync('/proc/self') ? test : test.skip).each([
-  ['SIGINT', 130],
-  ['SIGTERM', 130],
-  ['SIGKILL', null],
-] as const)('%s leaves no process while a hosted node hangs', async (signal, code) => {
+(existsSync('/proc/self') ? test : test.skip).each(
+  sampleEvery(2, [
+    ['SIGINT', 130],
+    ['SIGTERM', 130],
+    ['SIGKILL', null],
+  ] as const),
+)('%s leaves no process while a hosted node hangs', async (signal, code) => {
   const folder = createProject(`process.on('SIGINT', () => {}); ${SPIN}`);
   const run = startRun(folder, FILES, 1000);
   while (!run.out.includes('s2')) await setTimeout(50);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { testUnlessSampled } from '../../../test/support/sample.js';
+import { sampleEvery, testUnlessSampled } from '../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import { observeActivities } from '../../support/activity.js';
@@ -106,19 +106,21 @@ test('hosted nodes on NATS give the same runs', async () => {
   expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
-test.each([
-  ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
-  ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
-  ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
-  ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
-  [
-    'uncaught exceptions',
-    'process.on("uncaughtException", () => {});',
-    'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
-  ],
-  ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
-  ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
-])('hosted nodes have their own %s', async (_, setup, onMessage) => {
+test.each(
+  sampleEvery(4, [
+    ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
+    ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
+    ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
+    ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
+    [
+      'uncaught exceptions',
+      'process.on("uncaughtException", () => {});',
+      'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
+    ],
+    ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
+    ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
+  ]),
+)('hosted nodes have their own %s', async (_, setup, onMessage) => {
   expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
 });
 
@@ -134,19 +136,21 @@ const MODULES = {
   'pong.mjs': 'import { ping } from "./ping.mjs"; export const pong = () => ping;',
 };
 
-test.each([
-  [
-    'constant exports',
-    `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
-    'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
-  ],
-  ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
-  ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
-  ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
-  ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
-  ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
-  ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
-])('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
+test.each(
+  sampleEvery(4, [
+    [
+      'constant exports',
+      `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
+      'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
+    ],
+    ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
+    ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
+    ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
+    ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
+    ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
+    ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
+  ]),
+)('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
   for (const [name, text] of Object.entries(MODULES)) writeFileSync(join(folder, name), text);
   const result = await hosted(echoScenario(setup, `if (!(${condition})) echo = 0;`), 2);
   expect(result).toMatchObject({ tally: { runs: 2, pass: 2 } });
@@ -157,23 +161,25 @@ test('a hosted ES module crashes at the same line', async () => {
   expect(JSON.stringify(await hosted(scenario, 1))).toContain(`at node-${scripts}.mjs:10`);
 });
 
-test.each([
-  ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
-  ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
-  [
-    'changes a setting of Node.js',
-    'fs.ReadStream.defaultMaxListeners = 20;',
-    '',
-    'shared property defaultMaxListeners',
-  ],
-  ['extends all objects', 'Object.prototype.mine = 1;', '', 'process of its own'],
-  ['changes dates', 'Date.prototype.toJSON = () => 0;', '', 'shared property toJSON'],
-  ['syncs a closed file', 'try { fs.fsyncSync(200); } catch {}', '', 'process of its own'],
-  ['replaces a timer function', 'globalThis.setTimeout = () => {};', '', 'shared property setTimeout'],
-  ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
-  ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
-  ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
-])('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
+test.each(
+  sampleEvery(4, [
+    ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
+    ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
+    [
+      'changes a setting of Node.js',
+      'fs.ReadStream.defaultMaxListeners = 20;',
+      '',
+      'shared property defaultMaxListeners',
+    ],
+    ['extends all objects', 'Object.prototype.mine = 1;', '', 'process of its own'],
+    ['changes dates', 'Date.prototype.toJSON = () => 0;', '', 'shared property toJSON'],
+    ['syncs a closed file', 'try { fs.fsyncSync(200); } catch {}', '', 'process of its own'],
+    ['replaces a timer function', 'globalThis.setTimeout = () => {};', '', 'shared property setTimeout'],
+    ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
+    ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
+    ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
+  ]),
+)('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
   expect(await hosted(echoScenario(setup, onMessage), 1)).toContain(reason);
 });
 
@@ -203,7 +209,7 @@ testUnlessSampled('hosted pilot runs give the same profile and the same violatio
   });
 });
 
-test('pilot runs that cannot be hosted are repeated in processes', async () => {
+testUnlessSampled('pilot runs that cannot be hosted are repeated in processes', async () => {
   const { observed, rules } = await measureEcho(
     'if (performance.now() > 2500 && (globalThis.me ??= dest) !== dest) echo = 0;',
   );

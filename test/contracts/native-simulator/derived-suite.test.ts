@@ -39,7 +39,7 @@ testFully('passes the correct consumer, with a fault at every step', async () =>
   expect([code, conformance.derived.steps, search !== undefined]).toEqual([0, { total: 9, tried: 9 }, true]);
 });
 
-testConsumer('runs in real time, with a badge and a baseline', async () => {
+testFully('runs in real time, with a badge and a baseline', async () => {
   const [badge, baseline] = ['badge.svg', 'baseline.txt'].map((name) => join(folder, name));
   const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline);
   expect(out).toMatch(/1 +pass +order alone.*Work that a timer begins/s);

@@ -33,7 +33,7 @@ const RUNS = [
   ['replicated.yaml', 'nats'],
 ] as const;
 
-for (const [system, host] of sample(RUNS.slice(0, 2), [...RUNS]))
+for (const [system, host] of sample(RUNS.slice(0, 1), [...RUNS]))
   testGroups(`a service that connects only once waits for the servers of ${system} on the host ${host}`, () =>
     expectPass(system, host, '2s', [
       { at: '1500ms', for: '10ms', crash: 'n0' },

@@ -104,7 +104,7 @@ describe.each(sample(LANGUAGES.slice(0, 1), [...LANGUAGES]))('a kept race in ser
       rename(source).replace(fix[0], `static std::mutex other;\n${'other.lock(); other.unlock();\n'.repeat(60)}$&`);
     edits.push(['sixty new places', addLocks], ['sixty new passes through the same place', addLocks, '-O0']);
   }
-  for (const [name, edit, buildFlags] of sample(edits.slice(0, 2), edits))
+  for (const [name, edit, buildFlags] of sample(edits.slice(0, 1), edits))
     testIfInstalled(`still fails after ${name}`, async () => {
       expect(await runAfter(edit, buildFlags)).toEqual({
         code: 1,

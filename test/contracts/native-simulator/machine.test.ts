@@ -11,6 +11,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -43,7 +44,7 @@ async function touchstone(...args: string[]): Promise<string> {
 const simulate = (members: object, fields?: object) =>
   touchstone('run', writeProject(members, fields).scenario, '--sim');
 
-for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'home', 'held_file'])
+for (const habit of sampleEvery(3, ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'home', 'held_file']))
   testNatively(`a member passes, and repeats from a snapshot: ${habit}`, async () => {
     const scenario = openScenario(writeProject(withHabit(habit)).scenario);
     const run = checkInSimulation(scenario);

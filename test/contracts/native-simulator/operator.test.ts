@@ -14,7 +14,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
+import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const fixture = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/raft');
@@ -106,7 +106,7 @@ const BUGS: [bug: string, faults: object[], expected: RegExp][] = [
   ['old-format', [{ at: '1500ms', upgrade: 'follower' }], /^FAIL invariants\/agree.*upgrade of n\d/],
 ];
 
-for (const [bug, faults, expected] of BUGS)
+for (const [bug, faults, expected] of sampleEvery(3, BUGS))
   testNatively(`the bug ${bug} is found and explained`, async () => {
     expect(await run(['run', '--sim'], { config: { bug }, faults })).toMatch(expected);
   });

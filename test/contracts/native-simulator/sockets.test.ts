@@ -85,22 +85,25 @@ testNatively('a search finds a missing frame, and shrinks it to one request', as
   );
 });
 
-testNatively('split writes are not blamed if other seeds pass with them', async () => {
+sample(test.skip, testNatively)('split writes are not blamed if other seeds pass with them', async () => {
   await run('plain', SPLIT);
   const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
   expect(await findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'] })).toEqual([]);
 });
 
-testNatively('split writes are not tried for a failure that the search has found to be rare', async () => {
-  await run('unframed', SPLIT);
-  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
-  const find = (isRare: boolean) =>
-    findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'], isRare });
-  expect(await find(false)).toMatchObject([{ kind: 'split' }]);
-  expect(await find(true)).toEqual([]);
-});
+sample(test.skip, testNatively)(
+  'split writes are not tried for a failure that the search has found to be rare',
+  async () => {
+    await run('unframed', SPLIT);
+    const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
+    const find = (isRare: boolean) =>
+      findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'], isRare });
+    expect(await find(false)).toMatchObject([{ kind: 'split' }]);
+    expect(await find(true)).toEqual([]);
+  },
+);
 
-testNatively('a search splits nothing on localhost', async () => {
+sample(test.skip, testNatively)('a search splits nothing on localhost', async () => {
   expect(await search(writeSystem('unframed', { network: 'shared' }))).toMatch(
     /^AS EXPECTED.*split writes.*--with-faults \S*split/,
   );

@@ -6,6 +6,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { sample } from '../../support/sample.js';
 
 /** Programs that print and read at a prompt, and never flush. */
 
@@ -121,7 +122,7 @@ testNatively('a wrong pattern for leaving does not fail', async () => {
   );
 });
 
-for (const mode of ['w', 'a'])
+for (const mode of sample(['w'], ['w', 'a']))
   testNatively(`an assertion in the buffer of a file with mode "${mode}" is read, or else warned of`, async () => {
     const project = setProject(
       { workload: undefined, steps: [{ client: 'c1', at: 'n0', do: { add: { element: 1 } } }] },

@@ -8,7 +8,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
+import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const testWithGo = testUnlessMissing(probeNativeLink(), probeProgram('Go', '.', 'go', 'version'));
@@ -109,20 +109,15 @@ describe('the cost of a loop', () => {
     ['py', 'wait_manager', 200_000],
     ['cpp', 'wait_echo', 10_000],
     ['go', 'wait_spin', 1500],
-    ...sample<Row[]>(
-      [],
-      [
-        ...['clock', 'elapsed', 'beside_heartbeat'].map((name): Row => ['py', `wait_${name}`, 5000]),
-        ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
-          (name): Row => ['py', `wait_${name}`, 60_000],
-        ),
-        ['py', 'wait_queue_threads', 200_000],
-        ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
-        ['cpp', 'wait_socket', 40_000],
-      ],
+    ...['clock', 'elapsed', 'beside_heartbeat'].map((name): Row => ['py', `wait_${name}`, 5000]),
+    ...['threads', 'process_queue', 'pipe', 'value', 'socket', 'descriptor', 'select', 'file', 'server'].map(
+      (name): Row => ['py', `wait_${name}`, 60_000],
     ),
+    ['py', 'wait_queue_threads', 200_000],
+    ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
+    ['cpp', 'wait_socket', 40_000],
   ];
-  for (const [language, style, maxStops] of WAITS)
+  for (const [language, style, maxStops] of sample(WAITS.slice(0, 2), WAITS))
     tests[language](`${style} in ${language} makes few stops, and ends in time`, async () => {
       const { seconds, stops } = await measure(language, style);
       expect(stops).toBeLessThan(maxStops);
@@ -140,15 +135,10 @@ describe('the cost of a loop', () => {
     ['cpp', 'work_ping_pong', 1],
     ['cpp', 'work_in_new_thread', 1],
     ['go', 'work_on_one_core', 0.2],
-    ...sample<Row[]>(
-      [],
-      [
-        ['py', 'work_equal_messages', 1.2],
-        ['py', 'work_with_clock', 1.5],
-      ],
-    ),
+    ['py', 'work_equal_messages', 1.2],
+    ['py', 'work_with_clock', 1.5],
   ];
-  for (const [language, style, maxSeconds] of WORK)
+  for (const [language, style, maxSeconds] of sampleEvery(5, WORK))
     tests[language](`${style} in ${language} is not taken for waiting`, async () => {
       expect((await measure(language, style)).seconds).toBeLessThan(maxSeconds);
     });
@@ -161,7 +151,7 @@ describe('the cost of a loop', () => {
     expect(Math.max(...pauses)).toBeLessThan(0.05);
   });
 
-  testNatively('a run with dozes repeats', async () => {
+  sample(test.skip, testNatively)('a run with dozes repeats', async () => {
     const [first, second] = [await measure('py', 'wait_server'), await measure('py', 'wait_server')];
     // Only a doze leaves this loop without a call for so long.
     const times = [...first.trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
+import { sampleEvery } from '../../support/sample.js';
 
 const out = mkdtempSync(join(tmpdir(), 'touchstone-recovery-'));
 afterAll(() => {
@@ -55,10 +56,12 @@ test('a failure to recover shrinks to a scenario that fails until the node is fi
   expect((await run(file, 'ids.cjs')).verdict).toBe('pass');
 });
 
-test.each([
-  ['ids.yaml', 'ids.cjs leak', 'progress/unrecovered'],
-  ['jobs-once.yaml', 'jobs.cjs 30000 unfenced', 'invariants/agree'],
-])('a search of %s with %s finds %s', async (system, node, rule) => {
+test.each(
+  sampleEvery(2, [
+    ['ids.yaml', 'ids.cjs leak', 'progress/unrecovered'],
+    ['jobs-once.yaml', 'jobs.cjs 30000 unfenced', 'invariants/agree'],
+  ]),
+)('a search of %s with %s finds %s', async (system, node, rule) => {
   expect((await explore(system, node, 200, '--no-shrink')).violated).toMatchObject([{ rule }]);
 });
 

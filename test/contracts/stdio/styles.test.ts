@@ -11,7 +11,7 @@ import {
   summarizeStdioRun,
   useStdioPrograms,
 } from '../../support/examples/stdio-programs.js';
-import { sample } from '../../support/sample.js';
+import { sample, sampleEvery } from '../../support/sample.js';
 
 const { simulate, runInRealTime } = useStdioPrograms();
 const PASSED = { violations: [], succeeded: STDIO_OPERATIONS, broken: undefined };
@@ -27,7 +27,7 @@ const SAMPLED_STYLES = [
 /** Another version of an interpreter runs only the styles of its language. */
 function selectStyles(): string[] {
   const { TOUCHSTONE_TEST_NODE: node, TOUCHSTONE_TEST_PYTHON: python } = process.env;
-  if (!node && !python) return STYLES;
+  if (!node && !python) return [...new Set([...SAMPLED_STYLES, ...sampleEvery(5, STYLES)])];
   return sample(SAMPLED_STYLES, STYLES).filter((name) => (name.endsWith('.py') ? python : node));
 }
 

@@ -117,7 +117,7 @@ testOnServer('conform on a worker gives the results and files of a local run', a
   expect(await servers.listStreams()).toEqual([]);
 });
 
-testOnServer('--fail-fast stops at the same run', async () => {
+sample(test.skip, testOnServer)('--fail-fast stops at the same run', async () => {
   const remote = await conform('--workers', (await startCluster()).url, '--fail-fast');
   expect(remote).toEqual(await conform('--jobs', '1', '--fail-fast'));
   expect([remote.code, remote.json.runs.length]).toEqual([1, 3]);
@@ -125,7 +125,7 @@ testOnServer('--fail-fast stops at the same run', async () => {
 
 const withNode = (name: string) => ['--node', `node ${here}/${name}`, '--transport', 'stdio'];
 
-testOnServer('a node that cannot be simulated is reported as it is locally', async () => {
+sample(test.skip, testOnServer)('a node that cannot be simulated is reported as it is locally', async () => {
   const flags = [...withNode('socket.mjs'), '--simulator', 'portable'];
   const remote = await conform('--workers', (await startCluster()).url, ...flags);
   expect(remote).toEqual(await conform('--jobs', '1', ...flags));
@@ -152,20 +152,25 @@ testOnServer('explore does not count a failure that only a worker saw', async ()
   expect(readFileSync(/history is in (\S+)/.exec(text)![1]!, 'utf8')).toContain('no package mydep');
 });
 
-testOnServer('a worker that cannot reproduce the first seed leaves all seeds to a healthy one', async () => {
-  const { url } = await startCluster();
-  const flags = ['--jobs', '1', '--system', `${there}/lock.yaml`, '--node', `node ${there}/machine.mjs`];
-  let err = '';
-  let healthy: CliProcess | undefined;
-  const { code, out } = await explore('machine.mjs', (text) => {
-    err += text;
-    if (err.includes('refuses')) healthy ??= startCliProcess(['worker', url, ...flags]);
-  });
-  healthy?.child.kill('SIGINT');
-  await healthy?.ended;
-  expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
-  expect(err.replace(/\s+/g, ' ')).toMatch(/Worker nodep refuses the job: seed 1 runs differently .*no package mydep/);
-});
+sample(test.skip, testOnServer)(
+  'a worker that cannot reproduce the first seed leaves all seeds to a healthy one',
+  async () => {
+    const { url } = await startCluster();
+    const flags = ['--jobs', '1', '--system', `${there}/lock.yaml`, '--node', `node ${there}/machine.mjs`];
+    let err = '';
+    let healthy: CliProcess | undefined;
+    const { code, out } = await explore('machine.mjs', (text) => {
+      err += text;
+      if (err.includes('refuses')) healthy ??= startCliProcess(['worker', url, ...flags]);
+    });
+    healthy?.child.kill('SIGINT');
+    await healthy?.ended;
+    expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
+    expect(err.replace(/\s+/g, ' ')).toMatch(
+      /Worker nodep refuses the job: seed 1 runs differently .*no package mydep/,
+    );
+  },
+);
 
 sample(test.skip, testOnServer)('explore names a file that changed on the coordinator during the job', async () => {
   let err = '';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
+import { testUnlessSampled } from '../../../../test/support/sample.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
@@ -256,7 +257,7 @@ steps:
     });
   });
 
-  test('makes a random fault explicit and names only that one, with any number of workers', async () => {
+  testUnlessSampled('makes a random fault explicit and names only that one, with any number of workers', async () => {
     const source = {
       scenario: 'jobs with pauses, delays',
       system: join(PACKAGE_ROOT, 'src/app/explore/testdata/leased-jobs/jobs.yaml'),
