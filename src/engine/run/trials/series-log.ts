@@ -27,6 +27,8 @@ export interface SeriesOptions extends TrialMode {
 const MIN_IDLE_TIME = 3e9;
 const ATTEMPTS_AFTER_TIMEOUT = 2;
 
+const hasTimeout = ({ requests }: PerformedTrial) => requests.some(({ outcome }) => outcome === 'timeout');
+
 export type SeriesLog = ReturnType<typeof createSeriesLog>;
 
 /** Records the trials of a series, and performs its serial runs. */
@@ -36,6 +38,8 @@ export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, 
   /** For how many ns each order has been watched. */
   const watched = new Map<string, number>();
   let serial = studySerialRuns([], run.header);
+  /** A timeout may not be chance after a test, which can leave the service stuck, or after one that has persisted. */
+  let repeatsTimeouts = pace.isRealTime;
   const keyOf = (order: readonly OperationStep[]) => order.map(runner.idOf).join();
   const tracesOf = (order: readonly OperationStep[]) => getOrCreate(traces, keyOf(order), () => []);
   const haveOtherStates = (a: TrialEvent, b: TrialEvent) =>
@@ -44,6 +48,7 @@ export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, 
   function* look(trial: PerformedTrial, stage: TrialEvent['stage'], test?: TrialTest): TrialTask<TrialEvent> {
     const event = { ...trial, series, test, stage, changes: yield* runner.state.read() };
     run.record({ v: 'run', k: 'trial', body: JSON.stringify(event) });
+    if (test !== undefined || hasTimeout(trial)) repeatsTimeouts = false;
     if (test === undefined) {
       serialEvents.push(event);
       serial = studySerialRuns(serialEvents, run.header);
@@ -53,9 +58,9 @@ export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, 
 
   /** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials. */
   function* perform(order: readonly OperationStep[]): ReturnType<TrialRunner['runSerially']> {
-    for (let left = pace.isRealTime ? ATTEMPTS_AFTER_TIMEOUT : 0; ; left--) {
+    for (let left = repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; left--) {
       const trial = yield* runner.runSerially(order, Math.max(MIN_IDLE_TIME, 2 * wait));
-      if (left === 0 || trial.requests.every(({ outcome }) => outcome !== 'timeout')) return trial;
+      if (left === 0 || !hasTimeout(trial)) return trial;
       runner.state.omissions.add('serial runs that timed out, and were repeated');
     }
   }
