@@ -104,7 +104,8 @@ function simulateSeed(scenario: Scenario, showsBug: (run: CheckedRecording) => b
   const repeats = repeatRun(scenario, result.serialize()) === undefined;
   reviewSnapshots(use, repeats);
   if (repeats) return result;
-  if (isRestored(use)) return simulateSeed(scenario, showsBug);
+  const exact = isRestored(use) ? checkInSimulation(scenario) : undefined;
+  if (exact !== undefined && repeatRun(scenario, exact.serialize()) === undefined) return exact;
   throw new Error(`seed ${scenario.seed} did not repeat`);
 }
 

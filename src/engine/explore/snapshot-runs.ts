@@ -10,7 +10,7 @@ import { countEventsToRepeat, firstDivergence, repeatRun } from './determinism.j
 /**
  * Decides which runs of a command may restore members from snapshots. A snapshot changes a run if it lacks something, or if it is
  * undated and the program depends on the time at which it started. The first run with each kind of snapshot is therefore repeated
- * without, and if the two differ, the command does without that kind.
+ * without, at least in part, and if the two differ, the command does without that kind.
  *
  * That test cannot show that the time never matters. Only a search and the shrinker use undated snapshots, because they confirm
  * what they find, and have many runs in which to find it.
