@@ -193,7 +193,7 @@ async function runConform(system: string, node: string, first: number): Promise<
   return { code, message: out.slice(out.lastIndexOf('\n\n')) };
 }
 
-describe.each(sampleEvery(3, EXAMPLES))('$system in $language', (example) => {
+describe.each(sampleEvery(5, EXAMPLES))('$system in $language', (example) => {
   const { system, language, first, scenario, message } = example;
 
   if (first !== undefined)
@@ -217,6 +217,13 @@ describe.each(sampleEvery(3, EXAMPLES))('$system in $language', (example) => {
     expect(await runCli(args)).toMatchObject({ code: 1, out: expect.stringMatching(message) });
   });
 });
+
+for (const language of sampleEvery(2, ['javascript', 'python']))
+  testWithLanguages(language)(`paxos-bank in ${language} ignores a late copy of a rejected FORWARD`, async () => {
+    const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples/paxos-bank', language));
+    const flags = ['--node', node, '--sim', '--out', join(folder, 'runs')];
+    expect(await runCli(['run', 'paxos-bank/reference-forward-after-restart', ...flags])).toMatchObject({ code: 0 });
+  });
 
 describe.each(sampleEvery(2, THROWING))('%s that throws', (_what, example) => {
   testWithLanguages(example.language)(`terminates a ${example.language} node, and the error is reported`, async () => {

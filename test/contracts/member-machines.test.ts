@@ -153,12 +153,12 @@ const UNREACHABLE = "dict(assert_type='reachability', message='bad', hit=True, m
 anywhere.each(
   sampleEvery(3, [
     [`report(${TERM})`, /^FAIL invariants\/monotonic.* from 2 to 1 at n0, across a restart/],
-    [`report(${TERM}, volatile=True)`, /^PASS.*1 of 1 fault hit.*pass invariants/],
     [
       `report('ANTITHESIS_SDK_LOCAL_OUTPUT', antithesis_assert=${UNREACHABLE})`,
       /^FAIL invariants\/assert.*"bad" failed at n0/,
     ],
     ["report(name='no kind', ok=False)", /^UNKNOWN.*n0 wrote .*must be a JSON object with a "kind"/],
+    [`report(${TERM}, volatile=True)`, /^PASS.*1 of 1 fault hit.*pass invariants/],
   ]),
 )('a leader that calls %s', async (code, expected) => {
   const { output } = await run({ command: server(`report(kind='lead'); ${code}`) }, around({ crash: 'leader' }));

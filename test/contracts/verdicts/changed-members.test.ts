@@ -1,4 +1,4 @@
-import { sample, sampleEvery } from '../../support/sample.js';
+import { sample } from '../../support/sample.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import {
   CHANGES_BESIDES_FAULTS,
@@ -16,7 +16,7 @@ const GROUPS = {
 for (const [label, changes] of Object.entries(GROUPS)) {
   const applyAll: IrrelevantChange = (project, random) =>
     Object.values(changes).reduce((changed, change) => change(changed, random), project);
-  for (const name of sampleEvery(3, Object.keys(MEMBER_SUBJECTS)))
+  for (const name of Object.keys(MEMBER_SUBJECTS).slice(0, sample(3, undefined)))
     testCluster(`the verdict of ${name} stays the same with ${label}`, async () => {
       expect(await findChangedVerdict(name, applyAll, 1, runAndCheck)).toEqual([]);
     });
