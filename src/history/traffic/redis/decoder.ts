@@ -13,6 +13,7 @@ import type { TrafficExchange } from '../exchange.js';
 import { isSecretField, WIRE_MASK } from '../masking.js';
 import { generalizeIds } from '../message-pattern.js';
 import type { RespValue } from './call.js';
+import { findFirstKey, listRedisKeys } from './keys.js';
 import { isRespError, readRespValue } from './resp.js';
 
 /** A command that is not listed has no role. */
@@ -142,7 +143,8 @@ export function describeRedisCommand(name: string, words: readonly string[]): Re
     : name.startsWith('FCALL')
       ? `${words[1]} *`
       : '*';
-  return { message: position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`, label, resources: [key] };
+  const resources = [...new Set([key, ...listRedisKeys(name, words).filter((one) => NAMEABLE_KEY.test(one))])];
+  return { message: position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`, label, resources };
 }
 
 /** Names a message of a subscription by its channel, which follows the pattern in a `pmessage`. */
@@ -152,15 +154,6 @@ function namePush({ items = [] }: RespValue): RequestFields {
   if (!/^[ps]?message$/.test(kind) || !NAMEABLE_KEY.test(channel)) return {};
   const name = generalizeIds(channel);
   return { message: joinPresent([kind, kind === 'pmessage' && '*', name]), label: `message ${name}` };
-}
-
-/** Returns 0 if the command has no key. */
-function findFirstKey(name: string, words: readonly string[]): number {
-  if (/^(?:EVAL|FCALL)/.test(name)) return words[2] === '0' ? 0 : 3;
-  if (name.startsWith('XREAD')) return words.findIndex((word) => word.toUpperCase() === 'STREAMS') + 1;
-  // The keys follow a timeout and their number, only their number, or a subcommand.
-  if (/^B[LZ]MPOP$/.test(name)) return 3;
-  return /^(?:[LZ]MPOP|Z(?:UNION|INTER|DIFF)|[SZ]INTERCARD|MSETEX|XGROUP|XINFO|BITOP)$/.test(name) ? 2 : 1;
 }
 
 type RespAggregate = Extract<RespValue, { size: number }>;
