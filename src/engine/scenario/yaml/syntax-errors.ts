@@ -14,7 +14,11 @@ const REASONS: readonly [reason: RegExp, message: string, expected: string][] = 
     'invalid escape sequence in a double-quoted string',
     "\\\\, \\\", \\n or the text in 'single quotes'",
   ],
-  [/missed comma/, 'the previous entry is not terminated', 'a comma, or the matching closing bracket'],
+  [
+    /missed comma/,
+    'the previous entry is not terminated',
+    'a comma, the matching closing bracket, or quotes around text that contains { or [',
+  ],
   [/expected the node content/, 'an entry is missing before this comma', 'one comma between two entries'],
   [/indentation of a sequence/, 'this line is indented differently from the items above', 'all items in one column'],
   [/multiline key|':' after a mapping key/, 'a colon is missing after this key', '"key: value"'],
