@@ -54,9 +54,7 @@ export async function breakEveryStep(
   // More patience costs time only while a job is missing, so every scenario with a fault gets it.
   const leaseMs = worker === undefined ? 0 : LEASE_MS - waitedMs;
   const omissions = [
-    ...(idle.isRealTime
-      ? [`Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience).`]
-      : []),
+    `Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience).`,
     ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs)]),
     ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
     ...[...preparations.ineffective].map(
