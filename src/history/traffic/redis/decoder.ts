@@ -143,7 +143,7 @@ export function describeRedisCommand(name: string, words: readonly string[]): Re
     : name.startsWith('FCALL')
       ? `${words[1]} *`
       : '*';
-  const resources = [...new Set([key, ...listRedisKeys(name, words).filter((one) => NAMEABLE_KEY.test(one))])];
+  const resources = [...new Set([key, ...listRedisKeys(name, words)])];
   return { message: position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`, label, resources };
 }
 

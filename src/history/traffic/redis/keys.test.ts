@@ -13,7 +13,11 @@ test.each([
   'BRPOP a b 5',
   'BITOP NOT a b',
   'XREAD COUNT 1 STREAMS a b 0 0',
+  'XREADGROUP GROUP streams c STREAMS a b > >',
+  'SORT a ALPHA STORE b',
   'ZUNIONSTORE a 1 b WEIGHTS 2',
 ])('%s uses both keys', (command) => expect(keysOf(command.split(' '))).toEqual(['a', 'b']));
 
-test('a value is not a key', () => expect(keysOf(['SET', 'a', 'b'])).toEqual(['a']));
+test.each(['SET a x', 'EVAL script -1 a x y'])('%s has no further key', (command) =>
+  expect(keysOf(command.split(' '))).toEqual(['a']),
+);

@@ -20,7 +20,9 @@ export const REDIS_PROTOCOL: WireProtocol = {
     },
     recoverFields(request) {
       const words = request.split(' ');
-      return describeRedisCommand(words[0]!, words);
+      const fields = describeRedisCommand(words[0]!, words);
+      // A value may contain spaces, so only the first key is certain.
+      return { ...fields, ...(fields.resources && { resources: fields.resources.slice(0, 1) }) };
     },
   },
 };
