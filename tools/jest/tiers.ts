@@ -9,7 +9,7 @@ export function matchTier(tier = process.env.TOUCHSTONE_TEST_TIER): string[] {
 
 /**
  * The test files that the fast tier leaves out, because each takes about three CPU seconds or more. It keeps a few such files,
- * so that it covers every area: the checkers' golden verdicts, the conventions, the library, `run` and simulated programs.
+ * so that it covers every area: the checkers' golden verdicts, the conventions, the library and simulated programs.
  */
 export const SLOW_TESTS = [
   '**/{system,examples,*.browser}',
@@ -21,21 +21,22 @@ export const SLOW_TESTS = [
   'checkers/serializability/{known-order/ambiguity/resolve,unknown-order/check,unknown-order/weak/infer-constraints}',
   'src/**/{checker-files,execute-runs,merge-shards,overview,run-in-workers,run-on-workers,stream-input}',
   'src/api/call',
-  'src/app/history-report',
+  'src/app/{history-report,reports/html-file}',
   'src/app/explore/{explore-system,failure-needs,fault-choice,keep-failure,known-failures}',
-  'src/banks/reshard/resharder',
+  'src/banks/reshard/{plan,resharder}',
   'src/cli/main',
-  'test/contracts/cli/{counters,github-action,interrupts,log-meaning,misbehaving-nodes,one-screen}',
-  'src/cli/commands/{bench,check,conform,explore,init,selftest,shell,worker}',
+  'test/contracts/cli/{check-logs,counters,github-action,interrupts,log-meaning,misbehaving-nodes,one-screen}',
+  'src/cli/commands/{bench,check,conform,explore,init,run,selftest,shell,worker}',
   'src/app/distributed/{conformance/run-recording,job/admit-job}',
   'src/engine/explore/{explore,hosting,pilot-runs,generate/generate,shrink/shrink,shrink/slice-search}',
-  'src/engine/explore/{generate/exclusive-outages,shrink/classify-operations}',
+  'src/engine/explore/{generate/exclusive-outages,generate/members,generate/operations,shrink/classify-operations}',
   'src/history/{happens-before,import/malformed-logs,io/read,json/body-shape,traffic/conversation}',
-  'src/runtime/hosts/{process/process-host,sim/lockstep/node}',
+  'src/runtime/hosts/{process/process-host,sim/disk-files,sim/lockstep/node}',
   'src/report/html/{diagram,pictures/picture}',
   'src/engine/run/{drivers/episodes,drivers/given,drivers/workload-scenarios,faults-on-nats,live/live-run}',
-  'src/engine/run/{aimed-triggers,hostile-payload,memory-recorder-parity,power-loss}',
-  'src/engine/scenario/{parse,resolve/resharding,short-forms/expand}',
+  'src/engine/run/{aimed-triggers,final-state,hostile-payload,memory-recorder-parity,power-loss}',
+  'src/engine/scenario/{load,parse,resolve/resharding,short-forms/expand}',
+  'src/engine/scenario/system-file/{group-files,requests}',
   'src/runtime/nats/embedded-broker/start',
   'src/runtime/members/stores/{mysql,postgres}',
   'src/support/start-bundle',
@@ -55,6 +56,6 @@ export const SLOW_TESTS = [
   'test/contracts/native-simulator/*',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
-  'test/contracts/verdicts/{authors,changed-*,many-runs,members,nodes,open-obligations,serving,wording}',
+  'test/contracts/verdicts/{authors,changed-*,many-runs,members,nodes,open-obligations,serving,unread,wording}',
   'tools/build/{mutants,tarball}',
 ];
