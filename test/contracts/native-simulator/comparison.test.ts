@@ -29,7 +29,7 @@ async function conform(system: string, only: string, ...flags: string[]) {
 const CASES: [system: string, setting: string, only: string, code: number, text: RegExp][] = [
   [BIKES, 'bug=no-outbox', 'rent + fault', 1, /crash after COMMIT.*RENTALS lacks a row/],
   [WALLET, 'mode=idle-adapter', 'pay + pay', 3, /changed nothing/],
-  [MEMORY, 'mode=memory', 'pay + pay', 0, /passed.*a timer begins more than 35 s/],
+  [MEMORY, 'mode=memory', 'pay + pay', 0, /passed.*a timer begins more than 10 s/],
   [MEMORY, 'mode=memory-race', 'pay + pay', 1, /is 5 instead of 10/],
   [WALLET, 'mode=dead', 'compare', 3, /timed out/],
   [WALLET, 'mode=wrong-password', 'compare', 3, /WRONGPASS/],
