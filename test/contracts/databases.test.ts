@@ -93,9 +93,7 @@ function thinWorkload(file: string): void {
 
 const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
 
-const SAMPLED_CASES = SIMULATED_CASES.filter(([database, scenario]) =>
-  ['postgresql correct', 'redis anomaly'].includes(`${database} ${scenario}`),
-);
+const SAMPLED_CASES = SIMULATED_CASES.filter(([database]) => database === 'postgresql');
 
 for (const [database, scenario, verdict] of sample(SAMPLED_CASES, SIMULATED_CASES)) {
   const repeats = REPEATED_CASES.includes(`${database} ${scenario}`);

@@ -40,7 +40,7 @@ function run(members: object, steps: object[] = [], project: Partial<ClusterProj
   });
 }
 
-withNamespaces('a partition hits only if it drops a packet', async () => {
+sample(test.skip, withNamespaces)('a partition hits only if it drops a packet', async () => {
   const gossip = "sync = lambda _: socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('{others:{host}}', 9))";
   const groups = { idle: { command: 'sleep 1000' } };
   const steps = ['n1', 'idle1'].flatMap((isolate, i) => around({ partition: { isolate } }, add(3 + i)));

@@ -48,7 +48,7 @@ describe('PostgreSQL', () => {
     await expectPass(example('postgresql/scenarios/serializable.yaml'));
   });
 
-  testWithPostgres('passes with a crash', async () => {
+  sample(test.skip, testWithPostgres)('passes with a crash', async () => {
     await expectPass(example('postgresql/scenarios/crash.yaml'));
     expect(readRunFile('n1.member.log')).toContain('automatic recovery in progress');
   });

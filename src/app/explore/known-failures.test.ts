@@ -100,7 +100,7 @@ testUnlessSampled('a fixed crash whose fault starves its steps passes only if th
   expect(await run()).toMatchObject({ code: 3 });
 });
 
-test('a known crash in the pilot and in every seed leaves the search undecided', async () => {
+testUnlessSampled('a known crash in the pilot and in every seed leaves the search undecided', async () => {
   edit(node, 'size <= 3', 'true');
   const result = await search(join(root, 'system.yaml'), ...KNOWN);
   expect(result).toMatchObject({ code: 3, out: expect.stringContaining('had a known failure') });

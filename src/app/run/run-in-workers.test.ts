@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { sampleEvery } from '../../../test/support/sample.js';
+import { sampleEvery, testUnlessSampled } from '../../../test/support/sample.js';
 import { compiledEntry } from '../../support/package-root.js';
 
 const root = mkdtempSync(join(tmpdir(), 'run-in-workers-'));
@@ -98,7 +98,7 @@ test.each(
 
 const SPIN = '(function spin() { for (;;); })();';
 
-test('a node that hangs is reported with its stack, and the other runs go on', async () => {
+testUnlessSampled('a node that hangs is reported with its stack, and the other runs go on', async () => {
   const run = startRun(createProject(SPIN), FILES, 2);
   await run.code;
   expect(run.out).toMatch(/at spin.*6 runs, 1 [a-z ]+\.$/ms);

@@ -174,7 +174,7 @@ const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, w
 });
 
 // The broker contract tests fail in CI if nats-server is missing, so these cases cannot be skipped there unnoticed.
-test.each(sampleEvery(2, cases))(
+test.each(sampleEvery(4, cases))(
   'reports $name and cleans up, on broker $broker',
   async ({ name, code, pattern, broker }) => {
     const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker, '--verbose');

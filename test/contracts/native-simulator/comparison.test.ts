@@ -54,7 +54,7 @@ for (const [system, setting, only, code, text] of sample(CASES.slice(0, 3), CASE
     expect(await conform(system, only, '--config', setting)).toEqual({ code, text: expect.stringMatching(text) });
   });
 
-testWith(WALLET)('a kept finding fails until a fix, which may change the statements', async () => {
+sample(test.skip, testWith(WALLET))('a kept finding fails until a fix, which may change the statements', async () => {
   const kept = join(out, 'kept');
   await conform(WALLET, 'pay + pay', '--config', 'mode=lost-update', '--save-failures', kept);
   const run = async (...flags: string[]) => (await runCli(['run', kept, '--out', out, ...flags])).code;

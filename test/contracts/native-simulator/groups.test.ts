@@ -41,7 +41,7 @@ for (const [system, host] of sample(RUNS.slice(0, 1), [...RUNS]))
     ]),
   );
 
-testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
+sample(test.skip, testGroups)('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
   expectPass('system.yaml', 'sim', '8s', [
     { at: '0ms', for: '3s', 'slow-sync': 'cache1', by: '1200ms' },
     { at: '2900ms', for: '50ms', crash: 'cache1' },

@@ -48,7 +48,7 @@ testNatively('a lost reply between machines that never talk leaves the run undec
 });
 
 for (const [bug, member, to, requester] of sample(
-  [['api', 'db1', 'n1', 'n1']],
+  [],
   [
     ['api', 'db1', 'n1', 'n1'],
     ['client', 'n1', 'clients', 'a client'],

@@ -11,7 +11,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sampleEvery } from '../../support/sample.js';
+import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -119,7 +119,7 @@ const CASES: [name: string, members: object, expected: RegExp, scenario?: object
 for (const [name, members, expected, fields] of CASES)
   testNatively(name, async () => expect(await simulate(members, fields)).toMatch(expected));
 
-testNatively('members have their variables in the simulator and in real time', async () => {
+sample(test.skip, testNatively)('members have their variables in the simulator and in real time', async () => {
   const check = 'test "$WHO $COUNT $TZ" = "n0 of $PORT 3 Asia/Tokyo"';
   const { scenario } = writeProject({
     env: { WHO: '{name} of {port.client}', PORT: '{port.client}', COUNT: 3, TZ: 'Asia/Tokyo' },

@@ -75,7 +75,7 @@ describe('restart', () => {
       );
     });
 
-  testServers('stops one member at a time if it is rolling', async () => {
+  sample(test.skip, testServers)('stops one member at a time if it is rolling', async () => {
     const worker = `echo "{name} is up"; ${command}`;
     // Each stop takes a second, so this fires only if they do not overlap.
     const faults = [{ when: { prints: 'worker2 is up', since: '5s' }, for: '1ms', pause: 'worker1' }];

@@ -57,7 +57,7 @@ async function countInstallations(folder: string, ...args: string[]) {
   return { code, installations, out, err };
 }
 
-testNatively('run installs once for all files, and again in the next command', async () => {
+sample(test.skip, testNatively)('run installs once for all files, and again in the next command', async () => {
   const { folder, files } = writeProject('durable');
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });

@@ -79,7 +79,7 @@ for (const [name, habit, fields, expected] of CASES)
 const search = (system: string) =>
   touchstone('explore', system, '--sim', '--first-seed', '1', '--seeds', '4', '--jobs', '1');
 
-testNatively('a search finds a missing frame, and shrinks it to one request', async () => {
+sample(test.skip, testNatively)('a search finds a missing frame, and shrinks it to one request', async () => {
   expect(await search(writeSystem('unframed'))).toMatch(
     /to 1 operation and 1 fault.*fails only with split writes.*--without-faults split /,
   );

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { sampleEvery } from '../../support/sample.js';
+import { sampleEvery, testUnlessSampled } from '../../support/sample.js';
 
 const out = mkdtempSync(join(tmpdir(), 'touchstone-recovery-'));
 afterAll(() => {
@@ -48,7 +48,7 @@ test('without a calm phase, a run whose updates never succeed again is undecided
   expect(result).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('stopped succeeding') });
 });
 
-test('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
+testUnlessSampled('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
   const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 50);
   const [{ path: file }] = shrunk;
   expect(readFileSync(file, 'utf8')).toContain('steps:');
@@ -65,6 +65,6 @@ test.each(
   expect((await explore(system, node, 200, '--no-shrink')).violated).toMatchObject([{ rule }]);
 });
 
-test('a search waits for a queue whose lease lasts a minute', async () => {
+testUnlessSampled('a search waits for a queue whose lease lasts a minute', async () => {
   expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 10)).toMatchObject({ outcome: 'as expected', passed: 10 });
 });

@@ -22,7 +22,7 @@ for (const [label, changes] of Object.entries(GROUPS)) {
     });
 }
 
-for (const name of ['correct members', 'members that issue the same IDs'].slice(sample(1, 0)))
+for (const name of sample([], ['correct members', 'members that issue the same IDs']))
   testCluster(`after irrelevant changes, all entry points agree on ${name}`, async () => {
     expect(await findChangedVerdict(name, combineChanges('simulatedMembers'), 1)).toEqual([]);
   });

@@ -2,7 +2,7 @@ import { sampleEvery } from '../../support/sample.js';
 import { combineChanges, listIrrelevantChanges } from '../../support/verdicts/irrelevant-changes.js';
 import { findChangedVerdict, runAndCheck } from '../../support/verdicts/stable-verdicts.js';
 
-for (const [i, [label, change]] of sampleEvery(3, [
+for (const [i, [label, change]] of sampleEvery(6, [
   ...Object.entries(listIrrelevantChanges('simulatedNodes')).entries(),
 ]))
   test(`verdicts stay the same with ${label}`, async () => {

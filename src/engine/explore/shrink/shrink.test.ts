@@ -193,7 +193,7 @@ steps:
     expect(await shrinkOnce()).toEqual(await shrinkOnce());
   });
 
-  test("shrinks a mutant's failure to a scenario that the reference passes", async () => {
+  testUnlessSampled("shrinks a mutant's failure to a scenario that the reference passes", async () => {
     const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
     const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
     const rule = 'serializability/G-single-realtime';
