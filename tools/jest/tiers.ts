@@ -9,18 +9,20 @@ export function matchTier(tier = process.env.TOUCHSTONE_TEST_TIER): string[] {
 
 /**
  * The test files that the fast tier leaves out, because each takes about three CPU seconds or more. It keeps a few such files,
- * so that it covers every area: the checkers' golden verdicts, the conventions, the library and simulated programs.
+ * so that it covers every area: the conventions, the library and simulated programs.
  */
 export const SLOW_TESTS = [
   '**/{system,examples,*.browser}',
-  'checkers/{hash-chain,message-log,mutual-exclusion}/checker',
+  'checkers/{exactly-once,hash-chain,message-log,mutual-exclusion}/checker',
   'checkers/{money-conservation/balance-only,money-conservation/silent-nodes,snapshot-consistency/script}',
-  'checkers/core/{bad-evidence,run-checkers}',
-  'checkers/linearizability/{bank/open-bank,bank/partitions,registers/search,registers/zones,search}',
+  'checkers/{compare/compare-trial,serializability/unknown-order/strong/validate-order}',
+  'checkers/core/{bad-evidence,rules/assertions,run-checkers}',
+  'checkers/linearizability/{bank/open-bank,bank/partitions,registers/partitions,registers/search,registers/zones,search}',
   'checkers/serializability/{known-order/check,unknown-order/strong/check,simulated-databases}',
   'checkers/serializability/{known-order/ambiguity/resolve,unknown-order/check,unknown-order/weak/infer-constraints}',
   'src/**/{checker-files,execute-runs,merge-shards,overview,run-in-workers,run-on-workers,stream-input}',
   'src/api/call',
+  'src/engine/explore/{derived/wire-steps,generate/member-incidents}',
   'src/app/{history-report,reports/html-file}',
   'src/app/explore/{explore-system,failure-needs,fault-choice,keep-failure,known-failures}',
   'src/banks/reshard/{plan,resharder}',
@@ -36,7 +38,7 @@ export const SLOW_TESTS = [
   'src/engine/run/{drivers/episodes,drivers/given,drivers/workload-scenarios,faults-on-nats,live/live-run}',
   'src/engine/run/{aimed-triggers,final-state,hostile-payload,memory-recorder-parity,power-loss}',
   'src/engine/scenario/{load,parse,resolve/resharding,short-forms/expand}',
-  'src/engine/scenario/system-file/{group-files,requests}',
+  'src/engine/scenario/system-file/{group-files,load,requests}',
   'src/runtime/nats/embedded-broker/start',
   'src/runtime/members/stores/{mysql,postgres}',
   'src/support/start-bundle',
@@ -46,7 +48,7 @@ export const SLOW_TESTS = [
   'test/contracts/{assignment-verdicts,bank/checks,mutex-ledger/initial-balances,shard-bank/quorum}',
   'test/contracts/run/{malformed-nodes,two-cluster-bank}',
   'test/contracts/branch-bank/{execution-search,output-variants}',
-  'test/contracts/checkers/{contract,resharding,session-guarantees}',
+  'test/contracts/checkers/{contract,golden,migration-evidence,resharding,session-guarantees}',
   'test/contracts/cli/{causes,debugging-loop,dropped-input,external-broker,join*,maelstrom*,outside,own-system,shell-terminal}',
   'test/contracts/docs/{distributed-page,pages,report-schema,scenarios-in-pages,services-page}',
   'test/contracts/own-system/{checkers,mapping,recovery,rules,user-code,workload-mistakes}',
