@@ -38,7 +38,7 @@ export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, 
   /** For how many ns each order has been watched. */
   const watched = new Map<string, number>();
   let serial = studySerialRuns([], run.header);
-  /** A timeout may not be chance after a test, which can leave the service stuck, or after one that has persisted. */
+  /** Retries stop at the first test, which may leave the service stuck, and at the first timeout that persists. */
   let repeatsTimeouts = pace.isRealTime;
   const keyOf = (order: readonly OperationStep[]) => order.map(runner.idOf).join();
   const tracesOf = (order: readonly OperationStep[]) => getOrCreate(traces, keyOf(order), () => []);
