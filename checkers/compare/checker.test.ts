@@ -178,6 +178,11 @@ describe('is undecided', () => {
     ],
     ['if everything is ignored', [paying(), LOST_UPDATE, { settings: { ignore: ['*'] } }], /nothing was compared/],
     ['if the step was not reached', [paying(), { ...PAID, problem: 'its step was not reached' }], /not reached/],
+    [
+      'if the requests of a pair never overlapped',
+      [paying(), { ...LOST_UPDATE, changes: [credit(10)], missesOverlap: true }],
+      /"earn \+ pay" was not tested for races/,
+    ],
     ['if an event is malformed', [paying(), { ...PAID, changes: [null as never] }], /malformed/],
     ['if no serial run follows', [paying(), PAID, { omits: 'controls' }], /may have stopped working/],
     ['if the run was impatient', [paying(), LOST_UPDATE, { omits: 'patience' }], /did not wait/],
@@ -197,6 +202,7 @@ describe('is undecided', () => {
 
 test.each<[string, Partial<ModelTrial>, string]>([
   ['missed its step', { problem: STEP_NOT_REACHED }, 'pass'],
+  ['did not overlap', { changes: [credit(10)], missesOverlap: true }, 'pass'],
   ['differed and did not settle', { problem: 'a message is pending' }, 'unknown'],
   ['differed and was not watched', {}, 'unknown'],
   ['got no reply and changed nothing', { changes: [], outcomes: ['timeout', 'timeout'] }, 'unknown'],

@@ -23,7 +23,10 @@ export function trialEventSchemas(length: number) {
     trial: {
       anyOf: [
         closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }),
-        closedRecord({ ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) }, { problem: TEXT }),
+        closedRecord(
+          { ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) },
+          { problem: TEXT, wasSentInTurn: { type: 'boolean' } },
+        ),
       ],
     },
     trials: closedRecord(

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { findWaiver, nameTrialSubject, type TrialRequest } from '../../src/history/trials.js';
+import { findWaiver, hasOverlap, nameTrialSubject, type TrialRequest } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { findGivenFailure } from '../analysis/operations.js';
 import { type MergedObligations, mergeObligations } from '../core/obligations/merge.js';
@@ -7,7 +7,10 @@ import { type Obligation, obligate } from '../core/obligations/obligation.js';
 import { isUpdateRequest } from './serial-runs.js';
 import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-results.js';
 
-/** A service that does nothing equals its serial runs. So each trial must reach its step, and each update must change the state. */
+/**
+ * A trial in which nothing happens equals a serial run. So each update must change the state, each trial must reach its step, and
+ * the requests of each pair must overlap.
+ */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
   const finishes = obligate('effect', 'the trials run to their end', 'trials');
@@ -19,7 +22,7 @@ export function listTrialObligations(history: History): Obligation[] {
     return obligation.open(`${trial} proves nothing: ${problem}`, isSuspect ? { cause: 'defect' } : {});
   });
   const merged: MergedObligations = {};
-  mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...attempts]);
+  mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...attempts, ...requireOverlaps(history)]);
   return Object.values(merged);
 }
 
@@ -79,6 +82,23 @@ function requireBrokenRequests(history: History): Obligation[] {
     const why = `"${subject}" had no trial, because the request changed nothing, or had no decoded step for the faults under "tolerates". To do without, add: ${formatWaiver('allow', [subject])}`;
     const hasTrial = trialResultsOf(history).tests.some((test) => test.subject === subject);
     return hasTrial ? obligation.met() : obligation.open(why, { cause: 'chance' });
+  });
+}
+
+/** One trial of a pair suffices, because a hold in background work begins after the first reply. */
+function requireOverlaps(history: History): Obligation[] {
+  const races = trialResultsOf(history).tests.filter(({ looks: [{ requests }] }) => requests.length > 1);
+  return [...groupByKey(races, ({ subject }) => subject)].map(([subject, own]) => {
+    const obligation = obligate(
+      'effect',
+      `the requests of "${subject}" overlap`,
+      'trials',
+      !isWaived(history, subject),
+    );
+    if (own.some(({ looks }) => hasOverlap(looks[0]))) return obligation.met();
+    return obligation.open(
+      `"${subject}" was not tested for races: in every trial, one request had ended before the other was sent. Let the adapter send requests concurrently, without a lock, a blocking call or a limit of one connection. To do without, add: ${formatWaiver('allow', [subject])}`,
+    );
   });
 }
 

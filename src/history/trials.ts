@@ -27,6 +27,14 @@ export interface TrialEvent {
   changes: StoreChange[];
   /** Why the trial proves nothing. */
   problem?: string | undefined;
+  /** Set in a race if the traffic shows that the adapter sent each request only after the previous reply. */
+  wasSentInTurn?: true;
+}
+
+/** Returns whether both requests of a race were in progress at some moment. */
+export function hasOverlap({ requests, wasSentInTurn }: Pick<TrialEvent, 'requests' | 'wasSentInTurn'>): boolean {
+  const lastInvocation = Math.max(...requests.map(({ events: [invocation] }) => invocation));
+  return !wasSentInTurn && requests.every(({ events: [, completion] }) => completion > lastInvocation);
 }
 
 /** The `problem` of a trial whose fault or hold did not hit. */

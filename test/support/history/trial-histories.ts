@@ -16,6 +16,8 @@ export interface ModelOutcome {
 export interface ModelTrial extends ModelOutcome {
   order: string[];
   problem?: string;
+  /** Sends the second request only when the first has ended, as in a serial run. */
+  missesOverlap?: boolean;
   /** The changes after the request was sent again. */
   resent?: StoreChange[];
 }
@@ -32,6 +34,8 @@ interface ModelOptions {
   earlier?: ModelTrial;
 }
 
+const CLIENTS = ['c1', 'c2'];
+
 /** Checks one trial between the serial runs that a real run has. `serially` gets a number that is new in each call. */
 export function checkModelTrial(
   serially: (order: string[], number: number) => ModelOutcome,
@@ -43,12 +47,17 @@ export function checkModelTrial(
   function record(one: ModelTrial, stages: TrialEvent['stage'][], test?: TrialEvent['test']): void {
     const { order, outcomes = [], replies = [], problem } = one;
     const since = events.length;
-    const requests = order.map((operation, i) => {
-      events.push({ v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify({ do: operation }) });
-      const end = events.push({ v: 'client', k: 'ok', node: 'c1', body: '{}' }) - 1;
-      const id = trial.order.indexOf(operation) + 1;
-      return { id, operation, outcome: outcomes[i] ?? 'acknowledged', reply: replies[i] ?? {}, events: [end - 1, end] };
-    });
+    const recordAt = (i: number, k: 'invoke' | 'ok', body: object) =>
+      events.push({ v: 'client', k, node: CLIENTS[i], body: JSON.stringify(body) }) - 1;
+    const invoke = (operation: string, i: number) => recordAt(i, 'invoke', { do: operation });
+    const sentAtOnce = test && !one.missesOverlap ? order.map(invoke) : [];
+    const requests = order.map((operation, i) => ({
+      id: trial.order.indexOf(operation) + 1,
+      operation,
+      outcome: outcomes[i] ?? 'acknowledged',
+      reply: replies[i] ?? {},
+      events: [sentAtOnce[i] ?? invoke(operation, i), recordAt(i, 'ok', {})],
+    }));
     number++;
     for (const stage of stages) {
       const changes = stage === 'resent' ? one.resent : one.changes;
@@ -70,7 +79,7 @@ export function checkModelTrial(
   if (restarted) record({ order: [], changes: restarted }, ['restarted']);
   if (omits !== 'controls') recordSerialRuns('settled', 'late');
   events.push({ v: 'run', k: 'trials', body: '{"omissions":[]}' });
-  const history = historyFromEvents({ nodes: ['n1', 'n2'], clients: ['c1'] }, events);
+  const history = historyFromEvents({ nodes: ['n1', 'n2'], clients: CLIENTS }, events);
   Object.assign(history.header, {
     host: 'sim',
     scenario: { trials: {} },

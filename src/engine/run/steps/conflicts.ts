@@ -1,3 +1,4 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { mayWrite, type WireStep } from './wire-steps.js';
@@ -69,4 +70,15 @@ export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
   if ([a, b].some(({ protocol, role }) => serverKindOf(protocol) === 'database' && role === undefined)) return true;
   return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
+}
+
+/**
+ * Returns whether the adapter certainly never had two requests on the wire. Undecoded traffic may be multiplexed, and an adapter
+ * that queries a database itself can interleave two operations on one connection, so neither shows that.
+ */
+export function wereSentInTurn(exchanges: readonly TrafficExchange[]): boolean {
+  const own = exchanges.filter(({ from, role }) => from === ADAPTER_NAME && role !== 'housekeeping');
+  if (own.length < 2) return false;
+  if (own.some(({ message, protocol }) => message === undefined || serverKindOf(protocol) === 'database')) return false;
+  return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));
 }

@@ -6,6 +6,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
+import { wereSentInTurn } from '../steps/conflicts.js';
 import { type AimedFault, planCrashOf, planFaultAt } from './aim.js';
 import { EARLY_REDELIVERY, type TrialPace } from './pace.js';
 import type { LoneTrace, TrialPlan } from './plan-tests.js';
@@ -21,7 +22,7 @@ export interface TrialMode {
   wait: number;
 }
 
-export type PerformedTrial = Pick<TrialEvent, 'number' | 'since' | 'requests' | 'problem'>;
+export type PerformedTrial = Pick<TrialEvent, 'number' | 'since' | 'requests' | 'problem' | 'wasSentInTurn'>;
 export type TrialRunner = ReturnType<typeof createTrialRunner>;
 
 /** A member that watches a store reacts to its restoration. */
@@ -190,6 +191,11 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     return { ...trial, requests, problem: isReached ? problem : STEP_NOT_REACHED };
   }
 
+  function* runPlan(plan: TrialPlan): TrialTask<PerformedTrial> {
+    const trial = yield* plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan);
+    return plan.requests.length > 1 && wereSentInTurn(sent) ? { ...trial, wasSentInTurn: true } : trial;
+  }
+
   return {
     state,
     idOf,
@@ -198,6 +204,6 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     runSerially,
     runBackToBack,
     runRestart,
-    runPlan: (plan: TrialPlan) => (plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan)),
+    runPlan,
   };
 }

@@ -1,7 +1,7 @@
 import { hasLeasedJob, listDifferingTables } from '../../../../checkers/compare/compare-trial.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { findWaiver, nameTrialSubject, type TrialTest } from '../../../history/trials.js';
+import { findWaiver, hasOverlap, nameTrialSubject, type TrialTest } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { OperationStep } from '../../scenario/scenario.js';
@@ -18,6 +18,9 @@ import type { TrialRunner } from './trial-runner.js';
  * It applies the checker's own rule as it goes, but only to decide what to run next.
  */
 
+/** On a busy machine, a fast service may answer one request before the adapter has sent the other. */
+const MAX_ATTEMPTS_TO_OVERLAP = 20;
+
 /** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
 export function* runSeries(run: RunContext, runner: TrialRunner, options: SeriesOptions): TrialTask<boolean> {
   const { races, breaks, reads, first } = run.scenario.trials!;
@@ -29,6 +32,8 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   const stopsEarly = first !== undefined || options.restarts || options.pace.isRealTime;
   /** The tables in which the findings of each subject differ. */
   const found = new Map<string, Set<string>>();
+  /** The subjects whose requests have overlapped. */
+  const raced = new Set<string>();
   const subjectOf = (steps: readonly OperationStep[]) => nameTrialSubject(steps.map(({ operation }) => operation));
   const isOver = (subject: string) => found.has(subject) && (stopsEarly || findWaiver(settings, subject) !== undefined);
 
@@ -38,6 +43,7 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     const trial = yield* runner.runPlan(plan);
     const looks = [yield* log.look(trial, 'settled', test)];
     const subject = subjectOf(plan.requests);
+    if (plan.requests.length > 1 && hasOverlap(trial)) raced.add(subject);
     const listTables = () => listDifferingTables(looks, log.serial());
     const isKnown = () => found.has(subject) && listTables().every((table) => found.get(subject)!.has(table));
     if (trial.problem === undefined && isFailing(looks) && !isKnown()) {
@@ -68,6 +74,12 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
         }
   }
 
+  function* repeatUntilOverlap(test: TrialTest, plan: TrialPlan): TrialTask {
+    const subject = subjectOf(plan.requests);
+    for (let attempt = 0; attempt < MAX_ATTEMPTS_TO_OVERLAP && !raced.has(subject) && !isOver(subject); attempt++)
+      yield* runTrial(test, plan);
+  }
+
   /** Serial runs do not distinguish members. If one lacks the login of `given`, they would agree with a race that never happened. */
   function* requireSession(step: OperationStep): TrialTask {
     const [request] = (yield* runner.runSerially([step])).requests;
@@ -90,7 +102,9 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     const [a, b] = pair;
     if (run.scenario.given?.length && a.at !== b.at && runner.idOf(a) === runner.idOf(b)) yield* requireSession(b);
     for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
-    yield* runTests({ list: 'races', index }, planRace(study(pair[0]), study(pair[1]), run.scenario, omit));
+    const tests = planRace(study(a), study(b), run.scenario, omit);
+    yield* runTests({ list: 'races', index }, tests);
+    yield* repeatUntilOverlap({ list: 'races', index, name: tests[0].name }, tests[0].plans[0]);
   }
   for (const step of breaks.filter(hasEffect)) {
     const studied = study(step);
