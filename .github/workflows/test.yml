@@ -1,4 +1,4 @@
-# Runs the README's commands. The merge gate, .ci/run, also runs the slow tests, which need many other programs.
+# Runs the README's commands. The merge gate, .ci/run, needs many other programs, and weekly.yml runs it.
 name: Test
 on:
   push:

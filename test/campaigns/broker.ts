@@ -15,7 +15,6 @@ const MIGRATING = ' with migration on nats-server';
 /** Covers what simulation cannot: real processes that are killed and recover from their real files. */
 export const brokerCampaign: Campaign = {
   description: `nine-process paxos-bank and shard-bank pass ${SECONDS} s of SIGKILLs and partitions on a broker, also while accounts migrate`,
-  isLive: true,
   seeds: 1,
   cases: () => ['paxos-bank', 'shard-bank', `paxos-bank${MIGRATING}`],
   runSeed: (name) => (seed) => inTempDir((out) => run(name, seed, out)),

@@ -4,10 +4,6 @@ import type { Scenario } from '../../src/engine/scenario/scenario.js';
 /** A long randomized test: a set of named cases, each run on many seeds. */
 export interface Campaign {
   description: string;
-  /** True if the campaign depends on real time, as runs on a broker do. It is then not deterministic, so CI skips it. */
-  isLive?: true;
-  /** True if even one case takes about a minute, and the slow tier tests the same. CI skips it too. */
-  isManual?: true;
   /** The number of seeds per case in a full run. */
   seeds: number;
   /** Returns how many seeds one case gets, given the number for the campaign. By default every case gets them all. */

@@ -71,7 +71,6 @@ const systems = new Map<string, string>();
 export const powerLossesCampaign: Campaign = {
   description: 'correct logs and databases pass short runs with many power losses on the simulated disk',
   seeds: 50,
-  isManual: true,
   cases: () => Object.keys(SERVERS),
   runSeed: (name) => (seed) => {
     const { prepare, count, seconds, fields, faults } = SERVERS[name]!;

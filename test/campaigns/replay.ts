@@ -26,7 +26,6 @@ const MAX_ATTEMPTS = 8;
  */
 export const replayCampaign: Campaign = {
   description: `${HISTORIES} failing histories, recorded on the embedded broker, replay to the same violations`,
-  isLive: true,
   seeds: 1,
   isSampled: true,
   cases: () => Array.from({ length: HISTORIES }, (_, n) => `${MUTANTS[n % MUTANTS.length]} ${n + 1}`),

@@ -6,7 +6,6 @@ import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { testUnlessSampled } from '../support/sample.js';
 
 /** These tests need no database, and run as on a machine that forbids namespaces. */
 
@@ -127,7 +126,7 @@ test('an interrupt does not wait for the adapter', async () => {
 
 const IDLE_MEMBERS = { idle: { count: 16, ports: ['unused'], command: 'sleep 1000' } };
 
-testUnlessSampled('a cluster of 17 members stops', async () => {
+test('a cluster of 17 members stops', async () => {
   writeSystem({ groups: IDLE_MEMBERS });
   expect(await run(scenarioWith([]))).toMatchObject({ code: 0 });
 });

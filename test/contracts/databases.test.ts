@@ -12,7 +12,6 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { testUnlessMissing } from '../support/external-programs.js';
 import { probeNativeLink } from '../support/native-link.js';
-import { sample } from '../support/sample.js';
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'databases-'))));
@@ -74,7 +73,7 @@ const SIMULATED_CASES: Case[] = [
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ];
 
-const REAL_TIME_CASES = sample(ETCD_CASES.slice(0, 1), [...ETCD_CASES, ...SIMULATED_CASES]);
+const REAL_TIME_CASES = [...ETCD_CASES, ...SIMULATED_CASES];
 
 for (const [database, scenario, verdict, findForbidden] of REAL_TIME_CASES)
   testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {
@@ -93,9 +92,7 @@ function thinWorkload(file: string): void {
 
 const readHistory = (out: string) => readFileSync(/history\s+(\S+\.jsonl)/.exec(out)![1]!, 'utf8').split('\n');
 
-const SAMPLED_CASES = SIMULATED_CASES.filter(([database]) => database === 'postgresql');
-
-for (const [database, scenario, verdict] of sample(SAMPLED_CASES, SIMULATED_CASES)) {
+for (const [database, scenario, verdict] of SIMULATED_CASES) {
   const repeats = REPEATED_CASES.includes(`${database} ${scenario}`);
   const name = `simulated ${database} gets its verdict for ${scenario}${repeats ? ', and repeats exactly' : ''}`;
   testUnlessMissing(probeNativeLink(), findMissing(database))(name, async () => {

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
-import { sample, sampleEvery } from '../support/sample.js';
 
 /** Each example node conforms to its contract, and a copy with a planted bug fails with the expected violation. */
 
@@ -188,12 +187,12 @@ function createBuggyCopy({
 
 /** Runs `conform` on the easiest scenarios and returns its exit code and final paragraph. */
 async function runConform(system: string, node: string, first: number): Promise<{ code: number; message: string }> {
-  const args = ['conform', system, '--node', node, '--first', String(sample(1, first)), '--out', join(folder, 'runs')];
+  const args = ['conform', system, '--node', node, '--first', String(first), '--out', join(folder, 'runs')];
   const { code, out } = await runCli(args);
   return { code, message: out.slice(out.lastIndexOf('\n\n')) };
 }
 
-describe.each(sampleEvery(5, EXAMPLES))('$system in $language', (example) => {
+describe.each(EXAMPLES)('$system in $language', (example) => {
   const { system, language, first, scenario, message } = example;
 
   if (first !== undefined)
@@ -218,14 +217,14 @@ describe.each(sampleEvery(5, EXAMPLES))('$system in $language', (example) => {
   });
 });
 
-for (const language of sampleEvery(2, ['javascript', 'python']))
+for (const language of ['javascript', 'python'])
   testWithLanguages(language)(`paxos-bank in ${language} ignores a late copy of a rejected FORWARD`, async () => {
     const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples/paxos-bank', language));
     const flags = ['--node', node, '--sim', '--out', join(folder, 'runs')];
     expect(await runCli(['run', 'paxos-bank/reference-forward-after-restart', ...flags])).toMatchObject({ code: 0 });
   });
 
-describe.each(sampleEvery(2, THROWING))('%s that throws', (_what, example) => {
+describe.each(THROWING)('%s that throws', (_what, example) => {
   testWithLanguages(example.language)(`terminates a ${example.language} node, and the error is reported`, async () => {
     const expected = {
       code: 1,

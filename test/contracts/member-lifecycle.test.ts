@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
-import { sampleEvery } from '../support/sample.js';
 
 const SERVER = `${process.execPath} ${join(PACKAGE_ROOT, 'test/contracts/testdata/members/server.mjs')} {host} {port.client}`;
 const CRASH = [{ at: '0ms', for: '10ms', crash: 'all' }];
@@ -47,22 +46,17 @@ async function run({ mode = '', invoke = '', hooks = '', members, system, scenar
   return (out + err).replace(/\s+/g, ' ');
 }
 
-test.concurrent.each(sampleEvery(2, ['slow', 'loading']))(
-  'the workload waits for the first answer of a %s server',
-  async (mode) => {
-    const output = await run({ mode, invoke: 'if (member.ports.tls) return' });
-    expect(output).toMatch(/^PASS.* on real servers.* 20 operations: 20 completed /);
-    expect(output).not.toContain('messages per operation');
-  },
-);
+test.concurrent.each(['slow', 'loading'])('the workload waits for the first answer of a %s server', async (mode) => {
+  const output = await run({ mode, invoke: 'if (member.ports.tls) return' });
+  expect(output).toMatch(/^PASS.* on real servers.* 20 operations: 20 completed /);
+  expect(output).not.toContain('messages per operation');
+});
 
-test.concurrent.each(
-  sampleEvery(3, [
-    ['member.insert(request)', 'member.insert is not a function'],
-    ["await fetch('http://' + member.host + ':' + member.ports.http)", 'it reads ports.http, .* ports: client'],
-    ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
-  ]),
-)('an adapter with %s makes the run broken', async (code, text) => {
+test.concurrent.each([
+  ['member.insert(request)', 'member.insert is not a function'],
+  ["await fetch('http://' + member.host + ':' + member.ports.http)", 'it reads ports.http, .* ports: client'],
+  ['request.body.element', 'no add has worked: Cannot read properties of undefined'],
+])('an adapter with %s makes the run broken', async (code, text) => {
   expect(await run({ invoke: `if (request.type === 'add') ${code}` })).toMatch(
     new RegExp(`^BROKEN .*has a mistake: ${text}`),
   );
@@ -116,12 +110,10 @@ describe('a bank that has only balance', () => {
   });
 });
 
-test.concurrent.each(
-  sampleEvery(2, [
-    [2, 'g2', 'n1'],
-    [{ east: ['n1'], west: ['n0'] }, 'west', 'n0'],
-  ]),
-)('with the shards %j, the leader of %s is %s', async (shards, shard, leader) => {
+test.concurrent.each([
+  [2, 'g2', 'n1'],
+  [{ east: ['n1'], west: ['n0'] }, 'west', 'n0'],
+])('with the shards %j, the leader of %s is %s', async (shards, shard, leader) => {
   const output = await run({
     invoke: 'member = cluster.members[0]',
     hooks: 'leader: (cluster, shard) => shard.members[0]',

@@ -6,7 +6,6 @@ import { readHistoryFile } from '../../src/history/io/read.js';
 import { whyNotRunnable } from '../../src/runtime/hosts/process/executable-check.js';
 import { whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
 import { type ClusterProject, runClusterProject } from '../support/run/cluster-project.js';
-import { sample, sampleEvery } from '../support/sample.js';
 
 /** The network, disks, processes and files of members. The scenarios have steps, so that no result depends on timing. */
 
@@ -40,7 +39,7 @@ function run(members: object, steps: object[] = [], project: Partial<ClusterProj
   });
 }
 
-sample(test.skip, withNamespaces)('a partition hits only if it drops a packet', async () => {
+withNamespaces('a partition hits only if it drops a packet', async () => {
   const gossip = "sync = lambda _: socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('{others:{host}}', 9))";
   const groups = { idle: { command: 'sleep 1000' } };
   const steps = ['n1', 'idle1'].flatMap((isolate, i) => around({ partition: { isolate } }, add(3 + i)));
@@ -67,19 +66,17 @@ const REPLACED = "f = open('a', 'w'); open('b', 'w').close(); os.rename('b', 'a'
 const ELSEWHERE = "print(1, file=open('pid', 'w')); fd = os.open('../set', os.O_RDWR | os.O_CREAT)";
 const IDENTITY = "assert not os.path.exists('id') or open('id').read(); print(1, file=open('id', 'w'))";
 
-withDisk.each(
-  sampleEvery(2, [
-    ['syncfs and an unlinked file', `sync = libc.syncfs; ${UNLINKED}`, /^PASS.*1 of 1 fault hit/],
-    ['sync and a replaced file', `sync = libc.sync; ${REPLACED}`, /^PASS.*1 of 1 fault hit/],
-    ['syncfs of another file system', 'sync = lambda _: libc.syncfs(os.pipe()[0])', /^FAIL set\/lost/],
-    ['data outside the folder', ELSEWHERE, /^PASS.*nothing was written to the disk.*0 of 1 fault hit/],
-    ['a file that the first start never synced', IDENTITY, /^FAIL protocol\/died.*AssertionError/],
-  ]),
-)('a power loss with %s', async (_name, code, expected) => {
+withDisk.each([
+  ['syncfs and an unlinked file', `sync = libc.syncfs; ${UNLINKED}`, /^PASS.*1 of 1 fault hit/],
+  ['sync and a replaced file', `sync = libc.sync; ${REPLACED}`, /^PASS.*1 of 1 fault hit/],
+  ['syncfs of another file system', 'sync = lambda _: libc.syncfs(os.pipe()[0])', /^FAIL set\/lost/],
+  ['data outside the folder', ELSEWHERE, /^PASS.*nothing was written to the disk.*0 of 1 fault hit/],
+  ['a file that the first start never synced', IDENTITY, /^FAIL protocol\/died.*AssertionError/],
+])('a power loss with %s', async (_name, code, expected) => {
   expect((await run({ command: server(code) }, around({ 'power-loss': 'n0' }))).output).toMatch(expected);
 });
 
-anywhere.each(sampleEvery(2, ['crash', 'pause']))('a daemon that escapes a %s makes the run broken', async (kind) => {
+anywhere.each(['crash', 'pause'])('a daemon that escapes a %s makes the run broken', async (kind) => {
   // The daemon ends when the member's folder is removed.
   const daemon =
     'import time; os.fork() and os._exit(0); os.setsid(); ' +
@@ -94,16 +91,13 @@ anywhere.each([{ path: ['v2'] }, { path: ['v*'], install: 'python3' }])('%j wins
   expect((await run(members, [], { files })).output).toMatch(/^BROKEN .* exited with code 7/);
 });
 
-sample(test.skip, anywhere)(
-  'stdin stays open for 17 members, also after a restart, and a pass keeps no data',
-  async () => {
-    const command = server('threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0))).start()');
-    const groups = { idle: { count: 16, command: 'cat' } };
-    const { output, folder } = await run({ command, groups, install: 'cat' }, around({ crash: 'all' }));
-    expect(output).toMatch(/^PASS.*members ran: .*python/i);
-    expect(existsSync(join(runFolderOf(folder), 'members'))).toBe(false);
-  },
-);
+anywhere('stdin stays open for 17 members, also after a restart, and a pass keeps no data', async () => {
+  const command = server('threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0))).start()');
+  const groups = { idle: { count: 16, command: 'cat' } };
+  const { output, folder } = await run({ command, groups, install: 'cat' }, around({ crash: 'all' }));
+  expect(output).toMatch(/^PASS.*members ran: .*python/i);
+  expect(existsSync(join(runFolderOf(folder), 'members'))).toBe(false);
+});
 
 anywhere('a failure keeps the logs and the data, without the password', async () => {
   const command = `if [ -e set ]; then echo cannot replay {password} >server.log; exit 1; fi; echo up; ${server()}`;
@@ -150,17 +144,15 @@ anywhere.each([
 const TERM = "kind='monotonic', key='term', value=1 if is_restart else 2";
 const UNREACHABLE = "dict(assert_type='reachability', message='bad', hit=True, must_hit=False, condition=False)";
 
-anywhere.each(
-  sampleEvery(3, [
-    [`report(${TERM})`, /^FAIL invariants\/monotonic.* from 2 to 1 at n0, across a restart/],
-    [
-      `report('ANTITHESIS_SDK_LOCAL_OUTPUT', antithesis_assert=${UNREACHABLE})`,
-      /^FAIL invariants\/assert.*"bad" failed at n0/,
-    ],
-    ["report(name='no kind', ok=False)", /^UNKNOWN.*n0 wrote .*must be a JSON object with a "kind"/],
-    [`report(${TERM}, volatile=True)`, /^PASS.*1 of 1 fault hit.*pass invariants/],
-  ]),
-)('a leader that calls %s', async (code, expected) => {
+anywhere.each([
+  [`report(${TERM})`, /^FAIL invariants\/monotonic.* from 2 to 1 at n0, across a restart/],
+  [
+    `report('ANTITHESIS_SDK_LOCAL_OUTPUT', antithesis_assert=${UNREACHABLE})`,
+    /^FAIL invariants\/assert.*"bad" failed at n0/,
+  ],
+  ["report(name='no kind', ok=False)", /^UNKNOWN.*n0 wrote .*must be a JSON object with a "kind"/],
+  [`report(${TERM}, volatile=True)`, /^PASS.*1 of 1 fault hit.*pass invariants/],
+])('a leader that calls %s', async (code, expected) => {
   const { output } = await run({ command: server(`report(kind='lead'); ${code}`) }, around({ crash: 'leader' }));
   expect(output).toMatch(expected);
 });

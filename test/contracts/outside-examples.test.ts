@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { pipedInput, runCli } from '../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../support/external-programs.js';
-import { sample } from '../support/sample.js';
 
 const FIND_INITDB = 'command -v initdb || ls /usr/lib/postgresql/*/bin/initdb';
 const testWithPostgres = testUnlessMissing(
@@ -44,16 +43,16 @@ async function expectFailure(scenario: string, explanation: RegExp): Promise<voi
 }
 
 describe('PostgreSQL', () => {
-  sample(test.skip, testWithPostgres)('passes at SERIALIZABLE', async () => {
+  testWithPostgres('passes at SERIALIZABLE', async () => {
     await expectPass(example('postgresql/scenarios/serializable.yaml'));
   });
 
-  sample(test.skip, testWithPostgres)('passes with a crash', async () => {
+  testWithPostgres('passes with a crash', async () => {
     await expectPass(example('postgresql/scenarios/crash.yaml'));
     expect(readRunFile('n1.member.log')).toContain('automatic recovery in progress');
   });
 
-  sample(test.skip, testWithPostgres)('passes with lost COMMIT replies', async () => {
+  testWithPostgres('passes with lost COMMIT replies', async () => {
     expect(await expectPass(example('postgresql/scenarios/lost-commit-replies.yaml'))).toMatch(/\d+ in doubt/);
   });
 
@@ -70,7 +69,7 @@ describe('PostgreSQL', () => {
     expect(readRunFile('n1.member.log')).toContain('could not serialize access');
   });
 
-  sample(test.skip, testWithPostgres)('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
+  testWithPostgres('loses an acknowledged transfer in a crash with synchronous_commit=off', () =>
     expectFailure(example('postgresql/bugs/asynchronous-commit.yaml'), /acknowledged transfer c1-1 .* was lost.*crash/),
   );
 });

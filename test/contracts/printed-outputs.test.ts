@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { checkAssignmentOutput } from '../campaigns/outputs.js';
-import { sampleEvery } from '../support/sample.js';
 
 // Each file has a system's name, an input, a line "%%", and a right output. «» mark the balances that it must show.
 const FOLDER = join(PACKAGE_ROOT, 'test/contracts/testdata/printed-outputs');
@@ -33,7 +32,7 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
   test('passes', () => expect(check(output)).toMatchObject({ verdict: 'pass' }));
 
   test('does not pass if a balance is changed or missing', () => {
-    const altered = sampleEvery(4, [...output.matchAll(MARKED)]).flatMap(alter);
+    const altered = [...output.matchAll(MARKED)].flatMap(alter);
     expect(altered.length).toBeGreaterThan(0);
     expect(altered.filter(([text]) => check(text).verdict === 'pass').map(([, line]) => line)).toEqual([]);
   });

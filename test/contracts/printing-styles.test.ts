@@ -16,11 +16,10 @@ import {
   SEND_STYLES,
   SNAPSHOT_PRINTERS,
 } from '../generators/printed-programs.js';
-import { sample } from '../support/sample.js';
 
 /** However a program prints, its correct executions pass and its wrong ones do not. */
 
-const SEEDS = Array.from({ length: sample(1, 6) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: 6 }, (_, i) => i + 1);
 
 function expectVerdict(expected: string, checker: string, print: (seed: number) => History): void {
   const others = SEEDS.flatMap((seed) => {
@@ -64,7 +63,7 @@ test.each(RECEIPT_STYLES)("a clock that only counts its receipts fails, with the
 });
 
 test('no mix of sleeps, shared clocks and restamped messages makes a correct clock fail', () => {
-  const seeds = [43, 768, 1252, 3230, ...Array(sample(40, 1000)).keys()];
+  const seeds = [43, 768, 1252, 3230, ...Array(1000).keys()];
   const fails = (seed: number) => runChecker(CHECKERS['lamport-clock'], printClocksCarelessly(seed)).verdict === 'fail';
   expect(seeds.filter(fails)).toEqual([]);
 });

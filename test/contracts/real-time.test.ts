@@ -1,51 +1,36 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openSystemFile } from '../../src/engine/run/open-system.js';
-import { findMissingServer } from '../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
-import { testUnlessMissing } from '../support/external-programs.js';
-import { sample } from '../support/sample.js';
+import {
+  BIKES,
+  BILLING,
+  CONSUMER,
+  PASSED_WITH_RESTORES,
+  payFrom,
+  useServices,
+  WALLET,
+} from '../support/examples/compared-services.js';
 
-const [WALLET, BIKES, BILLING, CONSUMER] = ['compare/wallet', 'compare/bikes', 'compare/billing', 'consumer'].map(
-  (name) => join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata', name, 'system.yaml'),
-);
-const testWith = (system: string) => testUnlessMissing(findMissingServer(openSystemFile(system).cluster!));
+const { out, testWith, touchstone, runOnWallet, testCases } = useServices('real time');
 
-const out = mkdtempSync(join(tmpdir(), 'real-time-'));
-afterAll(() => rmSync(out, { recursive: true, force: true }));
-
-async function touchstone(...args: string[]): Promise<[number, string]> {
-  const result = await runCli([...args, '--out', out]);
-  return [result.code, (result.out + result.err).replace(/\s+/g, ' ')];
-}
-
-function runOnWallet(mode: string, fields: object, ...flags: string[]) {
-  const file = join(out, 'scenario.yaml');
-  writeFileSync(file, JSON.stringify({ system: WALLET, config: { mode }, ...fields }));
-  return touchstone('run', file, ...flags);
-}
-
-const pay = (client: string) => ({ client, at: 'n1', do: 'pay' });
-
-testWith(WALLET)('a kept finding fails with its statements, until the fix', async () => {
-  const trials = { races: [[pay('c1'), pay('c2')]], wait: '100ms', first: 'pay held at SET total' };
-  const run = (mode: string) =>
-    runOnWallet(mode, { host: 'sim', trials, limits: { patience: '1s' } }, '--nats', 'embedded');
-  expect(await run('lost-update')).toEqual([1, expect.stringMatching(/is 5 instead of 10.*GET total/)]);
-  expect(await run('atomic')).toEqual([0, expect.stringMatching(/^PASS.*ran in real time/)]);
+testWith(WALLET)('a finding that was kept in the simulator passes in real time after the fix', async () => {
+  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', first: 'pay held at SET total' };
+  const scenario = { host: 'sim', trials, limits: { patience: '1s' } };
+  expect(await runOnWallet('atomic', scenario, '--nats', 'embedded')).toEqual([
+    0,
+    expect.stringMatching(/^PASS.*ran in real time/),
+  ]);
 });
 
-if (sample(false, true))
-  testWith(WALLET)('a serial run that times out once is repeated with the same members', async () => {
-    const trials = { races: [[pay('c1'), pay('c2')]], wait: '100ms' };
-    const [code, text] = await runOnWallet('hangs-once', { trials, limits: { patience: '1s' } }, '--json');
-    expect([code, text]).toEqual([0, expect.stringContaining('timed out, and were repeated')]);
-    expect(text).not.toContain('fresh members');
-  });
+testWith(WALLET)('a serial run that times out once is repeated with the same members', async () => {
+  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms' };
+  const [code, text] = await runOnWallet('hangs-once', { trials, limits: { patience: '1s' } }, '--json');
+  expect([code, text]).toEqual([0, expect.stringContaining('timed out, and were repeated')]);
+  expect(text).not.toContain('fresh members');
+});
 
 testWith(WALLET)('a trigger counts from an earlier request, and a missed one leaves the run undecided', async () => {
   const when = { message: 'GET total', replied: true, nth: 1, following: { message: 'SET total' } };
@@ -53,7 +38,7 @@ testWith(WALLET)('a trigger counts from an earlier request, and a missed one lea
     { when, for: '10ms', crash: 'sender' },
     { at: '0ms', 'lose-reply': 'store', only: { message: 'SET total' }, nth: 2 },
   ];
-  const [code, text] = await runOnWallet('lost-update', { faults, steps: [pay('c1'), pay('c1')] });
+  const [code, text] = await runOnWallet('lost-update', { faults, steps: [payFrom('c1'), payFrom('c1')] });
   expect([code, text]).toEqual([3, expect.stringContaining('Open: fault 2 (lose-reply) reaches its request')]);
   const { out: traffic } = await runCli(['show', /\S+history\.jsonl/.exec(text)![0], '--traffic']);
   expect(traffic.match(/[GS]ET total/g)).toEqual(['GET total', 'SET total', 'GET total']);
@@ -80,7 +65,7 @@ function writeVariant(url: string, members: object, store: object, keys: object 
 
 function runVariant(url: string, members: object, store: object = {}, fields: object = {}) {
   const system = writeVariant(url, members, store);
-  const trials = { races: [[pay('c1'), pay('c2')]], wait: '100ms' };
+  const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms' };
   return runOnWallet('atomic', { system, trials, limits: { patience: '1s' }, ...fields });
 }
 
@@ -109,31 +94,29 @@ describe('beside a server that is not ours', () => {
     expect(connections).toBe(0);
   });
 
-  if (sample(false, true)) {
-    testWith(WALLET)('a service that takes its addresses passes', async () => {
-      const url = `process.env.REDIS_URL ?? 'redis://localhost:${port}'`;
-      expect(await runVariant(url, { ports: { http: port } }, usual())).toEqual([0, expect.stringMatching(/^PASS/)]);
-      expect(connections).toBe(0);
-    });
+  testWith(WALLET)('a service that takes its addresses passes', async () => {
+    const url = `process.env.REDIS_URL ?? 'redis://localhost:${port}'`;
+    expect(await runVariant(url, { ports: { http: port } }, usual())).toEqual([0, expect.stringMatching(/^PASS/)]);
+    expect(connections).toBe(0);
+  });
 
-    testWith(WALLET)('a member that computes its address is killed', async () => {
-      expect(await runVariant(`${port - 1} + 1`, {}, usual())).toEqual(broken(`n1 connected to localhost:${port}`));
-    });
+  testWith(WALLET)('a member that computes its address is killed', async () => {
+    expect(await runVariant(`${port - 1} + 1`, {}, usual())).toEqual(broken(`n1 connected to localhost:${port}`));
+  });
 
-    testWith(WALLET)('a suite starts that member again only in namespaces', async () => {
-      const system = writeVariant(`${port - 1} + 1`, {}, usual(), { limits: { patience: '1s' } });
-      const [, text] = await touchstone('conform', system, '--jobs', '1');
-      expect(text).toMatch(/Fix next: (nothing was started|no scenario failed).*may have changed that server's data/);
-    });
+  testWith(WALLET)('a suite starts that member again only in namespaces', async () => {
+    const system = writeVariant(`${port - 1} + 1`, {}, usual(), { limits: { patience: '1s' } });
+    const [, text] = await touchstone('conform', system, '--jobs', '1');
+    expect(text).toMatch(/Fix next: (nothing was started|no scenario failed).*may have changed that server's data/);
+  });
 
-    testWith(WALLET)('a fixed port works once it is free', async () => {
-      await once(decoy.close(), 'close');
-      expect(await runVariant('REDIS_URL', { ports: { http: port }, env: { PORT: port } })).toEqual([
-        0,
-        expect.stringMatching(/^PASS/),
-      ]);
-    });
-  }
+  testWith(WALLET)('a fixed port works once it is free', async () => {
+    await once(decoy.close(), 'close');
+    expect(await runVariant('REDIS_URL', { ports: { http: port }, env: { PORT: port } })).toEqual([
+      0,
+      expect.stringMatching(/^PASS/),
+    ]);
+  });
 });
 
 const DIRECT_PORT = `Number(/port (.*)/.exec(require('fs').readFileSync('../store1/redis.conf'))[1])`;
@@ -146,33 +129,24 @@ testWith(WALLET)('a bypassed proxy leaves even a faulty service undecided, also 
   expect([checked.code, checked.out.replace(/\s+/g, ' ')]).toEqual(undecided);
 });
 
-if (sample(false, true))
-  testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async () => {
-    const rules = join(out, 'rules.mjs');
-    writeFileSync(
-      rules,
-      "export default { always: { 'is served': ({ result }) => { if (result?.status >= 500) throw new Error('not served'); } } };",
-    );
-    // The scenarios run in namespaces if the machine has them, where the store is not on localhost.
-    const url = `Object.assign(new URL(REDIS_URL), { port: ${DIRECT_PORT} }).href`;
-    const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
-    expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
-  });
+testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async () => {
+  const rules = join(out, 'rules.mjs');
+  writeFileSync(
+    rules,
+    "export default { always: { 'is served': ({ result }) => { if (result?.status >= 500) throw new Error('not served'); } } };",
+  );
+  // The scenarios run in namespaces if the machine has them, where the store is not on localhost.
+  const url = `Object.assign(new URL(REDIS_URL), { port: ${DIRECT_PORT} }).href`;
+  const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
+  expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
+});
 
-const CASES: [system: string, setting: string, only: string, code: number, text: RegExp][] = [
+testCases([
   [WALLET, 'mode=pops-job', 'pay + fault', 1, /total lacks a row/],
-  [BIKES, 'bug=none', 'compare', 0, /All scenarios passed/],
+  [BIKES, 'bug=none', 'compare', 0, PASSED_WITH_RESTORES],
   [BIKES, 'bug=no-outbox', 'rent + fault', 1, /crash after COMMIT.*RENTALS lacks a row/],
   [BILLING, 'bug=twice', 'charge + fault', 1, /accounts.owed/],
   [BILLING, 'bug=lease', 'charge + fault', 0, /passed/],
   [BILLING, 'bug=timer', 'charge + fault', 0, /passed/],
   [CONSUMER, 'bug=acks-first', 'crash of n1 after ACK', 1, /shipped 0 times/],
-];
-
-for (const [system, setting, only, code, text] of sample([], CASES))
-  testWith(system)(`conform exits with ${code} for ${setting} in "${only}"`, async () => {
-    expect(await touchstone('conform', system, '--only', only, '--config', setting)).toEqual([
-      code,
-      expect.stringMatching(text),
-    ]);
-  });
+]);

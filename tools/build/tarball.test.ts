@@ -9,9 +9,9 @@ import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { commandsOf } from '../../test/support/docs/commands.js';
 import { TUTORIAL } from '../../test/support/docs/pages.js';
+import { testUnlessMissing } from '../../test/support/external-programs.js';
 import { probeNativeLink } from '../../test/support/native-link.js';
 import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
-import { testUnlessSampled } from '../../test/support/sample.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -75,7 +75,7 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
 });
 
-(MISSING_NATS_SERVER === undefined || process.env.CI ? testUnlessSampled : test.skip)(
+testUnlessMissing(MISSING_NATS_SERVER)(
   'the nats-service template passes its test, and fails with its bug',
   async () => {
     const project = join(top, 'service');
@@ -93,7 +93,7 @@ const whyNoService =
   findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
   MISSING_NATS_SERVER;
 
-const testService = whyNoService === undefined || process.env.CI ? testUnlessSampled : test.skip;
+const testService = testUnlessMissing(whyNoService);
 
 testService("the README's service fails where it is installed", async () => {
   const file = 'node_modules/touchstone/examples/bookings/system.yaml';
@@ -140,7 +140,7 @@ describe('the own-system template', () => {
     expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
   });
 
-  testUnlessSampled('passes its workflow, with its own copy of this package', async () => {
+  test('passes its workflow, with its own copy of this package', async () => {
     const read = (file: string) => readFileSync(join(project, file), 'utf8');
     expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
     for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
@@ -151,7 +151,7 @@ describe('the own-system template', () => {
     for (const report of ['failures', 'search']) expect(read(`reports/${report}.xml`)).toContain('<testcase');
   });
 
-  testUnlessSampled('fails its kept failure when the bug returns, also under ts-node', async () => {
+  test('fails its kept failure when the bug returns, also under ts-node', async () => {
     const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
     await runInProject(install);
     for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
@@ -221,7 +221,7 @@ test.each([{}, { legacyFakeTimers: true }, { doNotFake: ['setTimeout'] }])('brok
 }, 200_000);
 `;
 
-testUnlessSampled('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
+test('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
   const source = readFileSync(join(home, 'node.mjs'), 'utf8');
   const buggy = source.replace(' || !isFirstInQueue()', '');
   expect(buggy).not.toBe(source);

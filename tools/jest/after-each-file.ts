@@ -16,8 +16,8 @@ function afterEachFile(hook: () => void): void {
 afterEachFile(resetSecrets);
 
 /**
- * If TOUCHSTONE_TEST_CPU_LOG names a file, each test file appends its CPU seconds and its name. Jest's own times depend on the
- * machine's load, and leave out what a file does while it loads.
+ * If TOUCHSTONE_TEST_CPU_LOG names a file, each test file appends its CPU seconds and its name, for `npm run slices`. Jest's own
+ * times depend on the machine's load, and leave out what a file does while it loads.
  */
 const log = process.env.TOUCHSTONE_TEST_CPU_LOG;
 
@@ -25,7 +25,7 @@ if (log !== undefined) {
   let before = treeCpuSeconds();
   afterEachFile(() => {
     const now = treeCpuSeconds();
-    const name = expect.getState().testPath!.replace(/^.*\/dist\/tests\/|\.test\.js$/g, '');
+    const name = expect.getState().testPath!.replace(/^.*\/dist\/tests\/(.*)\.js$/, '$1.ts');
     appendFileSync(log, `${(now - before).toFixed(1)} ${name}\n`);
     before = now;
   });

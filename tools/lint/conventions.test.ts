@@ -1,9 +1,6 @@
 import { posix } from 'node:path';
-import { globSync } from 'tinyglobby';
 import { CHECKERS } from '../../checkers/registry.js';
 import { REVISION_CHANGES } from '../../src/history/revisions.js';
-import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { SLOW_TESTS } from '../jest/tiers.js';
 import { codeOnly } from './code-only.js';
 import {
   BANS,
@@ -34,11 +31,6 @@ test('every path that a convention names exists', () => {
     ...Object.entries(LAYERS).flat(2),
   ];
   expect(named.filter((path) => !files.some((file) => isInFileSet(file, { paths: [path] })))).toEqual([]);
-});
-
-test('every pattern of the slow tier matches a test', () => {
-  const options = { cwd: PACKAGE_ROOT, ignore: ['dist', 'node_modules'] };
-  expect(SLOW_TESTS.filter((glob) => globSync(`${glob}.test.ts`, options).length === 0)).toEqual([]);
 });
 
 test('product files import only the layers that they may use', () => {

@@ -186,7 +186,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/support/schema-fast-path.ts',
     'src/systems',
   ],
-  commander: ['bench', 'src/cli', 'test/campaigns', 'tools/docs'],
+  commander: ['bench', 'src/cli', 'test/campaigns', 'tools/ci', 'tools/docs'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'jest-light-runner': ['tools/jest/runner.ts'],
@@ -205,6 +205,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
     'tools/build',
+    'tools/ci',
     'src/app',
     'src/support/source-files.ts',
     'src/cli/starters/starter.ts',

@@ -8,7 +8,6 @@ import { check } from '../../../src/api/check.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { importModuleFile } from '../../../src/support/typescript/user-modules.js';
 import { historyOfCalls } from '../../../test/support/checkers/rule-histories.js';
-import { sample } from '../../../test/support/sample.js';
 import { adaptCustomChecker } from '../custom-checker.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assertions-'));
@@ -99,7 +98,7 @@ test('no verdict depends on comments, messages or names', () => {
       const words = { ASSERT, EXPECT, HELPER, LOCAL, NOTE, TEXT: JSON.stringify(message) };
       expect(verdictOf(one, words)).toBe(one[0]);
     }),
-    { seed: 1, numRuns: sample(30, 80), endOnFailure: true },
+    { seed: 1, numRuns: 80, endOnFailure: true },
   );
 });
 

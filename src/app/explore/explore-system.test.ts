@@ -5,7 +5,6 @@ import { killCliProcesses, startCliProcess } from '../../../test/support/cli/cli
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../test/support/external-programs.js';
 import { MISSING_NATS_SERVER, startJetStream } from '../../../test/support/nats/jetstream.js';
-import { sample, testUnlessSampled } from '../../../test/support/sample.js';
 import { exploreSeeds } from '../../api/explore.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { splitCommand } from '../split-command.js';
@@ -66,7 +65,7 @@ test('stops at the lowest failing seed, and the printed command repeats its hist
   expect(readFileSync(JSON.parse(rerun.out).runs[0].history, 'utf8')).toBe(readFileSync(failure.histories[0], 'utf8'));
 });
 
-testUnlessSampled('parallel jobs and merged shards give the result of one process', async () => {
+test('parallel jobs and merged shards give the result of one process', async () => {
   expect(resultOf(await explore(...BUGGY, ...seeds, '--jobs', '2'))).toEqual(resultOf(single));
   const files = [];
   for (const part of ['2/2', '1/2']) files.push((await explore(...BUGGY, ...seeds, '--shard', part)).shard.file);
@@ -75,7 +74,7 @@ testUnlessSampled('parallel jobs and merged shards give the result of one proces
   expect([other.code, other.err]).toEqual([2, expect.stringContaining('for the same clusters')]);
 });
 
-sample(test.skip, testUnlessMissing(MISSING_NATS_SERVER))('a worker generates the same scenarios', async () => {
+testUnlessMissing(MISSING_NATS_SERVER)('a worker generates the same scenarios', async () => {
   const servers = await startJetStream();
   try {
     startCliProcess(['worker', servers.url, '--jobs', '1', '--node', wrongWith(5)]);
@@ -88,7 +87,7 @@ sample(test.skip, testUnlessMissing(MISSING_NATS_SERVER))('a worker generates th
   }
 });
 
-testUnlessSampled('the library takes a system, restricts its size, and shrinks by default', async () => {
+test('the library takes a system, restricts its size, and shrinks by default', async () => {
   const options = { generate: true, node: wrongWith(5), firstSeed: 1, out: newFolder() };
   expect(await exploreSeeds('echo', { ...options, seeds: 4, nodes: 3 })).toMatchObject({
     asExpected: true,
@@ -109,7 +108,7 @@ test('a name that matches one scenario still means that scenario', async () => {
   });
 });
 
-testUnlessSampled('takes a system file, and tries stdio if the node does not start on NATS', async () => {
+test('takes a system file, and tries stdio if the node does not start on NATS', async () => {
   const file = join(root, 'mine.yaml');
   writeFileSync(file, 'name: mine\nextends: bank\n');
   const flags = ['--node', 'node examples/bank/primary-backup.mjs', '--seeds', '1', '--first-seed', '1', '--no-shrink'];

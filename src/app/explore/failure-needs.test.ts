@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sampleEvery } from '../../../test/support/sample.js';
 import { exploreSeeds } from '../../api/explore.js';
 import type { ExploreScenarioOptions } from '../../api/option-types.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
@@ -42,13 +41,11 @@ function explore(fault: string, options: ExploreScenarioOptions) {
   return exploreSeeds(system, { node, out, jobs: 1, firstSeed: 1, seeds: 10, shrink: false, ...options });
 }
 
-test.each(
-  sampleEvery(3, [
-    ['power-loss', 'powerLoss', ['power-loss']],
-    ['skew', 'skew', ['skew']],
-    ['reorder', 'reordering', ['reorder', 'nodes']],
-  ]),
-)('a failure says that it needs %s', async (fault, key, kinds) => {
+test.each([
+  ['power-loss', 'powerLoss', ['power-loss']],
+  ['skew', 'skew', ['skew']],
+  ['reorder', 'reordering', ['reorder', 'nodes']],
+])('a failure says that it needs %s', async (fault, key, kinds) => {
   const result = await explore(fault, { withFaults: [fault], withoutFaults: ['all'] });
   const { needs, histories } = result.violations[0]!;
   expect(needs!.map(({ kind }) => kind)).toEqual(kinds);
@@ -58,13 +55,11 @@ test.each(
   expect(JSON.parse(readFileSync(histories[0]!, 'utf8').split('\n')[0]!).spec.tolerates[key]).toBe(true);
 });
 
-test.each(
-  sampleEvery(3, [
-    ['power-loss', { withFaults: ['crash'], withoutFaults: ['power-loss'] }],
-    ['skew', { withoutFaults: ['all'] }],
-    ['reorder', {}],
-  ]),
-)('the search passes without %s, and says that it was omitted', async (fault, options) => {
+test.each([
+  ['power-loss', { withFaults: ['crash'], withoutFaults: ['power-loss'] }],
+  ['skew', { withoutFaults: ['all'] }],
+  ['reorder', {}],
+])('the search passes without %s, and says that it was omitted', async (fault, options) => {
   const { outcome, omitted } = await explore(fault, { ...options, seeds: 5 });
   expect([outcome, omitted]).toEqual(['as expected', expect.arrayContaining([fault])]);
 });

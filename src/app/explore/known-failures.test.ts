@@ -2,7 +2,6 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
-import { sampleEvery, testUnlessSampled } from '../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
@@ -47,22 +46,19 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-test.each(sampleEvery(2, [[KEEP], [[...KEEP, ...KNOWN]]]))(
-  'a second crash is the headline and gets a file (%#)',
-  async (flags) => {
-    addSecondBug();
-    expect(await explore(...flags)).toMatchObject({
-      code: 1,
-      out: expect.stringMatching(/^FAIL .*sibling page is missing/),
-    });
-    expect(readdirSync(failures)).toHaveLength(2);
-    const { code, out } = await explore(...KNOWN, '--json');
-    const { passed, known } = JSON.parse(out);
-    expect([code, passed + known[0].runs + known[1].runs]).toEqual([0, 30]);
-  },
-);
+test.each([[KEEP], [[...KEEP, ...KNOWN]]])('a second crash is the headline and gets a file (%#)', async (flags) => {
+  addSecondBug();
+  expect(await explore(...flags)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^FAIL .*sibling page is missing/),
+  });
+  expect(readdirSync(failures)).toHaveLength(2);
+  const { code, out } = await explore(...KNOWN, '--json');
+  const { passed, known } = JSON.parse(out);
+  expect([code, passed + known[0].runs + known[1].runs]).toEqual([0, 30]);
+});
 
-testUnlessSampled('a crash stays known after its function has moved and has another name', async () => {
+test('a crash stays known after its function has moved and has another name', async () => {
   edit(node, '  split({ size }) {', '\n\n  split: function divide({ size }) {');
   expect(await explore(...KNOWN)).toMatchObject({ code: 0, out: expect.stringContaining('(in divide)') });
 });
@@ -88,7 +84,7 @@ test('a fixed crash passes, although its steps give the safety check nothing to 
   expect(await run()).toMatchObject({ code: 3 });
 });
 
-testUnlessSampled('a fixed crash whose fault starves its steps passes only if they succeed without it', async () => {
+test('a fixed crash whose fault starves its steps passes only if they succeed without it', async () => {
   edit(keptFile(), /^kept:.*/ms, 'faults: [{at: 0ms, for: 60s, pause: n1}]\nkept: {rule: protocol/died, nearby: 3}\n');
   const run = () => runCli(['run', failures, '--out', join(root, 'runs')]);
   expect(await run()).toMatchObject({ code: 1 });
@@ -100,13 +96,13 @@ testUnlessSampled('a fixed crash whose fault starves its steps passes only if th
   expect(await run()).toMatchObject({ code: 3 });
 });
 
-testUnlessSampled('a known crash in the pilot and in every seed leaves the search undecided', async () => {
+test('a known crash in the pilot and in every seed leaves the search undecided', async () => {
   edit(node, 'size <= 3', 'true');
   const result = await search(join(root, 'system.yaml'), ...KNOWN);
   expect(result).toMatchObject({ code: 3, out: expect.stringContaining('had a known failure') });
 });
 
-testUnlessSampled('a signature that is only a rule comes with a caveat, also from shards', async () => {
+test('a signature that is only a rule comes with a caveat, also from shards', async () => {
   edit(node, /throw new RangeError.*/, 'process.exit(3);');
   edit(keptFile(), /^kept:.*/ms, 'kept: {rule: protocol/died, nearby: 3}\n');
   expect(await explore(...KNOWN, '--shard', '1/1')).toMatchObject({ code: 0 });

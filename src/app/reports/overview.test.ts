@@ -17,7 +17,6 @@ import { testUnlessMissing } from '../../../test/support/external-programs.js';
 import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/browser.js';
 import { sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
-import { testUnlessSampled } from '../../../test/support/sample.js';
 import { escapeXml } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { createHtmlWriter } from './html-file.js';
@@ -145,32 +144,28 @@ test('leads with the run to fix next, and folds the passes', () => {
   expect(html).toMatch(/1 run<\/small><\/h2>\s*<details class="more"><summary>1 passed/);
 });
 
-testUnlessSampled(
-  'conform and explore lead with what the terminal says to fix',
-  async () => {
-    const node = ['--node', 'node examples/bank/primary-backup.mjs --ack-early', '--transport', 'stdio'];
-    const flags = [...node, '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs'), '--html', file];
-    const { out } = await runCli(['conform', 'bank', '--sim', '--seeds', '1', '--first', '2', ...flags]);
-    const [, rule, sentence] = /Fix next: (\S+): (.*)/.exec(out)!;
-    expect(fixOf(read(file))).toContain(rule);
-    expect(fixOf(read(file))).toContain(escapeXml(sentence!));
+test('conform and explore lead with what the terminal says to fix', async () => {
+  const node = ['--node', 'node examples/bank/primary-backup.mjs --ack-early', '--transport', 'stdio'];
+  const flags = [...node, '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs'), '--html', file];
+  const { out } = await runCli(['conform', 'bank', '--sim', '--seeds', '1', '--first', '2', ...flags]);
+  const [, rule, sentence] = /Fix next: (\S+): (.*)/.exec(out)!;
+  expect(fixOf(read(file))).toContain(rule);
+  expect(fixOf(read(file))).toContain(escapeXml(sentence!));
 
-    const explored = await runCli([
-      'explore',
-      'bank',
-      '--first-seed',
-      '1',
-      '--seeds',
-      '4',
-      '--no-fail-fast',
-      '--verbose',
-      ...flags,
-    ]);
-    expect(fixOf(read(file))).toContain(`>seed ${/first on seed (\d+)/.exec(explored.out)![1]}<`);
-    expect(read(file)).toContain(` ${/(\d+) behaviours/.exec(explored.out)![1]} in all<`);
-  },
-  60_000,
-);
+  const explored = await runCli([
+    'explore',
+    'bank',
+    '--first-seed',
+    '1',
+    '--seeds',
+    '4',
+    '--no-fail-fast',
+    '--verbose',
+    ...flags,
+  ]);
+  expect(fixOf(read(file))).toContain(`>seed ${/first on seed (\d+)/.exec(explored.out)![1]}<`);
+  expect(read(file)).toContain(` ${/(\d+) behaviours/.exec(explored.out)![1]} in all<`);
+}, 60_000);
 
 test('explore lists a node that dies at its start only once', async () => {
   const program = join(folder, 'die.mjs');

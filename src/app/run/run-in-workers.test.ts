@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { sampleEvery, testUnlessSampled } from '../../../test/support/sample.js';
 import { compiledEntry } from '../../support/package-root.js';
 
 const root = mkdtempSync(join(tmpdir(), 'run-in-workers-'));
@@ -75,17 +74,15 @@ test.each([
   expect(Object.values(readThirdRun(folder)).join()).toContain(`hosted: ${isHosted}`);
 });
 
-test.each(
-  sampleEvery(3, [
-    ['logs a secret', "console.error('it is', process.env.MY_TOKEN);", 0],
-    ['logs a stack trace', "console.error(new Error('harmless'));", 0],
-    ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
-    ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
-    ['replies wrongly', 'echo = 0;', 1],
-    ['throws', "throw new Error('fatal');", 1],
-    ['kills its process', 'process.reallyExit(9);', 1],
-  ]),
-)('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
+test.each([
+  ['logs a secret', "console.error('it is', process.env.MY_TOKEN);", 0],
+  ['logs a stack trace', "console.error(new Error('harmless'));", 0],
+  ['cannot be hosted', 'if ((globalThis.me ??= dest) !== dest) console.error(); process.chdir(".");', 0],
+  ['fails only when hosted', 'if (isHosted()) echo = 0;', 0],
+  ['replies wrongly', 'echo = 0;', 1],
+  ['throws', "throw new Error('fatal');", 1],
+  ['kills its process', 'process.reallyExit(9);', 1],
+])('a node that %s leaves the same files as in a single run', async (_, statement, code) => {
   const folder = createProject(statement);
   expect(await startRun(folder, ['3.yaml']).code).toBe(code);
   const alone = readThirdRun(folder);
@@ -98,7 +95,7 @@ test.each(
 
 const SPIN = '(function spin() { for (;;); })();';
 
-testUnlessSampled('a node that hangs is reported with its stack, and the other runs go on', async () => {
+test('a node that hangs is reported with its stack, and the other runs go on', async () => {
   const run = startRun(createProject(SPIN), FILES, 2);
   await run.code;
   expect(run.out).toMatch(/at spin.*6 runs, 1 [a-z ]+\.$/ms);
@@ -124,13 +121,11 @@ function listProcesses(folder: string): string[] {
   });
 }
 
-(existsSync('/proc/self') ? test : test.skip).each(
-  sampleEvery(2, [
-    ['SIGINT', 130],
-    ['SIGTERM', 130],
-    ['SIGKILL', null],
-  ] as const),
-)('%s leaves no process while a hosted node hangs', async (signal, code) => {
+(existsSync('/proc/self') ? test : test.skip).each([
+  ['SIGINT', 130],
+  ['SIGTERM', 130],
+  ['SIGKILL', null],
+] as const)('%s leaves no process while a hosted node hangs', async (signal, code) => {
   const folder = createProject(`process.on('SIGINT', () => {}); ${SPIN}`);
   const run = startRun(folder, FILES, 1000);
   while (!run.out.includes('s2')) await setTimeout(50);

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sampleEvery, testUnlessSampled } from '../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import { observeActivities } from '../../support/activity.js';
@@ -106,21 +105,19 @@ test('hosted nodes on NATS give the same runs', async () => {
   expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
-test.each(
-  sampleEvery(4, [
-    ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
-    ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
-    ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
-    ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
-    [
-      'uncaught exceptions',
-      'process.on("uncaughtException", () => {});',
-      'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
-    ],
-    ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
-    ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
-  ]),
-)('hosted nodes have their own %s', async (_, setup, onMessage) => {
+test.each([
+  ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
+  ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],
+  ['console', 'console.me = Math.random(); const me = console.me;', 'if (console.me !== me) echo = 0;'],
+  ['exit code', '', 'if ((process.exitCode ??= Number(dest[1]) + 1) !== Number(dest[1]) + 1) echo = 0;'],
+  [
+    'uncaught exceptions',
+    'process.on("uncaughtException", () => {});',
+    'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
+  ],
+  ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
+  ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
+])('hosted nodes have their own %s', async (_, setup, onMessage) => {
   expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
 });
 
@@ -136,21 +133,19 @@ const MODULES = {
   'pong.mjs': 'import { ping } from "./ping.mjs"; export const pong = () => ping;',
 };
 
-test.each(
-  sampleEvery(4, [
-    [
-      'constant exports',
-      `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
-      'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
-    ],
-    ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
-    ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
-    ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
-    ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
-    ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
-    ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
-  ]),
-)('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
+test.each([
+  [
+    'constant exports',
+    `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
+    'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
+  ],
+  ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
+  ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
+  ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
+  ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
+  ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
+  ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
+])('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
   for (const [name, text] of Object.entries(MODULES)) writeFileSync(join(folder, name), text);
   const result = await hosted(echoScenario(setup, `if (!(${condition})) echo = 0;`), 2);
   expect(result).toMatchObject({ tally: { runs: 2, pass: 2 } });
@@ -161,25 +156,23 @@ test('a hosted ES module crashes at the same line', async () => {
   expect(JSON.stringify(await hosted(scenario, 1))).toContain(`at node-${scripts}.mjs:10`);
 });
 
-test.each(
-  sampleEvery(4, [
-    ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
-    ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
-    [
-      'changes a setting of Node.js',
-      'fs.ReadStream.defaultMaxListeners = 20;',
-      '',
-      'shared property defaultMaxListeners',
-    ],
-    ['extends all objects', 'Object.prototype.mine = 1;', '', 'process of its own'],
-    ['changes dates', 'Date.prototype.toJSON = () => 0;', '', 'shared property toJSON'],
-    ['syncs a closed file', 'try { fs.fsyncSync(200); } catch {}', '', 'process of its own'],
-    ['replaces a timer function', 'globalThis.setTimeout = () => {};', '', 'shared property setTimeout'],
-    ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
-    ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
-    ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
-  ]),
-)('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
+test.each([
+  ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
+  ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
+  [
+    'changes a setting of Node.js',
+    'fs.ReadStream.defaultMaxListeners = 20;',
+    '',
+    'shared property defaultMaxListeners',
+  ],
+  ['extends all objects', 'Object.prototype.mine = 1;', '', 'process of its own'],
+  ['changes dates', 'Date.prototype.toJSON = () => 0;', '', 'shared property toJSON'],
+  ['syncs a closed file', 'try { fs.fsyncSync(200); } catch {}', '', 'process of its own'],
+  ['replaces a timer function', 'globalThis.setTimeout = () => {};', '', 'shared property setTimeout'],
+  ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
+  ['changes its folder', 'process.chdir("/");', '', 'process of its own'],
+  ['closes a descriptor that it did not open', 'try { fs.closeSync(200); } catch {}', '', 'process of its own'],
+])('a node that %s is not hosted', async (_, setup, onMessage, reason) => {
   expect(await hosted(echoScenario(setup, onMessage), 1)).toContain(reason);
 });
 
@@ -202,14 +195,14 @@ async function measureEcho(onMessage: string) {
   return { observed: observe.mock.calls.length, rules: listViolations()[0]?.rules };
 }
 
-testUnlessSampled('hosted pilot runs give the same profile and the same violation', async () => {
+test('hosted pilot runs give the same profile and the same violation', async () => {
   expect(await measureEcho('if (performance.now() > 2500) echo = 0;')).toEqual({
     observed: 1,
     rules: ['echo/mismatch'],
   });
 });
 
-testUnlessSampled('pilot runs that cannot be hosted are repeated in processes', async () => {
+test('pilot runs that cannot be hosted are repeated in processes', async () => {
   const { observed, rules } = await measureEcho(
     'if (performance.now() > 2500 && (globalThis.me ??= dest) !== dest) echo = 0;',
   );
@@ -244,7 +237,7 @@ test('a node that kills its process does not end the exploration', async () => {
   expect(tally.rules['protocol/died']!.seeds).not.toContain(1);
 });
 
-testUnlessSampled('a hosted node that hangs is reported with its stack', async () => {
+test('a hosted node that hangs is reported with its stack', async () => {
   process.env.TOUCHSTONE_STEP_LIMIT = '2';
   try {
     discardPooledProcesses();

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../test/support/golden.js';
-import { sample } from '../../../test/support/sample.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { addSecrets } from '../../support/redact.js';
 import { matchesExchange } from './protocols.js';
@@ -83,7 +82,7 @@ describe('recordings of real clients', () => {
           expect(parseTraffic(serializeTraffic(traffic))).toEqual(traffic);
         },
       ),
-      { seed: 1, numRuns: sample(150, 500) },
+      { seed: 1, numRuns: 500 },
     );
   });
 });

@@ -35,7 +35,6 @@ interface ExploreDocument {
 export const distributedCampaign: Campaign = {
   description:
     'explore --workers prints the document of one process while workers, a clustered server and the coordinator are killed',
-  isLive: true,
   seeds: 20_000,
   // With fewer seeds, a range takes less time than a fault.
   minSeeds: 1000,

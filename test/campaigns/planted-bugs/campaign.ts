@@ -17,7 +17,6 @@ import { type PlantedBugCase, readPlantedBugCases } from './tables.js';
  */
 export const plantedBugsCampaign: Campaign = {
   description: 'each bug planted in a Python example fails its scenario of conform, and the correct example passes it',
-  isLive: true,
   seeds: 3,
   cases: () => [...readPlantedBugCases().keys()],
   runSeed: (name) => (seed) => inTempDir((out) => run(readPlantedBugCases().get(name)!, seed, out)),
@@ -32,7 +31,6 @@ export const plantedBugsCampaign: Campaign = {
 export const simulatedPlantedBugsCampaign: Campaign = {
   description: 'each planted bug fails its scenario of conform --sim and is shrunk, and the correct example passes',
   // The time limit decides how far a failure is shrunk.
-  isLive: true,
   seeds: 5,
   minSeeds: 5,
   isSampled: true,

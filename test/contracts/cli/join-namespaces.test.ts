@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/cli/cli-process.js';
-import { testUnlessSampled } from '../../support/sample.js';
 
 /**
  * Runs each node in a network namespace of its own, linked by a veth pair to a fourth one for the harness. The machine's
@@ -102,7 +101,7 @@ describeIfPermitted(`three network namespaces${obstacle ? ` (needs ip netns: ${o
     TIME_LIMIT,
   );
 
-  testUnlessSampled(
+  test(
     'a machine whose network goes silent is reported by name, and no node is blamed',
     async () => {
       // Operations would time out, and n2 would be declared silent, long before the machine counts as lost.

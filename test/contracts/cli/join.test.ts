@@ -10,7 +10,6 @@ import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/
 import { runCli } from '../../support/cli/run-cli.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 import { startContractServer } from '../../support/nats/brokers.js';
-import { sample } from '../../support/sample.js';
 
 const TIME_LIMIT = 120_000;
 const testWithServer = findNatsServer() !== undefined || process.env.CI === 'true' ? test : test.skip;
@@ -85,11 +84,9 @@ async function waitUntil(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(50);
 }
 
-sample(test.skip, testWithLanguages('python'))(
-  'a joined Python node of paxos-bank is crashed, restarted and paused',
-  async () => {
-    const run = startRun(
-      `system: paxos-bank
+testWithLanguages('python')('a joined Python node of paxos-bank is crashed, restarted and paused', async () => {
+  const run = startRun(
+    `system: paxos-bank
 nodes: {count: 3}
 config: {items: 20, heartbeatMs: 100, patienceMs: 1000}
 steps:
@@ -106,22 +103,19 @@ steps:
   - {heal: frozen}
   - {until: leader of g1, as: third}
   - {client: c1, at: third, do: {balance-linearizable: {account: 3}}}`,
-      ['--external', 'n2'],
-    );
-    const node = `${PYTHON} ${join(PACKAGE_ROOT, 'examples/paxos-bank/python/node.py')}`;
-    const joined = startJoin([await waitForTicket(run, 'n2'), '--node', node]);
-    expect(await run.ended).toMatchObject({ code: 0, err: expect.stringContaining('with its own program') });
-    const { code, err } = await joined.ended;
-    expect(code).toBe(0);
-    expect(err).toMatch(
-      /incarnation 1\)\nn2 killed\nn2 started \(incarnation 2\)\nn2 paused\nn2 resumed\nn2 stopped\n/,
-    );
-    expect(lifecycleOf('n2')).toEqual(['start', 'ready', 'crash', 'start', 'ready', 'stop']);
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-    expect(files.filter((file) => /^joined.*n2\.data\/./.test(file))).not.toEqual([]);
-    expect(files.filter((file) => /^run.*n2\./.test(file))).toEqual([]);
-  },
-);
+    ['--external', 'n2'],
+  );
+  const node = `${PYTHON} ${join(PACKAGE_ROOT, 'examples/paxos-bank/python/node.py')}`;
+  const joined = startJoin([await waitForTicket(run, 'n2'), '--node', node]);
+  expect(await run.ended).toMatchObject({ code: 0, err: expect.stringContaining('with its own program') });
+  const { code, err } = await joined.ended;
+  expect(code).toBe(0);
+  expect(err).toMatch(/incarnation 1\)\nn2 killed\nn2 started \(incarnation 2\)\nn2 paused\nn2 resumed\nn2 stopped\n/);
+  expect(lifecycleOf('n2')).toEqual(['start', 'ready', 'crash', 'start', 'ready', 'stop']);
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  expect(files.filter((file) => /^joined.*n2\.data\/./.test(file))).not.toEqual([]);
+  expect(files.filter((file) => /^run.*n2\./.test(file))).toEqual([]);
+});
 
 for (const [broker, testOnBroker] of [
   ['embedded', test],

@@ -9,7 +9,6 @@ import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { sampleEvery } from '../../support/sample.js';
 
 /** When a node, broker or runner misbehaves or dies, the CLI must exit, name the culprit and leave nothing behind. */
 
@@ -174,20 +173,17 @@ const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, w
 });
 
 // The broker contract tests fail in CI if nats-server is missing, so these cases cannot be skipped there unnoticed.
-test.each(sampleEvery(4, cases))(
-  'reports $name and cleans up, on broker $broker',
-  async ({ name, code, pattern, broker }) => {
-    const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker, '--verbose');
-    expect([run.code, run.out]).toEqual([code, expect.stringMatching(pattern)]);
-    expect(run.out).not.toMatch(/[^\P{C}\n]|^\s*::|##\w*\[/mu);
-    await waitForCleanup(run);
-    const history = historyOf(run);
-    expect(history.ending).toBe('sealed');
-    expect(history.length).toBeLessThan(300_000);
-    const output = join(historyPathOf(run)!, '../n2.1.out.log');
-    expect(existsSync(output) ? statSync(output).size : 0).toBeLessThan(2 ** 22 + 100);
-  },
-);
+test.each(cases)('reports $name and cleans up, on broker $broker', async ({ name, code, pattern, broker }) => {
+  const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker, '--verbose');
+  expect([run.code, run.out]).toEqual([code, expect.stringMatching(pattern)]);
+  expect(run.out).not.toMatch(/[^\P{C}\n]|^\s*::|##\w*\[/mu);
+  await waitForCleanup(run);
+  const history = historyOf(run);
+  expect(history.ending).toBe('sealed');
+  expect(history.length).toBeLessThan(300_000);
+  const output = join(historyPathOf(run)!, '../n2.1.out.log');
+  expect(existsSync(output) ? statSync(output).size : 0).toBeLessThan(2 ** 22 + 100);
+});
 
 test('exits with 1 for a misbehaving node that the scenario does not expect', async () => {
   const scenario = 'scenarios/mutex-ledger/reference-contention.yaml';

@@ -10,7 +10,6 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'services-page-'));
 afterAll(discardPooledProcesses);
@@ -90,10 +89,9 @@ testService(
 );
 
 const SUITES: [name: string, text: string, only: string, report: RegExp][] = [
-  ['as-written', SYSTEM, 'compare', /^1 .*pass compare pay \+ fault.* 1 finding.*bookings has an extra row/],
   ['no-token', SYSTEM.replace(/^requests.*/m, ''), 'book + book', /^3 .*log in first/],
   ['wrong-path', SYSTEM.replace('POST /bookings', 'POST /boking'), 'book + book', /^3 .*no such route/],
 ];
 
-for (const [name, text, only, report] of sample([], SUITES))
+for (const [name, text, only, report] of SUITES)
   testService(`conform needs no rules: ${name}`, async () => expect(await conform(name, text, only)).toMatch(report));

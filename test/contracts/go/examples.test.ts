@@ -6,7 +6,6 @@ import { BANK_SYSTEMS } from '../../../src/engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
-import { sample } from '../../support/sample.js';
 
 const GO_RAFT = join(PACKAGE_ROOT, 'examples', 'go-raft');
 const testGo = testUnlessMissing(probeProgram('go and its modules', GO_RAFT, 'go', 'mod', 'download'));
@@ -31,9 +30,7 @@ describe.each([
     expect(await runScenarioOf(diskBug)).toMatchObject({ code: 0 });
   });
 
-  for (const [bug, rule] of Object.entries({ [readBug]: 'linearizability/no-order', [diskBug]: diskSymptom }).slice(
-    sample(1, 0),
-  ))
+  for (const [bug, rule] of Object.entries({ [readBug]: 'linearizability/no-order', [diskBug]: diskSymptom }))
     testGo(`violates ${rule} with --bug ${bug}`, async () => {
       expect(await runScenarioOf(bug, `--bug ${bug}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
     });
@@ -52,13 +49,13 @@ async function createStarter(system: string): Promise<string> {
 }
 
 describe('the Go starter', () => {
-  for (const system of sample(['paxos-bank'], Object.keys(BANK_SYSTEMS)))
+  for (const system of Object.keys(BANK_SYSTEMS))
     testGo(`of ${system} passes its scenario in the simulator`, async () => {
       const to = await createStarter(system);
       expect(await run(join(to, 'scenario.yaml'), `go run -C ${to} .`, '--sim')).toMatchObject({ code: 0 });
     });
 
-  sample(test.skip, testGo)('passes in real time after the build step of its workflow', async () => {
+  testGo('passes in real time after the build step of its workflow', async () => {
     const to = await createStarter('mutex-ledger');
     const [, build] = /run: (go .*)/.exec(readFileSync(join(to, '.github/workflows/touchstone.yml'), 'utf8'))!;
     execSync(build!, { cwd: to });

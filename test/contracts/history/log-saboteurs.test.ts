@@ -10,11 +10,10 @@ import {
   type KeyStyle,
   LOG_SABOTEURS,
 } from '../../support/history/sabotaged-logs.js';
-import { sample } from '../../support/sample.js';
 
 /** Runs every saboteur against every value of `--model`. A new model joins through the workload that it names. */
 
-const SEEDS = sample([1], [1, 2, 3]);
+const SEEDS = [1, 2, 3];
 
 /** The sabotage that may pass, by workload, and why. */
 const LEGAL: Record<string, Record<string, string>> = {

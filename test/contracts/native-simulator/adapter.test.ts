@@ -9,7 +9,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -67,7 +66,7 @@ testNatively('a refused adapter gets a native machine, with one history in a run
   expect(await touchstone('replay', historyOf(output), '--system', system)).toMatch(/lines matched PASS/);
 });
 
-sample(test.skip, testNatively)('a search whose pilot is refused uses a native machine from then on', async () => {
+testNatively('a search whose pilot is refused uses a native machine from then on', async () => {
   const flags = ['--without-faults', 'all', '--seeds', '1', '--jobs', '1'];
   const output = await touchstone('explore', writeProject(WRITES_FILE).system, '--sim', ...flags);
   expect(output).toMatch(/1 of 1 run passed.*Note: the adapter runs with --simulator native/);

@@ -11,7 +11,6 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { LINKED_PYTHON } from '../../support/examples/python-programs.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -56,7 +55,7 @@ for (const flag of ['-fplt', '-Wl,-z,ibtplt'])
     expect(sites.at(-1)!.place!.at).toBe('probe+0x16');
   });
 
-sample(test.skip, testNatively)('a lost update is shrunk to a stall at its source line', async () => {
+testNatively('a lost update is shrunk to a stall at its source line', async () => {
   const program = compile('counter.c', '-g');
   expect(await touchstone(`${program} race`, ...SEARCH, '--seeds', '200')).toEqual(
     ending(1, /thread of n0 stall\w+ at counter\.c:\d+ in add/),

@@ -8,11 +8,9 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const SYSTEM = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/consumer/system.yaml');
 const testConsumer = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SYSTEM).cluster!));
-const testFully = sample<typeof testConsumer>(test.skip, testConsumer);
 
 const folder = mkdtempSync(join(tmpdir(), 'derived-suite-'));
 afterAll(discardPooledProcesses);
@@ -29,17 +27,17 @@ testConsumer('finds a handler that is not idempotent, and prints a command that 
   expect((await runCli([...command, '--out', folder])).code).toBe(1);
 });
 
-testFully('finds an acknowledgement before the work', async () => {
+testConsumer('finds an acknowledgement before the work', async () => {
   expect((await findBug('acks-first')).out).toMatch(/shipped 0 times.\nScenario \d+: order: crash of n1 after ACK/);
 });
 
-testFully('passes the correct consumer, with a fault at every step', async () => {
+testConsumer('passes the correct consumer, with a fault at every step', async () => {
   const { code, out } = await conform('--sim', '--json');
   const { conformance, search } = JSON.parse(out);
   expect([code, conformance.derived.steps, search !== undefined]).toEqual([0, { total: 9, tried: 9 }, true]);
 });
 
-testFully('runs in real time, with a badge and a baseline', async () => {
+testConsumer('runs in real time, with a badge and a baseline', async () => {
   const [badge, baseline] = ['badge.svg', 'baseline.txt'].map((name) => join(folder, name));
   const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline);
   expect(out).toMatch(/1 +pass +order alone.*Work that a timer begins/s);
@@ -47,7 +45,7 @@ testFully('runs in real time, with a badge and a baseline', async () => {
   expect([code, existsSync(baseline)]).toEqual([0, true]);
 });
 
-testFully('a bank on JetStream gets a suite', async () => {
+testConsumer('a bank on JetStream gets a suite', async () => {
   const system = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/wire/ledger/system.yaml');
   const { code, out } = await runCli(['conform', system, '--sim', '--first', '4', '--out', folder]);
   expect([code, out]).toEqual([0, expect.stringMatching(/1 +pass +transfer alone/)]);

@@ -12,7 +12,6 @@ import {
 } from '../../support/disk/stores.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 /** What the simulated disk does to members: it accuses no correct log, and exposes the textbook bugs. */
 
@@ -122,12 +121,12 @@ const CASES: [name: string, style: string, scenario: object, expected: RegExp][]
 for (const [name, style, scenario, expected] of CASES)
   testNatively(name, async () => expect(await run(systemOf(style), scenario)).toMatch(expected));
 
-for (const style of sample(['commit-attribute', 'aio'], CORRECT_LOGS))
+for (const style of CORRECT_LOGS)
   testNatively(`a correct log passes many power losses: ${style}`, async () => {
     expect(await run(systemOf(style), manyPowerLosses(true))).toMatch(/^PASS/);
   });
 
-for (const [style, bug] of sample([], Object.entries(BUGGY_LOGS)))
+for (const [style, bug] of Object.entries(BUGGY_LOGS))
   testNatively(`a search finds that ${bug}`, async () => {
     const flags = ['--sim', '--no-shrink', '--first-seed', '1', '--seeds', '50', '--jobs', '1'];
     expect(await touchstone('explore', systemOf(style), ...flags)).toMatch(/FAIL (set\/unexpected|protocol\/died)/);
@@ -135,20 +134,17 @@ for (const [style, bug] of sample([], Object.entries(BUGGY_LOGS)))
 
 const lacksRaft = existsSync('/usr/include/raft/uv.h') ? undefined : 'libraft-dev is not installed';
 
-sample(test.skip, testUnlessMissing(missing ?? lacksRaft))(
-  "Canonical's Raft library passes crashes, and repeats",
-  async () => {
-    const command = `${buildStore(parent, 'libraft')} {number} {host} {port.client} $(echo {each:{address.peer}} | tr , ' ')`;
-    const system = writeStoreSystem(parent, '', { count: 3, ports: ['client', 'peer'], command });
-    const output = await run(system, {
-      workload: { clients: 3, think: '20ms', duration: '5s', calm: 'all' },
-      faults: [
-        { at: '1500ms', for: '200ms', crash: 'all' },
-        { at: '3500ms', for: '200ms', 'power-loss': 'all' },
-      ],
-    });
-    expect(output).toMatch(/^PASS.* 2 of 2 faults hit/);
-    const history = /history (\S+\.jsonl)/.exec(output)![1]!;
-    expect(await touchstone('replay', history, '--system', system)).toMatch(/lines matched PASS/);
-  },
-);
+testUnlessMissing(missing ?? lacksRaft)("Canonical's Raft library passes crashes, and repeats", async () => {
+  const command = `${buildStore(parent, 'libraft')} {number} {host} {port.client} $(echo {each:{address.peer}} | tr , ' ')`;
+  const system = writeStoreSystem(parent, '', { count: 3, ports: ['client', 'peer'], command });
+  const output = await run(system, {
+    workload: { clients: 3, think: '20ms', duration: '5s', calm: 'all' },
+    faults: [
+      { at: '1500ms', for: '200ms', crash: 'all' },
+      { at: '3500ms', for: '200ms', 'power-loss': 'all' },
+    ],
+  });
+  expect(output).toMatch(/^PASS.* 2 of 2 faults hit/);
+  const history = /history (\S+\.jsonl)/.exec(output)![1]!;
+  expect(await touchstone('replay', history, '--system', system)).toMatch(/lines matched PASS/);
+});

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 // Each of these services has a bug at a step or pair that is easy to leave out.
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/steps');
@@ -57,7 +56,7 @@ const CASES: [service: string, steps: number, title: string][] = [
   ['undecoded', 5, 'pay: crash of n1 after data from n1 to db1 #3 and before data from n1 to db1 #4'],
 ];
 
-for (const [service, total, title] of sample(CASES.slice(1, 2), CASES))
+for (const [service, total, title] of CASES)
   testService(service)(`finds the step that breaks ${service}`, async () => {
     const { steps, byTitle } = await derive(service, '--sim');
     expect([steps.total, [...byTitle.keys()]]).toEqual([total, expect.arrayContaining([title])]);
@@ -66,13 +65,10 @@ for (const [service, total, title] of sample(CASES.slice(1, 2), CASES))
     if (service === 'undecoded') expect(out).toMatch(/POST \/payments .*no reply.* bytes .*fault +crash of n1\n/s);
   });
 
-sample(test.skip, testService('equal-requests'))(
-  'a suite passes although a crash has hit the only request of a scenario',
-  async () => {
-    const { code, out } = await conform('equal-requests', '--sim', '--only', 'crash of n1 after LPUSH');
-    expect([code, out]).toEqual([0, expect.stringContaining('LPUSH jobs, with no second request')]);
-  },
-);
+testService('equal-requests')('a suite passes although a crash has hit the only request of a scenario', async () => {
+  const { code, out } = await conform('equal-requests', '--sim', '--only', 'crash of n1 after LPUSH');
+  expect([code, out]).toEqual([0, expect.stringContaining('LPUSH jobs, with no second request')]);
+});
 
 testService('hold')('a hold finds a lost update that requests at once miss', async () => {
   const { byTitle } = await derive('hold', '--sim');
@@ -95,16 +91,13 @@ testService('hold')('a hold ends with the other operation, or at its limit if th
   expect(await measureHold(true)).toEqual({ code: 0, reachesLimit: true });
 });
 
-sample(test.skip, testService('pair-limit'))(
-  'runs the 21st pair, and names the pairs that a limit leaves out',
-  async () => {
-    const { byTitle } = await derive('pair-limit');
-    expect((await run(byTitle.get('publish and retract at once'))).out).toMatch(/^FAIL +rules\//);
-    expect((await derive('pair-limit', '--max-pairs', '19')).omissions).toContain(
-      '2 pairs of operations beyond the limit of 19 (--max-pairs 21 tries all): comment and retract, publish and retract.',
-    );
-  },
-);
+testService('pair-limit')('runs the 21st pair, and names the pairs that a limit leaves out', async () => {
+  const { byTitle } = await derive('pair-limit');
+  expect((await run(byTitle.get('publish and retract at once'))).out).toMatch(/^FAIL +rules\//);
+  expect((await derive('pair-limit', '--max-pairs', '19')).omissions).toContain(
+    '2 pairs of operations beyond the limit of 19 (--max-pairs 21 tries all): comment and retract, publish and retract.',
+  );
+});
 
 testService('same-label')('counts and names the steps that a limit leaves out', async () => {
   const { steps, omissions } = await derive('same-label', '--sim', '--max-steps', '4');

@@ -5,7 +5,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const folder = mkdtempSync(join(tmpdir(), 'example-programs-'));
@@ -31,7 +30,7 @@ async function explore(...args: string[]) {
 
 const removeCode = (file: string, code: string) => writeFileSync(file, readFileSync(file, 'utf8').replace(code, ''));
 
-sample(test.skip, testNatively)("Lamport's mutual exclusion passes, unless a client ignores the queue", async () => {
+testNatively("Lamport's mutual exclusion passes, unless a client ignores the queue", async () => {
   const scenario = join(folder, 'lamport-mutex/scenario.yaml');
   expect(await explore(scenario)).toEqual({ code: 0, text: expect.not.stringContaining('mutual-exclusion') });
   removeCode(join(folder, 'lamport-mutex/client.py'), ' and self.queue[0][1] == self.pid');

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const DATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
 const SERVICE = join(DATA, 'existing-service/system.yaml');
@@ -31,7 +30,10 @@ async function report(...args: string[]): Promise<string> {
 const run = (system: string, host: string, config = {}) =>
   report('run', write('scenario.yaml', { system, host, config, steps: ['ask'] }));
 
-for (const [host, addresses] of [['sim', 'compose'], ...sample([], [['nats', 'exported']])])
+for (const [host, addresses] of [
+  ['sim', 'compose'],
+  ['nats', 'exported'],
+])
   testService(`a service finds its logins, schema and migration at ${addresses} addresses`, async () => {
     expect(await run(SERVICE, host, { addresses })).toMatch(/^PASS/);
   });
@@ -79,7 +81,7 @@ const CASES: [name: string, host: string, members: object, text: RegExp][] = [
   ],
 ];
 
-for (const [name, host, members, text] of sample(CASES.slice(0, -1), CASES))
+for (const [name, host, members, text] of CASES)
   testService(`the report explains ${name} on the host ${host}`, async () => {
     const adapter = write(
       'adapter.mjs',
@@ -89,10 +91,10 @@ for (const [name, host, members, text] of sample(CASES.slice(0, -1), CASES))
     expect(await run(write('system.yaml', system), host)).toMatch(text);
   });
 
-for (const [mode, only, text] of sample([], [
+for (const [mode, only, text] of [
   ['exits', 'pay + fault', /n1 exited and was restarted/],
   ['cached', 'compare', /each trial got fresh members/],
-] as [string, string, RegExp][]))
+] as [string, string, RegExp][])
   testService(`the comparison of a migrated and supervised service passes in the mode ${mode}`, async () => {
     const redis = 'redis-cli -u $REDIS_URL';
     const system = write('system.yaml', {

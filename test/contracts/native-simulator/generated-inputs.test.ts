@@ -5,7 +5,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const MASTER = join(PACKAGE_ROOT, 'examples/programs/chandy-lamport/master.py');
@@ -26,7 +25,7 @@ testNatively('a correct program passes on generated inputs, also when its shard 
   expect(await runCli(['explore', 'snapshot-bank', '--program', commandOf(MASTER), ...merge])).toMatchObject(passed);
 });
 
-sample(test.skip, testNatively)('a failure on a generated input is shrunk, and repeats from its files', async () => {
+testNatively('a failure on a generated input is shrunk, and repeats from its files', async () => {
   const master = join(folder, 'master.py');
   writeFileSync(master, readFileSync(MASTER, 'utf8').replace('self.recording.discard(sender)', 'pass'));
   const { violated, shrunk } = JSON.parse((await explore(master, '--json')).out);

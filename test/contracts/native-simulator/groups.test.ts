@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const DATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/groups');
 const testGroups = testUnlessMissing(
@@ -33,7 +32,7 @@ const RUNS = [
   ['replicated.yaml', 'nats'],
 ] as const;
 
-for (const [system, host] of sample(RUNS.slice(0, 1), [...RUNS]))
+for (const [system, host] of RUNS)
   testGroups(`a service that connects only once waits for the servers of ${system} on the host ${host}`, () =>
     expectPass(system, host, '2s', [
       { at: '1500ms', for: '10ms', crash: 'n0' },
@@ -41,7 +40,7 @@ for (const [system, host] of sample(RUNS.slice(0, 1), [...RUNS]))
     ]),
   );
 
-sample(test.skip, testGroups)('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
+testGroups('Redis and PostgreSQL keep acknowledged writes through a slow disk and torn writes', () =>
   expectPass('system.yaml', 'sim', '8s', [
     { at: '0ms', for: '3s', 'slow-sync': 'cache1', by: '1200ms' },
     { at: '2900ms', for: '50ms', crash: 'cache1' },

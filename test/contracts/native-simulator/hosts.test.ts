@@ -6,7 +6,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const system = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/hosts/system.yaml');
 const folder = mkdtempSync(join(tmpdir(), 'hosts-'));
@@ -19,7 +18,7 @@ function run(client: string, ...flags: string[]) {
   return runCli(['run', file, '--out', folder, ...flags]);
 }
 
-for (const client of sample(['python3 client.py'], ['python3 client.py', 'node client.mjs']))
+for (const client of ['python3 client.py', 'node client.mjs'])
   testUnlessMissing(probeNativeLink())(`"${client}" reaches a stand-in by name, and trusts it`, async () => {
     const { out, err } = await run(client, '--sim');
     expect(out + err).toMatch(/^PASS/);

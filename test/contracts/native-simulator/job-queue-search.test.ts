@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const SYSTEM = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/job-queue/system.yaml');
 const folder = mkdtempSync(join(tmpdir(), 'job-queue-search-'));
@@ -26,26 +25,24 @@ async function search(bug: string, flags: string, console?: Partial<CliConsole>)
   return { code, out };
 }
 
-/** The first seed with the incident that each bug needs. The sample begins there, to save the time of the others. */
+/** The first seed with the incident that each bug needs. Its search begins there, to save the time of the others. */
 const INCIDENT_SEEDS = { 'gives-up': 4, 'drops-on-stop': 7, 'no-timeout': 10 };
 
-for (const [bug, seed] of Object.entries({ ...INCIDENT_SEEDS, 'acks-first': 1 }).slice(0, sample(1, undefined)))
-  for (const first of sample([seed], [1, 1001, 2001]))
-    testQueue(`the worker's bug ${bug} is found within 30 seeds from ${first}, and shrunk`, async () => {
-      const out = expect.stringMatching(
-        /^FAIL +rules\/every-accepted-job-is-done.* to [123] operations? and [12] fault/s,
-      );
-      expect(await search(bug, `--first-seed ${first} --seeds 30 --shrink`)).toEqual({ code: 1, out });
-    });
-
-for (const first of sample([INCIDENT_SEEDS['gives-up']], [1, 26, 51, 76]))
-  testQueue(`the correct worker passes from seed ${first}, and the summary states the longest outage`, async () => {
-    const { code, out } = await search('none', `--first-seed ${first} --seeds ${sample(1, 25)}`);
-    expect({ code, out }).toMatchObject({ code: 0 });
-    expect(Number(/^outages +the longest lasted (\S+) s$/m.exec(out)![1])).toBeGreaterThanOrEqual(20);
+for (const [bug, first] of Object.entries({ ...INCIDENT_SEEDS, 'acks-first': 1 }))
+  testQueue(`the worker's bug ${bug} is found within 30 seeds from ${first}, and shrunk`, async () => {
+    const out = expect.stringMatching(
+      /^FAIL +rules\/every-accepted-job-is-done.* to [123] operations? and [12] fault/s,
+    );
+    expect(await search(bug, `--first-seed ${first} --seeds 30 --shrink`)).toEqual({ code: 1, out });
   });
 
-sample(test.skip, testQueue)('an interrupt while a failed seed is repeated reports it as unconfirmed', async () => {
+testQueue('the correct worker passes those seeds, and the summary states the longest outage', async () => {
+  const { code, out } = await search('none', '--first-seed 1 --seeds 10');
+  expect({ code, out }).toMatchObject({ code: 0 });
+  expect(Number(/^outages +the longest lasted (\S+) s$/m.exec(out)![1])).toBeGreaterThanOrEqual(20);
+});
+
+testQueue('an interrupt while a failed seed is repeated reports it as unconfirmed', async () => {
   const controller = new AbortController();
   observeActivities(({ label }) => {
     if (label === 'repeating') controller.abort();

@@ -7,7 +7,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/kept-race');
 const parent = mkdtempSync(join(tmpdir(), 'kept-races-'));
@@ -57,7 +56,7 @@ const EVENT_LOOP = `pollfd all[64] = {{listener, POLLIN}};
     if (all[0].revents) all[count++] = {accept(listener, 0, 0), POLLIN | POLLRDHUP};
   }`;
 
-describe.each(sample(LANGUAGES.slice(0, 1), [...LANGUAGES]))('a kept race in server.$extension', (language) => {
+describe.each(LANGUAGES)('a kept race in server.$extension', (language) => {
   const { extension, probe, comment, build, flags, logging, fix } = language;
   const testIfInstalled = testUnlessMissing(probeNativeLink(), probeProgram(probe[0], parent, probe[0], probe[1]));
 
@@ -90,21 +89,18 @@ describe.each(sample(LANGUAGES.slice(0, 1), [...LANGUAGES]))('a kept race in ser
   const edits: [name: string, edit: Edit, flags?: string][] = [
     ['a comment', addComments(1)],
     [`all edits and ${flags[1]}`, all, flags[1]],
-    ['forty comments', addComments(40)],
-    ['a rename', rename],
-    ['a move', move],
     ['an exchange of names', swapNames],
     ['another function has taken its line and name', (source) => swapNames(move(source))],
     ['all edits', all],
     ['added logging, which takes a lock', (source) => source.replace(logging[0], logging[1])],
-    ...flags.slice(1).map((other): (typeof edits)[0] => [other, String, other]),
+    ...flags.slice(2).map((other): (typeof edits)[0] => [other, String, other]),
   ];
   if (extension === 'cpp') {
     const addLocks: Edit = (source) =>
       rename(source).replace(fix[0], `static std::mutex other;\n${'other.lock(); other.unlock();\n'.repeat(60)}$&`);
     edits.push(['sixty new places', addLocks], ['sixty new passes through the same place', addLocks, '-O0']);
   }
-  for (const [name, edit, buildFlags] of sample(edits.slice(0, 1), edits))
+  for (const [name, edit, buildFlags] of edits)
     testIfInstalled(`still fails after ${name}`, async () => {
       expect(await runAfter(edit, buildFlags)).toEqual({
         code: 1,

@@ -12,7 +12,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const system = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/orders/system.yaml');
@@ -47,13 +46,10 @@ testNatively('a lost reply between machines that never talk leaves the run undec
   );
 });
 
-for (const [bug, member, to, requester] of sample(
-  [],
-  [
-    ['api', 'db1', 'n1', 'n1'],
-    ['client', 'n1', 'clients', 'a client'],
-  ],
-))
+for (const [bug, member, to, requester] of [
+  ['api', 'db1', 'n1', 'n1'],
+  ['client', 'n1', 'clients', 'a client'],
+])
   testNatively(`a retry by the ${bug} without a key is shrunk to one lost reply`, async () => {
     const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
     const output = await touchstone(search, bug!, { 'lose-reply': member, nth: 4, every: 3 });
@@ -74,31 +70,28 @@ test.each([
   expect(await touchstone(['run', ...flags], 'none', fault)).toMatch(expected);
 });
 
-sample(test.skip, testNatively)(
-  'the search of a service aims at its database, and never mentions a leader',
-  async () => {
-    const definition = openSystemFile(system);
-    const setups = searchSetupsOf(definition);
-    const pilot = createPilotScenario(definition, setups[0]!, {}, true);
-    const notes: string[] = [];
-    const assumed = assumeMemberProfile(false, listGeneratedKinds('simulatedMembers'), true);
-    const profile = await measureMemberProfile(pilot, assumed, (note) => notes.push(note));
-    const generate = (fields: object) =>
-      JSON.stringify(
-        Array.from({ length: 24 }, (_, seed) => generateScenario({ pilot, setups, profile, ...fields }, seed).source),
-      );
-    const faults = { crash: true };
-    const scenarios = generate({ faults });
-    for (const part of [
-      '"lose-reply":["n1"],"to":"clients"',
-      '"lose-reply":"db1","to":["n1"]',
-      'unreachable backends',
-      '{"isolate":"db1"}',
-    ])
-      expect(scenarios).toContain(part);
-    expect(notes.join() + scenarios).not.toMatch(/leader|follower|reign|election/);
-    expect(generate({ faults: { 'lose-reply': false } })).not.toContain('lose-reply');
-    const withLeader = generate({ faults, profile: { ...profile, events: { lead: 1 } } });
-    expect(withLeader.split('lose-reply').length).toBeLessThan(scenarios.split('lose-reply').length / 3);
-  },
-);
+testNatively('the search of a service aims at its database, and never mentions a leader', async () => {
+  const definition = openSystemFile(system);
+  const setups = searchSetupsOf(definition);
+  const pilot = createPilotScenario(definition, setups[0]!, {}, true);
+  const notes: string[] = [];
+  const assumed = assumeMemberProfile(false, listGeneratedKinds('simulatedMembers'), true);
+  const profile = await measureMemberProfile(pilot, assumed, (note) => notes.push(note));
+  const generate = (fields: object) =>
+    JSON.stringify(
+      Array.from({ length: 24 }, (_, seed) => generateScenario({ pilot, setups, profile, ...fields }, seed).source),
+    );
+  const faults = { crash: true };
+  const scenarios = generate({ faults });
+  for (const part of [
+    '"lose-reply":["n1"],"to":"clients"',
+    '"lose-reply":"db1","to":["n1"]',
+    'unreachable backends',
+    '{"isolate":"db1"}',
+  ])
+    expect(scenarios).toContain(part);
+  expect(notes.join() + scenarios).not.toMatch(/leader|follower|reign|election/);
+  expect(generate({ faults: { 'lose-reply': false } })).not.toContain('lose-reply');
+  const withLeader = generate({ faults, profile: { ...profile, events: { lead: 1 } } });
+  expect(withLeader.split('lose-reply').length).toBeLessThan(scenarios.split('lose-reply').length / 3);
+});

@@ -11,7 +11,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -44,7 +43,7 @@ async function touchstone(...args: string[]): Promise<string> {
 const simulate = (members: object, fields?: object) =>
   touchstone('run', writeProject(members, fields).scenario, '--sim');
 
-for (const habit of sampleEvery(3, ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'home', 'held_file']))
+for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'home', 'held_file'])
   testNatively(`a member passes, and repeats from a snapshot: ${habit}`, async () => {
     const scenario = openScenario(writeProject(withHabit(habit)).scenario);
     const run = checkInSimulation(scenario);
@@ -119,7 +118,7 @@ const CASES: [name: string, members: object, expected: RegExp, scenario?: object
 for (const [name, members, expected, fields] of CASES)
   testNatively(name, async () => expect(await simulate(members, fields)).toMatch(expected));
 
-sample(test.skip, testNatively)('members have their variables in the simulator and in real time', async () => {
+testNatively('members have their variables in the simulator and in real time', async () => {
   const check = 'test "$WHO $COUNT $TZ" = "n0 of $PORT 3 Asia/Tokyo"';
   const { scenario } = writeProject({
     env: { WHO: '{name} of {port.client}', PORT: '{port.client}', COUNT: 3, TZ: 'Asia/Tokyo' },

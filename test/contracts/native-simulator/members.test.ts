@@ -12,7 +12,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -141,14 +140,14 @@ testNatively("neither a history nor a job can change a member's command", async 
   expect(admit(writeProject({}))).toMatchObject([{ scenario: { members: { nodes: ['n0'] } } }]);
 });
 
-sample(test.skip, testNatively)('a search generates a fault that only the simulator has', async () => {
+testNatively('a search generates a fault that only the simulator has', async () => {
   const faults = ['--without-faults', 'all', '--with-faults', 'slow-sync', '--config', 'flags=set sync'];
   const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
   const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
   expect(output).toMatch(/ 1 fault,.* 1 of 1 run passed/);
 });
 
-sample(test.skip, testNatively)('a member that never syncs fails only with power loss', async () => {
+testNatively('a member that never syncs fails only with power loss', async () => {
   const faults = ['--without-faults', 'all', '--with-faults', 'power-loss'];
   const seeds = ['--first-seed', '2', '--seeds', '1', '--jobs', '1'];
   const output = await touchstone('explore', writeProject({}).system, '--sim', ...faults, ...seeds);
@@ -191,19 +190,16 @@ testNatively('a failure is shrunk to its evidence, with the actual time and targ
   );
 });
 
-sample(test.skip, testNatively)(
-  "a violation of a member's invariant is shrunk, although it cites no operation",
-  async () => {
-    const faults = [
-      { at: '10ms', for: '10ms', pause: 'n0' },
-      { at: '150ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
-    ];
-    const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
-    expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
-      /invariants\/assert: from \d+ operations to 1 operation and 1 fault/,
-    );
-  },
-);
+testNatively("a violation of a member's invariant is shrunk, although it cites no operation", async () => {
+  const faults = [
+    { at: '10ms', for: '10ms', pause: 'n0' },
+    { at: '150ms', for: '100ms', skew: { node: 'n0', by: '400d' } },
+  ];
+  const flags = ['--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
+  expect(await touchstone('explore', writeProject({ faults }).scenario, ...flags)).toMatch(
+    /invariants\/assert: from \d+ operations to 1 operation and 1 fault/,
+  );
+});
 
 testNatively('members reach each other by name, and a delay hits their packets', async () => {
   const command = `bash -c 'while sleep 0.05; do echo > /dev/udp/n0/9; done'`;
@@ -228,7 +224,7 @@ testNatively('a flood of packets ends the run', async () => {
   expect(await touchstone('run', scenario, '--sim')).toMatch(/^BROKEN.*the member sender1 flooded the network/);
 });
 
-sample(test.skip, testNatively)('a recovery is not timed while a delay is active', async () => {
+testNatively('a recovery is not timed while a delay is active', async () => {
   // The restart takes longer than all extensions of the timeout.
   const command = `test -e up && sleep 12; touch up; exec python3 -S ${TESTDATA}/member.py {host} {port.client} set`;
   const crash = { at: '100ms', for: '100ms', crash: 'n0' };

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const SYSTEM = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/mysql/system.yaml');
 const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(SYSTEM).cluster!));
@@ -23,7 +22,7 @@ const CASES: [only: string, autocommit: number, code: number, text: RegExp][] = 
   ['after INSERT payments and before CALL credit', 1, 1, /rules\/.*INTO payments \(ref\) VALUES \(1\)/],
 ];
 
-for (const [only, autocommit, code, text] of sample(CASES.slice(0, 1), CASES))
+for (const [only, autocommit, code, text] of CASES)
   testServer(`"${only}" exits with ${code} for autocommit=${autocommit}`, async () => {
     const flags = ['--sim', '--jobs', '1', '--no-shrink', '--out', out, '--config', `autocommit=${autocommit}`];
     const result = await runCli(['conform', SYSTEM, '--only', only, ...flags]);

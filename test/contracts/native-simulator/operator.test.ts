@@ -14,7 +14,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const fixture = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/raft');
@@ -80,10 +79,9 @@ function listSearchWarnings(file: string, runs: number): string[] {
   return formatExploreWarnings({ tally: { ...tally, runs } } as Exploration);
 }
 
-for (const _ of sample([], [1]))
-  testUnlessMissing(whyNoNamespaces({}))('it also passes them in real time', async () => {
-    expect(await run(['run'], { faults: EVERYTHING }, '8s')).toMatch(/^PASS.*4 of 4 faults hit/);
-  });
+testUnlessMissing(whyNoNamespaces({}))('it also passes them in real time', async () => {
+  expect(await run(['run'], { faults: EVERYTHING }, '8s')).toMatch(/^PASS.*4 of 4 faults hit/);
+});
 
 const BUGS: [bug: string, faults: object[], expected: RegExp][] = [
   [
@@ -106,7 +104,7 @@ const BUGS: [bug: string, faults: object[], expected: RegExp][] = [
   ['old-format', [{ at: '1500ms', upgrade: 'follower' }], /^FAIL invariants\/agree.*upgrade of n\d/],
 ];
 
-for (const [bug, faults, expected] of sampleEvery(3, BUGS))
+for (const [bug, faults, expected] of BUGS)
   testNatively(`the bug ${bug} is found and explained`, async () => {
     expect(await run(['run', '--sim'], { config: { bug }, faults })).toMatch(expected);
   });
@@ -122,7 +120,7 @@ testNatively('the bug blank-vote is found if the wiped member is left with one t
   );
 });
 
-sample(test.skip, testNatively)('shrinking keeps only the upgrade, and pins it to its member', async () => {
+testNatively('shrinking keeps only the upgrade, and pins it to its member', async () => {
   const faults = [EVERYTHING[0], { at: '1500ms', upgrade: 'follower' }];
   const search = ['explore', '--sim', '--shrink', '--first-seed', '1', '--seeds', '1', '--jobs', '1'];
   const output = await run(search, { config: { bug: 'old-format' }, faults });
@@ -189,7 +187,7 @@ testNatively('an upgrade to a program that does not exist breaks the run, and ac
   expect(await runUpgrade('no-such-program')).toMatch(/^BROKEN.*the upgrade of n1 exited with code 127/);
 });
 
-for (const args of sample([['run', '--sim']], [['run', '--sim'], ['run']]))
+for (const args of [['run', '--sim'], ['run']])
   testNatively(`the report of ${args.join(' ')} lists the executable of an upgrade`, async () => {
     expect(await runUpgrade('bash -c \'"$@" & wait\' -', [...args, '--verbose'])).toMatch(/members ran: [^:]*\/bash/);
   });
@@ -214,7 +212,7 @@ testNatively('a search refuses an action that is not a function', async () => {
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
 });
 
-for (const [bug] of sample([], BUGS))
+for (const [bug] of BUGS)
   testNatively(`a search finds the bug ${bug}`, async () => {
     const flags = ['--sim', '--first-seed', '1', '--seeds', '60', '--no-shrink', '--out', folder];
     expect(await touchstone('explore', system, '--config', `bug: ${bug}`, ...flags)).toMatch(/^FAIL/);

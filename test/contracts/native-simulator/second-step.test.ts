@@ -6,14 +6,12 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 // This service refunds a booking again when it is cancelled again. Without a booking, `cancel` only gets a 404.
 const testService = testUnlessMissing(
   probeNativeLink(),
   probeProgram('Python', PACKAGE_ROOT, '/usr/bin/python3', '--version'),
 );
-const testFully = sample<typeof testService>(test.skip, testService);
 
 const folder = mkdtempSync(join(tmpdir(), 'second-step-'));
 afterAll(discardPooledProcesses);
@@ -37,7 +35,7 @@ testService('races an update with itself on an earlier result, and finds no step
   expect(JSON.parse(out).conformance.derived.steps.total).toBe(2);
 });
 
-testFully('passes the fixed service', async () => {
+testService('passes the fixed service', async () => {
   expect((await conform('given.yaml', [], ['refunds + 1', '1'])).code).toBe(0);
 });
 
@@ -46,7 +44,7 @@ const REFUSE_CANCEL: [string, string] = [
   'rowcount >= 0 and db.execute("UPDATE bookings SET refunds = 0")',
 ];
 
-testFully('is undecided if an update never does anything', async () => {
+testService('is undecided if an update never does anything', async () => {
   const { code, out } = await conform('system.yaml', ['--first', '999'], REFUSE_CANCEL);
   expect([code, out.replace(/\s+/g, ' ')]).toEqual([
     3,
@@ -54,7 +52,7 @@ testFully('is undecided if an update never does anything', async () => {
   ]);
 });
 
-testFully('names such an update although a baseline lets the suite pass', async () => {
+testService('names such an update although a baseline lets the suite pass', async () => {
   const flags = ['--first', '1', '--baseline', join(folder, 'known.txt')];
   const { code, out } = await conform('system.yaml', flags, REFUSE_CANCEL);
   expect([code, out]).toEqual([0, expect.stringMatching(/The suite is incomplete.*"cancel" never did/)]);

@@ -11,9 +11,8 @@ import { findMissingServer } from '../../../src/runtime/members/requirements.js'
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
-/** One program for each runtime, and further servers. `.ci/run --full` installs them. RabbitMQ takes too long. */
+/** One program for each runtime, and further servers. `.ci/run` installs them. RabbitMQ takes too long. */
 const SERVERS = [
   'aspnet',
   'clickhouse',
@@ -40,7 +39,7 @@ function buildWithDotnet(cwd: string): void {
 
 for (const name of SERVERS) {
   const system = openSystemFile(join(parent, name, 'system.yaml'));
-  const testServer = sample(test.skip, testUnlessMissing(probeNativeLink(), findMissingServer(system.cluster!)));
+  const testServer = testUnlessMissing(probeNativeLink(), findMissingServer(system.cluster!));
   testServer(`${name} passes a crash in the simulator, and its run repeats`, async () => {
     if (name === 'aspnet') buildWithDotnet(join(parent, name));
     const scenario = openScenario(join(parent, 'crash.yaml'), system);

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const JOBS = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/job-queue');
 const GROUPS = join(JOBS, '../groups');
@@ -58,8 +57,7 @@ describe('restart', () => {
     expect(await run(fixed)).toMatch(/^PASS(?!.*stopTimeout)/);
   });
 
-  const testFully = sample<typeof testServers>(test.skip, testServers);
-  testFully('is part of the derived suite, with work in flight', async () => {
+  testServers('is part of the derived suite, with work in flight', async () => {
     const flags = ['--sim', '--fail-fast', '--no-shrink', '--config', 'bug=drops-on-stop', '--out', folder];
     const { out } = await runCli(['conform', join(JOBS, 'system.yaml'), '--jobs', '1', ...flags]);
     expect(out).toMatch(/^Scenario \d+: add: restart of worker1 after BLMOVE/m);
@@ -67,7 +65,7 @@ describe('restart', () => {
 
   // The shell must not die on the signal before its program does.
   const command = `cd . && python3 -S "${JOBS}/worker.py" {first:{host} {port.tcp}} no-timeout; true`;
-  for (const host of sample(['sim'], ['sim', 'nats']))
+  for (const host of ['sim', 'nats'])
     testServers(`reports a member that outlasts its stopTimeout on the host ${host}`, async () => {
       const steps = [{ add: 1 }, { wait: '3s' }, { restart: 'worker1' }, { add: 2 }];
       expect(await run({ system: writeQueue({ command }), host, steps })).toMatch(
@@ -75,7 +73,7 @@ describe('restart', () => {
       );
     });
 
-  sample(test.skip, testServers)('stops one member at a time if it is rolling', async () => {
+  testServers('stops one member at a time if it is rolling', async () => {
     const worker = `echo "{name} is up"; ${command}`;
     // Each stop takes a second, so this fires only if they do not overlap.
     const faults = [{ when: { prints: 'worker2 is up', since: '5s' }, for: '1ms', pause: 'worker1' }];
@@ -116,12 +114,12 @@ describe('failover', () => {
     return run({ system, host, workload, faults, limits: { patience: '10s' } });
   }
 
-  for (const store of sample([REDIS], [REDIS, POSTGRES]))
+  for (const store of [REDIS, POSTGRES])
     testServers(`finds a client that stays with the old primary of ${store.use}`, async () => {
       expect(await runStore(store, 'stays', [FAILOVER])).toMatch(/^FAIL(?=.*read.?only).*failover of store/i);
     });
 
-  for (const store of sample([REDIS], [REDIS, { ...REDIS, count: 3 }, { ...POSTGRES, count: 3 }]))
+  for (const store of [REDIS, { ...REDIS, count: 3 }, { ...POSTGRES, count: 3 }])
     testServers(`loses nothing on ${store.count} members of ${store.use}, despite a lag and power losses`, async () => {
       const faults = [
         { at: '300ms', for: '2s', partition: { isolate: 'store2' } },

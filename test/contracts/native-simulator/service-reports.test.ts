@@ -9,7 +9,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const JOBS = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/job-queue');
 const folder = mkdtempSync(join(tmpdir(), 'service-reports-'));
@@ -40,7 +39,7 @@ for (const file of ['report.yaml', 'noise.yaml'])
     expect(report).not.toMatch(/overcommit|redis1 prints| n1 sends no/);
   });
 
-sample(test.skip, testOnRedis)('a write that Redis loses is not blamed on the worker', async () => {
+testOnRedis('a write that Redis loses is not blamed on the worker', async () => {
   const file = 'slow-disk.yaml';
   const report = await run(file);
   expect(report).toMatch(/^FAIL.*job (\d+) is not done.*slow-sync of n1.*RPUSH jobs \1 ⇒.*crash of n1/);
@@ -72,16 +71,11 @@ const testOnPostgres = testUnlessMissing(
   findMissingServer(openSystemFile(join(JOBS, '../causes/exit-reason/system.yaml')).cluster!),
 );
 
-sample(test.skip, testOnPostgres)(
-  'the first error after a fault is quoted, although other lines surround it',
-  async () => {
-    expect(await run('../causes/buried-error/lost-reply.yaml')).toMatch(
-      /^FAIL.*n1 prints: ERROR the relay has stopped/,
-    );
-  },
-);
+testOnPostgres('the first error after a fault is quoted, although other lines surround it', async () => {
+  expect(await run('../causes/buried-error/lost-reply.yaml')).toMatch(/^FAIL.*n1 prints: ERROR the relay has stopped/);
+});
 
-sample(test.skip, testOnPostgres)('a crash has its message, a hint and the request that it interrupted', async () => {
+testOnPostgres('a crash has its message, a hint and the request that it interrupted', async () => {
   expect(await run('../causes/exit-reason/reset.yaml')).toMatch(
     /^FAIL.*unexpectedly \(code 1: Error: read ECONNRESET\)\. If you rely on a supervisor.*GET \/ .*SELECT 1/,
   );

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/settling');
 const systemOf = (service: string) => join(TESTDATA, service, 'system.yaml');
@@ -24,7 +23,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const run = async (file: string, flags = ['--sim']) =>
   (await runCli(['run', join(TESTDATA, file), '--out', folder, ...flags])).out;
 
-for (const flags of sample([['--sim']], [['--sim'], []])) {
+for (const flags of [['--sim'], []]) {
   const where = flags.length > 0 ? 'in the simulator' : 'in real time';
   testService(`steps wait for a declared port ${where}`, async () => {
     expect(await run('slow-start/scenario.yaml', flags)).toContain('1 took effect');

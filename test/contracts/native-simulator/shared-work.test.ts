@@ -6,7 +6,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -57,24 +56,21 @@ async function countInstallations(folder: string, ...args: string[]) {
   return { code, installations, out, err };
 }
 
-sample(test.skip, testNatively)('run installs once for all files, and again in the next command', async () => {
+testNatively('run installs once for all files, and again in the next command', async () => {
   const { folder, files } = writeProject('durable');
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
 });
 
-sample(test.skip, testNatively)(
-  'a search, its shrinker and the nearby schedules of the fix each install once',
-  async () => {
-    const { folder, files } = writeProject('volatile');
-    const failures = join(folder, 'failures');
-    const search = ['explore', files[0]!, '--seeds', '4', '--first-seed', '1', '--shrink', '--save-failures', failures];
-    expect(await countInstallations(folder, ...search)).toMatchObject({ code: 1, installations: 1 });
-    const kept = join(failures, readdirSync(failures)[0]!);
-    const fixed = await countInstallations(folder, 'run', kept, '--system', writeProject('durable').system);
-    expect(fixed).toMatchObject({ code: 0, installations: 1, out: expect.stringContaining('nearby schedules passed') });
-  },
-);
+testNatively('a search, its shrinker and the nearby schedules of the fix each install once', async () => {
+  const { folder, files } = writeProject('volatile');
+  const failures = join(folder, 'failures');
+  const search = ['explore', files[0]!, '--seeds', '4', '--first-seed', '1', '--shrink', '--save-failures', failures];
+  expect(await countInstallations(folder, ...search)).toMatchObject({ code: 1, installations: 1 });
+  const kept = join(failures, readdirSync(failures)[0]!);
+  const fixed = await countInstallations(folder, 'run', kept, '--system', writeProject('durable').system);
+  expect(fixed).toMatchObject({ code: 0, installations: 1, out: expect.stringContaining('nearby schedules passed') });
+});
 
 testNatively('conform installs once, and confirms a finding only until one run has repeated it', async () => {
   const { folder, system } = writeProject('volatile');

@@ -9,9 +9,8 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
-const testNatively = sample(test.skip, testUnlessMissing(probeNativeLink()));
+const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
 const parent = mkdtempSync(join(tmpdir(), 'shrinking-members-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));

@@ -8,7 +8,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const missing = probeNativeLink();
 const testNatively = testUnlessMissing(missing);
@@ -79,31 +78,28 @@ for (const [name, habit, fields, expected] of CASES)
 const search = (system: string) =>
   touchstone('explore', system, '--sim', '--first-seed', '1', '--seeds', '4', '--jobs', '1');
 
-sample(test.skip, testNatively)('a search finds a missing frame, and shrinks it to one request', async () => {
+testNatively('a search finds a missing frame, and shrinks it to one request', async () => {
   expect(await search(writeSystem('unframed'))).toMatch(
     /to 1 operation and 1 fault.*fails only with split writes.*--without-faults split /,
   );
 });
 
-sample(test.skip, testNatively)('split writes are not blamed if other seeds pass with them', async () => {
+testNatively('split writes are not blamed if other seeds pass with them', async () => {
   await run('plain', SPLIT);
   const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
   expect(await findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'] })).toEqual([]);
 });
 
-sample(test.skip, testNatively)(
-  'split writes are not tried for a failure that the search has found to be rare',
-  async () => {
-    await run('unframed', SPLIT);
-    const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
-    const find = (isRare: boolean) =>
-      findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'], isRare });
-    expect(await find(false)).toMatchObject([{ kind: 'split' }]);
-    expect(await find(true)).toEqual([]);
-  },
-);
+testNatively('split writes are not tried for a failure that the search has found to be rare', async () => {
+  await run('unframed', SPLIT);
+  const limits = { maxEventsPerRun: Infinity, isOutOfTime: () => false, createCheckBudget: () => undefined };
+  const find = (isRare: boolean) =>
+    findNeededFaults(openScenario(scenario), 'protocol/died', limits, { hostKinds: ['split'], isRare });
+  expect(await find(false)).toMatchObject([{ kind: 'split' }]);
+  expect(await find(true)).toEqual([]);
+});
 
-sample(test.skip, testNatively)('a search splits nothing on localhost', async () => {
+testNatively('a search splits nothing on localhost', async () => {
   expect(await search(writeSystem('unframed', { network: 'shared' }))).toMatch(
     /^AS EXPECTED.*split writes.*--with-faults \S*split/,
   );
@@ -140,7 +136,7 @@ for (const [variable, value, unit] of [
   });
 
 // This compiles the link twice.
-sample(test.skip, testNatively)('a run rebuilds a damaged cache', async () => {
+testNatively('a run rebuilds a damaged cache', async () => {
   await run('plain', { steps: [ADD] });
   const cache = join(folder, 'cache/touchstone');
   const env = { ...process.env, XDG_CACHE_HOME: join(folder, 'cache') };

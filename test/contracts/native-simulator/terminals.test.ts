@@ -6,7 +6,6 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample, sampleEvery } from '../../support/sample.js';
 
 /** Programs that print and read at a prompt, and never flush. */
 
@@ -93,7 +92,7 @@ const FAULTS = [
   { at: '250ms', for: '50ms', pause: 'n0' },
 ];
 
-for (const [host, flags] of sampleEvery(2, Object.entries({ 'in the simulator': ['--sim'], 'in real time': [] }))) {
+for (const [host, flags] of Object.entries({ 'in the simulator': ['--sim'], 'in real time': [] })) {
   testNatively(`a correct lock passes, and sees no connection from startOrder, ${host}`, async () => {
     const output = await run(lockProject('buffered', { reached: 'entered the critical' }), ...flags);
     expect(output).toMatch(/^PASS/);
@@ -122,7 +121,7 @@ testNatively('a wrong pattern for leaving does not fail', async () => {
   );
 });
 
-for (const mode of sample([], ['w', 'a']))
+for (const mode of ['w', 'a'])
   testNatively(`an assertion in the buffer of a file with mode "${mode}" is read, or else warned of`, async () => {
     const project = setProject(
       { workload: undefined, steps: [{ client: 'c1', at: 'n0', do: { add: { element: 1 } } }] },

@@ -17,7 +17,6 @@ import { summarizeExchange } from '../../support/decode-segments.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 import { createScriptedNetwork } from '../../support/run/scripted-network.js';
-import { sample } from '../../support/sample.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/traffic');
 const [system, scenario] = [join(TESTDATA, 'system.yaml'), join(TESTDATA, 'scenario.yaml')];
@@ -73,17 +72,14 @@ testService(
   },
 );
 
-sample(test.skip, testService)(
-  'a search saves the traffic of a failing seed, and its replay writes packets',
-  async () => {
-    const out = join(folder, 'search');
-    await runCli(['explore', scenario, '--sim', '--seeds', '1', '--first-seed', '1', '--jobs', '1', '--out', out]);
-    expect(summarizeSavedTraffic(out)).toContain(LOST_INSERT);
-    rmSync(pcap, { force: true });
-    await runCli(['replay', findHistory(out), '--system', system, '--pcap', pcap, '--out', join(folder, 'replay')]);
-    expect(dissect()).toContain('POST /2');
-  },
-);
+testService('a search saves the traffic of a failing seed, and its replay writes packets', async () => {
+  const out = join(folder, 'search');
+  await runCli(['explore', scenario, '--sim', '--seeds', '1', '--first-seed', '1', '--jobs', '1', '--out', out]);
+  expect(summarizeSavedTraffic(out)).toContain(LOST_INSERT);
+  rmSync(pcap, { force: true });
+  await runCli(['replay', findHistory(out), '--system', system, '--pcap', pcap, '--out', join(folder, 'replay')]);
+  expect(dissect()).toContain('POST /2');
+});
 
 testUnlessMissing(missingTshark)('Wireshark follows large messages, reused ports and loopback addresses', async () => {
   const file = openPcapFile(pcap);

@@ -7,7 +7,6 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 import { MISSING_NATS_SERVER } from '../../support/nats/jetstream.js';
-import { sample } from '../../support/sample.js';
 
 /** A program is not accused for how it prints or waits, and its bug still fails. */
 
@@ -158,13 +157,11 @@ const VARIATIONS: Case[] = [
 ];
 
 for (const one of OUTPUTS) test(one[0], () => expectReport(one));
-for (const one of [...SIMULATIONS, ...sample([], VARIATIONS)]) testNatively(one[0], () => expectReport(one));
+for (const one of [...SIMULATIONS, ...VARIATIONS]) testNatively(one[0], () => expectReport(one));
 
 const BUSY_HOLDER: Case = [
   'a holder that keeps sending requests',
   'run @printed-lock/printed-lock.yaml --sim',
   /^UNKNOWN .*TOUCHSTONE_EVENTS/,
 ];
-sample(test.skip, testUnlessMissing(probeNativeLink(), MISSING_NATS_SERVER))(BUSY_HOLDER[0], () =>
-  expectReport(BUSY_HOLDER),
-);
+testUnlessMissing(probeNativeLink(), MISSING_NATS_SERVER)(BUSY_HOLDER[0], () => expectReport(BUSY_HOLDER));

@@ -8,12 +8,11 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample, sampleEvery } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const testWithGo = testUnlessMissing(probeNativeLink(), probeProgram('Go', '.', 'go', 'version'));
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/waits');
-const INSTALLED_PYTHONS = sample([], [10, 11, 12, 13, 14])
+const INSTALLED_PYTHONS = [10, 11, 12, 13, 14]
   .map((minor) => `python3.${minor}`)
   .filter((python) => probeProgram(python, '.', python, '-V') === undefined);
 const folder = mkdtempSync(join(tmpdir(), 'waits-'));
@@ -117,7 +116,7 @@ describe('the cost of a loop', () => {
     ...['atomic', 'yield', 'mutex', 'clock'].map((name): Row => ['cpp', `wait_${name}`, 5000]),
     ['cpp', 'wait_socket', 40_000],
   ];
-  for (const [language, style, maxStops] of sample(WAITS.slice(0, 2), WAITS))
+  for (const [language, style, maxStops] of WAITS)
     tests[language](`${style} in ${language} makes few stops, and ends in time`, async () => {
       const { seconds, stops } = await measure(language, style);
       expect(stops).toBeLessThan(maxStops);
@@ -138,7 +137,7 @@ describe('the cost of a loop', () => {
     ['py', 'work_equal_messages', 1.2],
     ['py', 'work_with_clock', 1.5],
   ];
-  for (const [language, style, maxSeconds] of sampleEvery(5, WORK))
+  for (const [language, style, maxSeconds] of WORK)
     tests[language](`${style} in ${language} is not taken for waiting`, async () => {
       expect((await measure(language, style)).seconds).toBeLessThan(maxSeconds);
     });
@@ -151,7 +150,7 @@ describe('the cost of a loop', () => {
     expect(Math.max(...pauses)).toBeLessThan(0.05);
   });
 
-  sample(test.skip, testNatively)('a run with dozes repeats', async () => {
+  testNatively('a run with dozes repeats', async () => {
     const [first, second] = [await measure('py', 'wait_server'), await measure('py', 'wait_server')];
     // Only a doze leaves this loop without a call for so long.
     const times = [...first.trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));

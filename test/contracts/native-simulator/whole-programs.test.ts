@@ -7,7 +7,6 @@ import { addSecretVariables } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
@@ -74,24 +73,21 @@ testNatively('only a file that this run wrote is checked', async () => {
   }
 });
 
-sample(test.skip, testNatively)(
-  'a search passes a correct program, and shrinks a race to a scenario that fails again',
-  async () => {
-    // Schedules depend on paths and on the interpreter's build. With this many chances, most seeds hit the race on any machine.
-    const input = join(folder, 'exchanges.txt');
-    const exchanges = 'Send 1 2 3\nSend 2 1 4\nReceive 2 1\nReceive 1 2\n'.repeat(10);
-    writeFileSync(input, `StartMaster\nCreateNode 1 50\nCreateNode 2 50\n${exchanges}KillAll\n`);
-    const explore = (mode: string, seeds: string) =>
-      call(['explore', 'snapshot-bank', ...flagsOf(master(mode), input), '--first-seed', '1', '--seeds', seeds]);
-    expect((await explore('ok', '4')).code).toBe(0);
-    const { code, out } = await explore('race', '30');
-    expect(code).toBe(1);
-    expect(out.split('\n').length).toBeLessThanOrEqual(25);
-    expect(out).toMatch(/^shrunk /m);
-    const [, file] = /^rerun .* run (\S+)/m.exec(out)!;
-    expect((await call(['run', file!, '--out', folder])).code).toBe(1);
-  },
-);
+testNatively('a search passes a correct program, and shrinks a race to a scenario that fails again', async () => {
+  // Schedules depend on paths and on the interpreter's build. With this many chances, most seeds hit the race on any machine.
+  const input = join(folder, 'exchanges.txt');
+  const exchanges = 'Send 1 2 3\nSend 2 1 4\nReceive 2 1\nReceive 1 2\n'.repeat(10);
+  writeFileSync(input, `StartMaster\nCreateNode 1 50\nCreateNode 2 50\n${exchanges}KillAll\n`);
+  const explore = (mode: string, seeds: string) =>
+    call(['explore', 'snapshot-bank', ...flagsOf(master(mode), input), '--first-seed', '1', '--seeds', seeds]);
+  expect((await explore('ok', '4')).code).toBe(0);
+  const { code, out } = await explore('race', '30');
+  expect(code).toBe(1);
+  expect(out.split('\n').length).toBeLessThanOrEqual(25);
+  expect(out).toMatch(/^shrunk /m);
+  const [, file] = /^rerun .* run (\S+)/m.exec(out)!;
+  expect((await call(['run', file!, '--out', folder])).code).toBe(1);
+});
 
 testNatively('in real time, the library checks a program and kills the child that outlives it', async () => {
   const out = join(folder, 'library');

@@ -17,7 +17,6 @@ import { runCli } from '../../support/cli/run-cli.js';
 import { summarizeExchange } from '../../support/decode-segments.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
-import { sample } from '../../support/sample.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'wire-'));
 cpSync(join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/wire'), folder, { recursive: true });
@@ -138,7 +137,7 @@ test('a step with a trigger is taken for a fault, even if its kind is misspelled
   expect(await run('consumer', { steps })).toMatch(/unknown key "hodl".*did you mean "?hold/i);
 });
 
-sample(test.skip, testOnNats)('the search aims at an acknowledgement, and shrinking keeps that trigger', async () => {
+testOnNats('the search aims at an acknowledgement, and shrinking keeps that trigger', async () => {
   const system = openSystemFile(join(folder, 'consumer/system.yaml'));
   const setups = searchSetupsOf(system);
   const pilot = createPilotScenario(system, setups[0]!, {}, true);
@@ -167,7 +166,7 @@ testUnlessMissing(missingLink, probeProgram('openssl', folder, 'openssl', 'versi
   },
 );
 
-sample(test.skip, testUnlessMissing(missingLink, probeProgram('Go', folder, 'go', 'version')))(
+testUnlessMissing(missingLink, probeProgram('Go', folder, 'go', 'version'))(
   "a retry after a lost reply of Go's gRPC is applied twice",
   async () => {
     const env = { ...process.env, CGO_ENABLED: '0' };
@@ -191,20 +190,16 @@ testUnlessMissing(
   );
 });
 
-// It depends on real time, so it stays out of the sample.
-sample(test.skip, whyNoNamespaces({}) ? test.skip : test)(
-  'the kernel itself gives the answers of both-hosts',
-  async () => {
-    expect(await touchstone('run', 'linux/both-hosts.yaml')).toMatch(/^PASS/);
-  },
-);
+(whyNoNamespaces({}) ? test.skip : test)('the kernel itself gives the answers of both-hosts', async () => {
+  expect(await touchstone('run', 'linux/both-hosts.yaml')).toMatch(/^PASS/);
+});
 
 for (const file of ['both-hosts', 'simulated'])
   testUnlessMissing(missingLink)(`sockets and files answer as in Linux: ${file}`, async () => {
     expect(await touchstone('run', `linux/${file}.yaml`, '--sim')).toMatch(/^PASS/);
   });
 
-sample(test.skip, testUnlessMissing(missingLink))('revision 4 keeps its answers that differ from Linux', async () => {
+testUnlessMissing(missingLink)('revision 4 keeps its answers that differ from Linux', async () => {
   const text = readFileSync(join(folder, 'linux/both-hosts.yaml'), 'utf8');
   writeFileSync(join(folder, 'linux/old.yaml'), `revision: 4\n${text}`);
   const { out } = await runCli([

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { sampleEvery, testUnlessSampled } from '../../support/sample.js';
 
 const out = mkdtempSync(join(tmpdir(), 'touchstone-recovery-'));
 afterAll(() => {
@@ -48,7 +47,7 @@ test('without a calm phase, a run whose updates never succeed again is undecided
   expect(result).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('stopped succeeding') });
 });
 
-testUnlessSampled('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
+test('a failure to recover shrinks to a scenario that fails until the node is fixed', async () => {
   const { shrunk } = await explore('ids.yaml', 'ids.cjs silent', 50);
   const [{ path: file }] = shrunk;
   expect(readFileSync(file, 'utf8')).toContain('steps:');
@@ -56,15 +55,13 @@ testUnlessSampled('a failure to recover shrinks to a scenario that fails until t
   expect((await run(file, 'ids.cjs')).verdict).toBe('pass');
 });
 
-test.each(
-  sampleEvery(2, [
-    ['ids.yaml', 'ids.cjs leak', 'progress/unrecovered'],
-    ['jobs-once.yaml', 'jobs.cjs 30000 unfenced', 'invariants/agree'],
-  ]),
-)('a search of %s with %s finds %s', async (system, node, rule) => {
+test.each([
+  ['ids.yaml', 'ids.cjs leak', 'progress/unrecovered'],
+  ['jobs-once.yaml', 'jobs.cjs 30000 unfenced', 'invariants/agree'],
+])('a search of %s with %s finds %s', async (system, node, rule) => {
   expect((await explore(system, node, 200, '--no-shrink')).violated).toMatchObject([{ rule }]);
 });
 
-testUnlessSampled('a search waits for a queue whose lease lasts a minute', async () => {
+test('a search waits for a queue whose lease lasts a minute', async () => {
   expect(await explore('jobs-done.yaml', 'jobs.cjs 60000', 10)).toMatchObject({ outcome: 'as expected', passed: 10 });
 });

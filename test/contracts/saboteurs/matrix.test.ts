@@ -17,14 +17,13 @@ import {
   sabotageProgram,
   storesNothing,
 } from '../../support/saboteurs/saboteurs.js';
-import { sample } from '../../support/sample.js';
 
 // Every saboteur runs against every system with default settings. None may pass, unless LEGAL says why it should.
 
 /** These allow reads of any age. */
 const WEAK_MODELS = ['read-uncommitted', 'read-committed'];
 
-const SEEDS = sample([1], [1, 2]);
+const SEEDS = [1, 2];
 
 const DEFAULTS = { nodes: { count: 3 }, workload: {} };
 

@@ -1,6 +1,5 @@
 import { RECOVERY_SABOTEURS } from '../../support/saboteurs/recovery-saboteurs.js';
 import { findWrongVerdict, SEARCH_CELLS, SEEDS_TO_FAIL, searchCell } from '../../support/saboteurs/search-matrix.js';
-import { sampleEvery } from '../../support/sample.js';
 
 // The part of the matrix that depends most on timers. The campaign `saboteurs` runs all of it.
 
@@ -11,7 +10,7 @@ const SEEDS_TO_PASS = 12;
 
 const cells = SEARCH_CELLS.filter(({ system, behavior }) => SYSTEMS.includes(system) && BEHAVIORS.includes(behavior));
 
-for (const cell of sampleEvery(2, cells))
+for (const cell of cells)
   test(`a ${cell.name} ${cell.mustPass ? 'passes' : 'fails'} the search`, () => {
     const tally = searchCell(cell, 1, cell.mustPass ? SEEDS_TO_PASS : SEEDS_TO_FAIL);
     expect(findWrongVerdict(cell, tally)).toEqual([]);

@@ -8,7 +8,6 @@ import { withClientCommand, withNodeCommand } from '../../../src/engine/scenario
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
-import { sample } from '../../support/sample.js';
 
 /** Tests the Python example node and client. They run as processes, so this takes a few seconds. */
 
@@ -25,26 +24,20 @@ const open = (file: string) => openScenario(join(PACKAGE_ROOT, file));
 const NODE = [PYTHON, 'examples/shard-bank/python/node.py'];
 const CLIENT = 'examples/shard-bank/python/client.py';
 
-sample(test.skip, testWithPython)(
-  'nine Python nodes take turns as leader and apply cross-cluster transfers',
-  async () => {
-    const scenario = open('scenarios/shard-bank/reference-contact-servers.yaml');
-    expect(await runAndSummarize(withNodeCommand(scenario, NODE))).toEqual({ ...PASSED, incarnationsOfN2: 1 });
-  },
-);
+testWithPython('nine Python nodes take turns as leader and apply cross-cluster transfers', async () => {
+  const scenario = open('scenarios/shard-bank/reference-contact-servers.yaml');
+  expect(await runAndSummarize(withNodeCommand(scenario, NODE))).toEqual({ ...PASSED, incarnationsOfN2: 1 });
+});
 
 testWithPython('the Python client coordinates transfers between Python nodes', async () => {
   const scenario = withNodeCommand(open('scenarios/shard-bank/reference-two-nodes.yaml'), NODE);
   expect(await runAndSummarize(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual(PASSED_WITHOUT_REPLICAS);
 });
 
-sample(test.skip, testWithPython)(
-  'Python clients crash between the two phases and restart, against reference nodes',
-  async () => {
-    const scenario = withClientCommand(open('examples/shard-bank/clients-fall.yaml'), [PYTHON, CLIENT]);
-    expect(await runAndSummarize(scenario)).toEqual(PASSED_WITHOUT_REPLICAS);
-  },
-);
+testWithPython('Python clients crash between the two phases and restart, against reference nodes', async () => {
+  const scenario = withClientCommand(open('examples/shard-bank/clients-fall.yaml'), [PYTHON, CLIENT]);
+  expect(await runAndSummarize(scenario)).toEqual(PASSED_WITHOUT_REPLICAS);
+});
 
 testWithPython('catches a client that commits with only one vote', async () => {
   const copy = join(out, 'one_vote.py');

@@ -11,24 +11,18 @@ import {
   summarizeStdioRun,
   useStdioPrograms,
 } from '../../support/examples/stdio-programs.js';
-import { sample, sampleEvery } from '../../support/sample.js';
 
 const { simulate, runInRealTime } = useStdioPrograms();
 const PASSED = { violations: [], succeeded: STDIO_OPERATIONS, broken: undefined };
 const testPython = testWithLanguages('python without nats-py');
 
 const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
-/** For each language, three styles that depend on different internals of its interpreter. */
-const SAMPLED_STYLES = [
-  ...['asyncio-pipes.py', 'executor-readline.py', 'rewrapped-streams.py'],
-  ...['for-await-readline.mjs', 'web-streams.mjs', 'commonjs.cjs'],
-];
 
 /** Another version of an interpreter runs only the styles of its language. */
 function selectStyles(): string[] {
   const { TOUCHSTONE_TEST_NODE: node, TOUCHSTONE_TEST_PYTHON: python } = process.env;
-  if (!node && !python) return [...new Set([...SAMPLED_STYLES, ...sampleEvery(5, STYLES)])];
-  return sample(SAMPLED_STYLES, STYLES).filter((name) => (name.endsWith('.py') ? python : node));
+  if (!node && !python) return STYLES;
+  return STYLES.filter((name) => (name.endsWith('.py') ? python : node));
 }
 
 /**
@@ -48,10 +42,9 @@ describe('parity', () => {
     const refusal = /^(?:#|\/\/) Refused: (.*)/m.exec(readFileSync(file, 'utf8'))?.[1];
     const testStyle = name.endsWith('.py') ? testPython : testWithLanguages('javascript');
 
-    if (sample(SAMPLED_STYLES, STYLES).includes(name))
-      testStyle(`${name} in real time`, async () => {
-        expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
-      });
+    testStyle(`${name} in real time`, async () => {
+      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
+    });
 
     testStyle(`${name} in the simulator`, async () => {
       const run = () => summarizeStdioRun(simulate({ file }, { scenario }));

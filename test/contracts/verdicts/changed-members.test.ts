@@ -1,4 +1,3 @@
-import { sample } from '../../support/sample.js';
 import { testCluster } from '../../support/verdicts/expect-result.js';
 import {
   CHANGES_BESIDES_FAULTS,
@@ -16,13 +15,13 @@ const GROUPS = {
 for (const [label, changes] of Object.entries(GROUPS)) {
   const applyAll: IrrelevantChange = (project, random) =>
     Object.values(changes).reduce((changed, change) => change(changed, random), project);
-  for (const name of Object.keys(MEMBER_SUBJECTS).slice(0, sample(3, undefined)))
+  for (const name of Object.keys(MEMBER_SUBJECTS))
     testCluster(`the verdict of ${name} stays the same with ${label}`, async () => {
       expect(await findChangedVerdict(name, applyAll, 1, runAndCheck)).toEqual([]);
     });
 }
 
-for (const name of sample([], ['correct members', 'members that issue the same IDs']))
+for (const name of ['correct members', 'members that issue the same IDs'])
   testCluster(`after irrelevant changes, all entry points agree on ${name}`, async () => {
     expect(await findChangedVerdict(name, combineChanges('simulatedMembers'), 1)).toEqual([]);
   });

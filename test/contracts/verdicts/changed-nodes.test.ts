@@ -1,10 +1,7 @@
-import { sampleEvery } from '../../support/sample.js';
 import { combineChanges, listIrrelevantChanges } from '../../support/verdicts/irrelevant-changes.js';
 import { findChangedVerdict, runAndCheck } from '../../support/verdicts/stable-verdicts.js';
 
-for (const [i, [label, change]] of sampleEvery(6, [
-  ...Object.entries(listIrrelevantChanges('simulatedNodes')).entries(),
-]))
+for (const [i, [label, change]] of Object.entries(listIrrelevantChanges('simulatedNodes')).entries())
   test(`verdicts stay the same with ${label}`, async () => {
     for (const name of [
       'a correct register',

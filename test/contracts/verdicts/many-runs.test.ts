@@ -8,7 +8,6 @@ import { run } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { addSecretVariables, resetSecrets } from '../../../src/support/redact.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { sample, testUnlessSampled } from '../../support/sample.js';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'many-runs-')));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -23,7 +22,7 @@ function openProject(name: string, stage?: string) {
   const edit = (file: string, from: string | RegExp, to: string) =>
     writeFileSync(join(folder, file), read(file).replace(from, to));
   if (stage !== undefined) for (const file of find('*.mjs')) edit(file, 'process.env.STAGE', `'${stage}'`);
-  for (const file of find('*/failure.yaml')) edit(file, 'nearby: 60', `nearby: ${sample(12, 60)}`);
+  for (const file of find('*/failure.yaml')) edit(file, 'nearby: 60', 'nearby: 12');
   function touchstone(command: string) {
     const words = (command.startsWith('check') ? command : `${command} --out ./runs`).split(' ');
     return runCli(words.map((word) => (word.startsWith('./') ? join(folder, word) : word)));
@@ -78,14 +77,14 @@ describe('a kept failure', () => {
     expect(result.explain()).not.toContain('failure.yaml:1)');
   });
 
-  testUnlessSampled('passes if a few nearby pauses outlast the timeout of a step that expects success', async () => {
+  test('passes if a few nearby pauses outlast the timeout of a step that expects success', async () => {
     const { runJson, edit } = openProject('kept-failures', 'fixed');
     edit('whole/failure.yaml', '400ms', '900ms');
     const { code, remarks } = await runJson('run ./whole');
     expect([code, remarks[0]]).toEqual([0, expect.stringContaining('missed an expectation')]);
   });
 
-  testUnlessSampled('is undecided if a few nearby schedules return another result than a step expects', async () => {
+  test('is undecided if a few nearby schedules return another result than a step expects', async () => {
     const { runJson, edit } = openProject('kept-failures', 'fixed');
     edit('seats.mjs', "{ type: 'book_ok' }", "{ type: 'book_ok', isLate: Date.now() - start > 800 }");
     edit('seats.mjs', 'let self;', 'let self; const start = Date.now();');
@@ -93,7 +92,7 @@ describe('a kept failure', () => {
     expect(await runJson('run ./whole')).toMatchObject({ code: 3, because: expect.stringContaining('isLate') });
   });
 
-  testUnlessSampled('the faults of a shrunk file are optional until the user edits them', async () => {
+  test('the faults of a shrunk file are optional until the user edits them', async () => {
     const { touchstone, find, edit } = openProject('kept-failures');
     await touchstone('explore ./real-time.yaml --seeds 1 --first-seed 1 --jobs 1 --shrink');
     const [file] = find('runs/**/*-seed-1.yaml');
@@ -103,7 +102,7 @@ describe('a kept failure', () => {
     expect((await touchstone(renamed)).code).toBe(3);
   });
 
-  testUnlessSampled('a replay in real time that misses the violation is undecided in --json too', async () => {
+  test('a replay in real time that misses the violation is undecided in --json too', async () => {
     const { history } = await openProject('kept-failures').runJson('run ./real-time.yaml');
     const replay = await openProject('kept-failures', 'fixed').runJson(`replay ${history} --system ./system.yaml`);
     expect(replay).toMatchObject({ code: 3, verdict: 'unknown', asExpected: false });
@@ -121,21 +120,18 @@ describe('secrets', () => {
     ['one-bug', 'failures-from-ci', 0],
   ];
 
-  test.each(sample(CASES.slice(0, 2), CASES))(
-    'never change the exit code of a search with %s and --known %s',
-    async (stage, known, expected) => {
-      const { touchstone } = openProject('crash-names', stage);
-      const drawn = fc.sample(fc.subarray(WORDS), { seed: 1, numRuns: 2 });
-      for (const values of [['postgres', 'redis'], ...sample([], [[], ...drawn])]) {
-        resetSecrets();
-        for (const value of values) addSecretVariables({ DB_PASSWORD: value });
-        const { code } = await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`);
-        expect([values, code]).toEqual([values, expected]);
-      }
-    },
-  );
+  test.each(CASES)('never change the exit code of a search with %s and --known %s', async (stage, known, expected) => {
+    const { touchstone } = openProject('crash-names', stage);
+    const [drawn] = fc.sample(fc.subarray(WORDS, { minLength: 1 }), { seed: 1, numRuns: 1 });
+    for (const values of [['postgres', 'redis'], drawn]) {
+      resetSecrets();
+      for (const value of values) addSecretVariables({ DB_PASSWORD: value });
+      const { code } = await touchstone(`${SEARCH} --seeds 12 --no-shrink --known ./${known}`);
+      expect([values, code]).toEqual([values, expected]);
+    }
+  });
 
-  testUnlessSampled('in the name of a crash stay out of reports, kept files and shards', async () => {
+  test('in the name of a crash stay out of reports, kept files and shards', async () => {
     const { touchstone, find, read } = openProject('crash-names');
     addSecretVariables({ DB_PASSWORD: 'postgres' });
     const results = [

@@ -1,4 +1,3 @@
-import { sample } from '../../support/sample.js';
 import { expectVerdictCase, testCluster, type VerdictCase } from '../../support/verdicts/expect-result.js';
 import { inProject, type Project, withBug, withScenario, withSystem } from '../../support/verdicts/project.js';
 import { createPrintingCluster, ID_CLUSTER, LOCK_CLUSTER, withPrintedLines } from '../../support/verdicts/projects.js';
@@ -103,7 +102,7 @@ const CASES: Record<string, VerdictCase> = {
 
 for (const [name, one] of Object.entries(CASES)) testCluster(name, () => expectVerdictCase(one));
 
-sample(test.skip, testCluster)('a member that returns only errors leaves a generated search undecided', () =>
+testCluster('a member that returns only errors leaves a generated search undecided', () =>
   inProject(HEALTH, async ({ explore, paths: { system } }) => {
     // The failing action would be a second reason.
     const flags = ['--without-faults', 'action,upgrade'];

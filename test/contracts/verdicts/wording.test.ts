@@ -7,7 +7,6 @@ import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { sample } from '../../support/sample.js';
 
 const STORE = join(PACKAGE_ROOT, 'test/support/verdicts/testdata/declining-store.cjs');
 
@@ -82,7 +81,7 @@ const VERDICTS: [Setup, string][] = [
 test.each(VERDICTS.map((row, seed) => [...row, seed] as const))('with any words, %j gives %s', (setup, verdict, seed) =>
   fc.assert(
     fc.asyncProperty(TEXTS, async (text) => expect((await run(setup, text)).verdict).toBe(verdict)),
-    { seed, numRuns: sample(2, 10), examples: [[PHRASES.join(' ')]] },
+    { seed, numRuns: 10, examples: [[PHRASES.join(' ')]] },
   ),
 );
 

@@ -13,7 +13,6 @@ import { expectGolden } from '../golden.js';
 import { findLeadingRules } from '../report/leading-rules.js';
 import { expectCheckAgrees } from '../run/check-agreement.js';
 import { runTwice } from '../run-twice.js';
-import { sampleEvery } from '../sample.js';
 
 /**
  * Maps the name of a reference scenario to the mutants that it detects. List each mutant under its cheapest scenario.
@@ -142,7 +141,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       Object.entries(mutantsByScenario).flatMap(([scenarioName, names]) => names.map((name) => [name, scenarioName])),
     );
 
-    test.each(sampleEvery(4, mutants))('%s is detected by a reference scenario that was not written for it', (name) => {
+    test.each(mutants)('%s is detected by a reference scenario that was not written for it', (name) => {
       const scenarioName = scenarioOfMutant.get(name);
       if (scenarioName !== undefined && detects(open(reference(scenarioName)), name)) return;
       // Try all scenarios only to suggest one in the error message.

@@ -14,7 +14,6 @@ import { type CliProcess, killCliProcesses, startCliProcess } from '../../../../
 import { runCli } from '../../../../test/support/cli/run-cli.js';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { type JetStreamServers, MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
-import { sample } from '../../../../test/support/sample.js';
 import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool.js';
 
 const testOnServer = testUnlessMissing(MISSING_NATS_SERVER);
@@ -117,7 +116,7 @@ testOnServer('conform on a worker gives the results and files of a local run', a
   expect(await servers.listStreams()).toEqual([]);
 });
 
-sample(test.skip, testOnServer)('--fail-fast stops at the same run', async () => {
+testOnServer('--fail-fast stops at the same run', async () => {
   const remote = await conform('--workers', (await startCluster()).url, '--fail-fast');
   expect(remote).toEqual(await conform('--jobs', '1', '--fail-fast'));
   expect([remote.code, remote.json.runs.length]).toEqual([1, 3]);
@@ -125,7 +124,7 @@ sample(test.skip, testOnServer)('--fail-fast stops at the same run', async () =>
 
 const withNode = (name: string) => ['--node', `node ${here}/${name}`, '--transport', 'stdio'];
 
-sample(test.skip, testOnServer)('a node that cannot be simulated is reported as it is locally', async () => {
+testOnServer('a node that cannot be simulated is reported as it is locally', async () => {
   const flags = [...withNode('socket.mjs'), '--simulator', 'portable'];
   const remote = await conform('--workers', (await startCluster()).url, ...flags);
   expect(remote).toEqual(await conform('--jobs', '1', ...flags));
@@ -152,27 +151,22 @@ testOnServer('explore does not count a failure that only a worker saw', async ()
   expect(readFileSync(/history is in (\S+)/.exec(text)![1]!, 'utf8')).toContain('no package mydep');
 });
 
-sample(test.skip, testOnServer)(
-  'a worker that cannot reproduce the first seed leaves all seeds to a healthy one',
-  async () => {
-    const { url } = await startCluster();
-    const flags = ['--jobs', '1', '--system', `${there}/lock.yaml`, '--node', `node ${there}/machine.mjs`];
-    let err = '';
-    let healthy: CliProcess | undefined;
-    const { code, out } = await explore('machine.mjs', (text) => {
-      err += text;
-      if (err.includes('refuses')) healthy ??= startCliProcess(['worker', url, ...flags]);
-    });
-    healthy?.child.kill('SIGINT');
-    await healthy?.ended;
-    expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
-    expect(err.replace(/\s+/g, ' ')).toMatch(
-      /Worker nodep refuses the job: seed 1 runs differently .*no package mydep/,
-    );
-  },
-);
+testOnServer('a worker that cannot reproduce the first seed leaves all seeds to a healthy one', async () => {
+  const { url } = await startCluster();
+  const flags = ['--jobs', '1', '--system', `${there}/lock.yaml`, '--node', `node ${there}/machine.mjs`];
+  let err = '';
+  let healthy: CliProcess | undefined;
+  const { code, out } = await explore('machine.mjs', (text) => {
+    err += text;
+    if (err.includes('refuses')) healthy ??= startCliProcess(['worker', url, ...flags]);
+  });
+  healthy?.child.kill('SIGINT');
+  await healthy?.ended;
+  expect([code, out]).toEqual([0, expect.stringContaining('pass on 3 of 3 seeds')]);
+  expect(err.replace(/\s+/g, ' ')).toMatch(/Worker nodep refuses the job: seed 1 runs differently .*no package mydep/);
+});
 
-sample(test.skip, testOnServer)('explore names a file that changed on the coordinator during the job', async () => {
+testOnServer('explore names a file that changed on the coordinator during the job', async () => {
   let err = '';
   await startCluster();
   const ended = explore('crash.mjs', (text) => {

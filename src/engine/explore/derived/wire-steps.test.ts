@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { sample } from '../../../../test/support/sample.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parsePostgresql } from '../../../history/traffic/postgresql/dialect.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
@@ -301,6 +300,6 @@ describe('generated services', () => {
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);
       else expect(chosen).toHaveLength(Math.min(limit, total));
     });
-    fc.assert(check, { seed: 1, numRuns: sample(100, 1000) });
+    fc.assert(check, { seed: 1, numRuns: 1000 });
   });
 });

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
 import { inTempDir } from '../../../../test/campaigns/temp-dir.js';
-import { testUnlessSampled } from '../../../../test/support/sample.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { SYSTEMS } from '../../catalog/registry.js';
@@ -193,7 +192,7 @@ steps:
     expect(await shrinkOnce()).toEqual(await shrinkOnce());
   });
 
-  testUnlessSampled("shrinks a mutant's failure to a scenario that the reference passes", async () => {
+  test("shrinks a mutant's failure to a scenario that the reference passes", async () => {
     const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
     const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
     const rule = 'serializability/G-single-realtime';
@@ -257,7 +256,7 @@ steps:
     });
   });
 
-  testUnlessSampled('makes a random fault explicit and names only that one, with any number of workers', async () => {
+  test('makes a random fault explicit and names only that one, with any number of workers', async () => {
     const source = {
       scenario: 'jobs with pauses, delays',
       system: join(PACKAGE_ROOT, 'src/app/explore/testdata/leased-jobs/jobs.yaml'),

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../../test/support/golden.js';
-import { sample } from '../../../../test/support/sample.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { revisionOf } from '../../revisions.js';
 import { createConversation } from '../conversation.js';
@@ -67,7 +66,7 @@ test('gives the same valid exchanges however a damaged stream is cut', () => {
       expect(decode(size + 1)).toEqual(traffic.exchanges);
       expect(parseTraffic(serializeTraffic(traffic))).toEqual(traffic);
     }),
-    { seed: 1, numRuns: sample(60, 300) },
+    { seed: 1, numRuns: 300 },
   );
 });
 

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sample } from '../../../../test/support/sample.js';
 import { startAdapterProcess } from './adapter-process.js';
 
 const BODY = `
@@ -37,7 +36,7 @@ const FILES: Record<string, Record<string, string>> = {
   },
 };
 
-test.each(sample(['mjs', 'cjs'], Object.keys(FILES)))('restores the variables of adapter.%s', async (extension) => {
+test.each(Object.keys(FILES))('restores the variables of adapter.%s', async (extension) => {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-trials-'));
   for (const [name, text] of Object.entries(FILES[extension]!))
     writeFileSync(join(folder, `${name}.${extension}`), text);

@@ -11,6 +11,8 @@ let total = 0;
 const modes = {
   atomic: () => redis.incrby('total', 5),
   'lost-update': async () => redis.set('total', Number(await redis.get('total')) + 5),
+  'two-writes': () => modes.atomic().then(() => redis.incr('receipts')),
+  retries: () => modes.atomic().catch(() => sleep(300).then(modes.retries)),
   // This is correct, but restoring the store does not reset it.
   cached: () => redis.set('total', (total += 5)),
   // This is correct too, and exits only if the store is restored.

@@ -1,0 +1,40 @@
+# Runs the merge gate once for each slice, and thereby every test.
+name: All slices
+on:
+  schedule:
+    - cron: '17 3 * * 1'
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      slices: ${{ steps.list.outputs.slices }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: |
+          slices=$(awk '$1 ~ /^[0-9]+$/ { print $1 }' .ci/jobs.txt | sort --numeric-sort --unique | paste --serial --delimiters ,)
+          echo "slices=[$slices]" >>"$GITHUB_OUTPUT"
+  slice:
+    needs: list
+    runs-on: ubuntu-24.04
+    # .ci/install names Debian's packages, and the tests need namespaces and FUSE.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        slice: ${{ fromJSON(needs.list.outputs.slices) }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with: {go-version: '1.26', cache: false}
+      - uses: mamba-org/setup-micromamba@v2
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+      - run: apt-get update && apt-get install --yes --no-install-recommends python3-pip python3-venv
+      - run: git config --global --add safe.directory '*'
+      - run: .ci/run --slice ${{ matrix.slice }}
