@@ -1,4 +1,5 @@
-import { clipWireText, maskFieldValue } from '../../src/history/traffic/masking.js';
+import { maskQuotedData, nameStoredField } from '../../src/history/output-masking.js';
+import { clipWireText } from '../../src/history/traffic/masking.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import type { StateDifference } from '../core/violation-details.js';
 import { type Cell, type CellValue, type ChangedRow, KEY_COLUMN, pathOfCell } from './rows.js';
@@ -94,14 +95,8 @@ function formatColumns(row: ChangedRow, columns: readonly string[]): string {
   return columns.map((column) => `${column === KEY_COLUMN ? '' : `${column} `}${formatColumn(row, column)}`).join(', ');
 }
 
-/** In `auth_token.key`, only the table says that the value is a secret. */
 function formatColumn({ table, cells }: ChangedRow, column: string): string {
-  const parts = column.split('.');
-  const isGeneric = ['key', 'value', KEY_COLUMN].includes(parts.at(-1)!);
-  const singulars = table.split(/[.:]/).map((name) => name.replace(/s$/, ''));
-  const isSessionId = ['id', 'sid', KEY_COLUMN].includes(column) && /(?:^|[_:.])sess(?:ions?)?(?::|$)/i.test(table);
-  const names = [...parts, ...(isGeneric ? singulars : []), ...(isSessionId ? ['session_id'] : [])];
   const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
-  const shown = values.map((value) => names.reduce((masked: unknown, name) => maskFieldValue(name, masked), value));
+  const shown = maskQuotedData(values, nameStoredField(table, column, KEY_COLUMN));
   return values.length === 0 ? 'null' : clipWireText(shown.join(', '), MAX_VALUE_LENGTH) || '""';
 }

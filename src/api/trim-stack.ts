@@ -1,6 +1,7 @@
 import { flagOfOption, OPTION_NAMES } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
-import { addSecretVariables, maskSecrets } from '../support/redact.js';
+import { maskReportText } from '../history/output-masking.js';
+import { addSecretVariables } from '../support/redact.js';
 
 type ApiFunction = (...given: never[]) => unknown;
 
@@ -23,7 +24,7 @@ export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction, hin
   const message = userErrorMessage(error, nameOption);
   if (message === undefined) return error;
   const userError = error as Error;
-  userError.message = maskSecrets([message, ...hints].join('\n'));
+  userError.message = maskReportText([message, ...hints].join('\n'));
   Error.captureStackTrace(userError, apiFunction);
   return userError;
 }

@@ -1,4 +1,5 @@
-import { maskDocument, maskSecrets, WORD_OR_NUMBER } from '../support/redact.js';
+import { maskDocument, maskReportText } from '../history/output-masking.js';
+import { maskSecrets, WORD_OR_NUMBER } from '../support/redact.js';
 
 /**
  * One escape function per output format. Text from nodes, scenarios and files is untrusted: an account name could
@@ -8,7 +9,7 @@ import { maskDocument, maskSecrets, WORD_OR_NUMBER } from '../support/redact.js'
 
 /** Escapes text for a terminal or CI log. The result cannot move the cursor, start a line or run a CI command. */
 export function escapeTerminal(text: string): string {
-  return escapeTerminalData(maskSecrets(text));
+  return escapeTerminalData(maskReportText(text));
 }
 
 /** Like `escapeTerminal`, but masks nothing. It is for text that a program reads. */
@@ -21,7 +22,7 @@ export function escapeTerminalData(text: string): string {
 
 /** Escapes XML 1.0 text or an attribute value. Characters that XML cannot represent become backslash escapes. */
 export function escapeXml(text: string): string {
-  return escapeXmlData(maskSecrets(text));
+  return escapeXmlData(maskReportText(text));
 }
 
 /** Like `escapeXml`, but masks nothing. It is for names, numbers and links. */

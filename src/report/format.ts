@@ -1,4 +1,4 @@
-import { maskFieldValue } from '../history/traffic/masking.js';
+import { maskData } from '../history/output-masking.js';
 import { truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import { escapeTerminal } from './escape.js';
@@ -59,7 +59,7 @@ export function formatCounter(n: number, name: string): string {
 
 /** Formats an object as `to=n2 amount=4`, escaped for a terminal. Long values and hashes are cut with an ellipsis. */
 export function formatFields(data: Record<string, unknown>, limit: number): string {
-  const pairs = Object.entries(data).map(([key, value]) => `${key}=${formatFieldValue(maskFieldValue(key, value))}`);
+  const pairs = Object.entries(maskData(data)).map(([key, value]) => `${key}=${formatFieldValue(value)}`);
   return truncateText(escapeTerminal(truncateText(pairs.join(' '), limit * 2)), limit);
 }
 
@@ -68,5 +68,5 @@ function formatFieldValue(value: unknown): string {
     if (/^[0-9a-f]{32,}$/.test(value)) return `${value.slice(0, 8)}…`;
     return /^[\w.:-]+$/.test(value) ? value : JSON.stringify(value);
   }
-  return JSON.stringify(value, maskFieldValue) ?? String(value);
+  return JSON.stringify(value) ?? String(value);
 }

@@ -1,5 +1,6 @@
+import { maskReportText } from '../history/output-masking.js';
 import { truncateText } from '../support/format-text.js';
-import { maskPasswords, maskSecrets, redactUrls } from '../support/redact.js';
+import { maskPasswords, redactUrls } from '../support/redact.js';
 import { escapeTerminal } from './escape.js';
 
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */
@@ -25,7 +26,7 @@ const COLOR_CODES = /\x1b\[[0-9;]*m/g;
 export function cleanLogLine(line: string): string {
   const masked = redactUrls(
     maskPasswords(
-      maskSecrets(line)
+      maskReportText(line)
         .slice(0, 2 * MAX_LINE_LENGTH)
         .replace(COLOR_CODES, ''),
     ),

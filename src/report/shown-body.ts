@@ -1,7 +1,8 @@
 import type { History } from '../history/history.js';
+import { maskData, maskDataText } from '../history/output-masking.js';
 import type { TrialEvent } from '../history/trials.js';
 
-/** The event `trial` has whole rows of the stores, with their secrets. Reports show only the masked cells of a finding. */
+/** The bodies of events with their secrets masked. The event `trial` has whole rows of the stores, which are left out. */
 
 type EventBodies = Pick<History, 'kinds' | 'body'> & { kind: ArrayLike<number> };
 
@@ -11,11 +12,11 @@ function isTrialEvent({ kinds, kind }: EventBodies, row: number): boolean {
 }
 
 export function shownBodyOf(history: EventBodies, row: number): Record<string, unknown> {
-  if (!isTrialEvent(history, row)) return history.body(row);
+  if (!isTrialEvent(history, row)) return maskData(history.body(row));
   const { number, stage, test, problem }: Partial<TrialEvent> = history.body(row);
-  return { number, stage, ...(test && { test }), ...(problem && { problem }) };
+  return maskData({ number, stage, ...(test && { test }), ...(problem && { problem }) });
 }
 
 export function shownBodyTextOf(history: History, row: number): string {
-  return isTrialEvent(history, row) ? JSON.stringify(shownBodyOf(history, row)) : history.bodyText(row);
+  return isTrialEvent(history, row) ? JSON.stringify(shownBodyOf(history, row)) : maskDataText(history.bodyText(row));
 }

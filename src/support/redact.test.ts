@@ -1,4 +1,4 @@
-import { addSecrets, addSecretVariables, createMasker, maskDocument, maskSecrets, redactUrls } from './redact.js';
+import { addSecrets, addSecretVariables, createMasker, maskSecrets, redactUrls } from './redact.js';
 import { createStreamRedactor } from './redact-bytes.js';
 
 test('masks the login of a URL, whatever characters it has', () => {
@@ -34,14 +34,6 @@ test.each([
 test('finds secrets by the names of variables, and within their values', () => {
   addSecretVariables({ SECRET_KEY_BASE: 'one-1', URL: 'db://u:one-12@h', TOKEN_FILE: 'two-2', EMPTY_TOKEN: '' });
   expect(maskSecrets('one-1 one-12 two-2')).toBe('*** *** two-2');
-});
-
-test('masks only the free text of a document', () => {
-  addSecrets([{ value: 'zephyr' }]);
-  const fixed = { zephyr: 1, reason: 'zephyr', rule: 'zephyr' };
-  expect(maskDocument([{ ...fixed, summary: 'zephyr. Cause', cause: { offset: 8 } }])).toEqual([
-    { ...fixed, summary: '***. Cause', cause: { offset: 5 } },
-  ]);
 });
 
 test('masks a very long secret', () => {

@@ -1,12 +1,11 @@
 /**
- * The masker. A process has one set of secrets: those in its environment, and those that a run adds. Patterns, histories and
- * checkers get raw text, so a secret cannot change a verdict. Text is masked where it leaves: when a log is saved, and when
- * src/report/escape.ts prepares it for a report. The HTML page's script includes this module, and knows no secrets.
+ * The declared secrets of a process: those in its environment, and those that a run adds. Patterns, histories and checkers get raw
+ * text, so a secret cannot change a verdict. Text is masked where it leaves: when a log is saved, and in
+ * src/history/output-masking.ts for a report. The HTML page's script includes this module, and knows no secrets.
  */
 
 import { dropDataWords } from './data-words.js';
-
-const MASK = '***';
+import { forgetSeenSecrets, SECRET_MASK as MASK } from './seen-secrets.js';
 
 /** The start of every ticket for `touchstone join`. */
 export const TICKET_PREFIX = 'tsjoin_';
@@ -43,7 +42,7 @@ export function findPasswords(text: string): string[] {
   });
 }
 
-function decodeIfEncoded(text: string): string {
+export function decodeIfEncoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -100,6 +99,7 @@ export function addSecretVariables(variables: Readonly<Record<string, string | u
 /** Forgets all secrets except those in the environment. */
 export function resetSecrets(): void {
   secrets.clear();
+  forgetSeenSecrets();
   masker = undefined;
   addSecretVariables((globalThis as { process?: { env: Record<string, string | undefined> } }).process?.env ?? {});
 }
@@ -213,34 +213,4 @@ export function currentMasker(): ReturnType<typeof createMasker> {
 
 export function maskSecrets(text: string): string {
   return currentMasker().mask(text);
-}
-
-/** The fields of Touchstone's documents that programs read: enumerations, identifiers, paths, and commands that are masked already. */
-const STRUCTURAL_FIELDS = new Set(
-  `again by checker code expected fail file histories history holding host kept kind level model notExercised of outcome path
-  protocol result role rule ruledOut scenarios simulator source state status type unit userNodes vantage verdict version`.split(
-    /\s+/,
-  ),
-);
-
-/** Returns a copy of a JSON document in which the free text is masked, and the structure is unchanged. */
-export function maskDocument<Value>(value: Value, field = ''): Value {
-  if (secrets.size === 0 || field === 'certificate') return value;
-  if (typeof value === 'string') {
-    // A reason is either a category or a sentence.
-    const isStructural = STRUCTURAL_FIELDS.has(field) || (field === 'reason' && /^[a-z-]+$/.test(value));
-    return isStructural ? value : (maskSecrets(value) as Value);
-  }
-  if (Array.isArray(value)) return value.map((item) => maskDocument(item, field)) as Value;
-  if (typeof value !== 'object' || value === null || 'toJSON' in value) return value;
-  // Some tables are keyed by a message, or by a finding with its quoted name.
-  const isMessage = (key: string) =>
-    /^\S+\/\S+ "/.test(key) || (key.includes(' ') && currentMasker().distinctive.some((form) => key.includes(form)));
-  const copy = Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [isMessage(key) ? maskSecrets(key) : key, maskDocument(inner, key)]),
-  );
-  // A violation's cause points into its summary.
-  if (copy.cause?.offset > 0 && 'summary' in value)
-    copy.cause.offset = maskSecrets(String(value.summary).slice(0, copy.cause.offset)).length;
-  return copy as Value;
 }

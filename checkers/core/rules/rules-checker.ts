@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { maskSecretFields } from '../../../src/history/traffic/masking.js';
+import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
@@ -257,7 +257,7 @@ function listLikeliestCauses(operations: readonly RuleOperation[]): RuleOperatio
 }
 
 function describeOperation(history: History, { client, type, args, outcome, result }: RuleOperation, invoke: number) {
-  const [shownArgs, shownResult] = [args, result].map((value) => formatRuleValue(maskSecretFields(value)));
+  const [shownArgs, shownResult] = [args, result].map((value) => formatRuleValue(maskQuotedData(value)));
   const node = askedNodeOf(history, invoke);
   const request = `${client} calls ${type}${shownArgs === '{}' ? '' : ` ${shownArgs}`}${node ? ` at ${node}` : ''}`;
   if (outcome !== 'ok') return `${request}, which ${outcome === 'fail' ? 'fails' : 'may have taken effect'}`;

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { maskReportText } from '../../history/output-masking.js';
 import type { SuiteFinding } from '../../report/conformance/comparison.js';
-import { maskSecrets } from '../../support/redact.js';
 import { slugify } from '../../support/slug.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
@@ -13,7 +13,7 @@ const MAX_NAME_LENGTH = 100;
 /** Copies the scenario of a finding into the folder of `--save-failures`. A different file of that name may guard an earlier bug, so it stays. */
 export function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
   const text = formatScenarioFor(openScenario(finding.file), folder, [
-    `${finding.name} (${maskSecrets(finding.trial)})`,
+    `${finding.name} (${maskReportText(finding.trial)})`,
     '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
   ]);
   return { ...finding, file: writeKeptFile(finding.name, text, folder) };

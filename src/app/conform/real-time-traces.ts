@@ -7,10 +7,10 @@ import type { TracedRun } from '../../engine/explore/derived/trace-steps.js';
 import { createScenarioDriver, type ScenarioDriver } from '../../engine/run/drivers/scenario-driver.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { maskReportText } from '../../history/output-masking.js';
 import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js';
 import type { NetworkTap } from '../../runtime/network/streams/tap.js';
 import { truncateText } from '../../support/format-text.js';
-import { maskSecrets } from '../../support/redact.js';
 
 const MAX_PROBLEM_LENGTH = 700;
 
@@ -81,7 +81,7 @@ export function createRealTimeTracer(
       if (problem === undefined) return suite;
       if (!options.signal.aborted)
         onNotice(
-          `Note: a run that looks for the steps did not finish: ${truncateText(maskSecrets(problem).replace(/\s+/g, ' '), MAX_PROBLEM_LENGTH)}`,
+          `Note: a run that looks for the steps did not finish: ${truncateText(maskReportText(problem).replace(/\s+/g, ' '), MAX_PROBLEM_LENGTH)}`,
         );
       const why =
         'a run through proxies did not finish, as noted above. There, only placeholders and exported variables lead to a member (docs/real-time.md).';

@@ -10,6 +10,7 @@ import { ensureFileReplaceable, ensureFileWritable, writeOutputFile } from '../.
 import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { CheckOverrides } from '../../engine/run/check-run.js';
+import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
@@ -156,6 +157,7 @@ function compareHistories(file: string, other: string, options: Options, console
   const runs = [first!, second!] as const;
   for (const { name, history } of runs) printImportWarnings(history, name, console, options);
   const difference = findFirstDifference(first!.history, second!.history);
+  for (const { history } of runs) rememberHistorySecrets(history);
   writeOutputFile('--output', outputPath, renderDifferencePage(difference, runs));
   const summary =
     difference === undefined

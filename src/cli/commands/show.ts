@@ -8,6 +8,7 @@ import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
+import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { CLIENTS_LANE } from '../../report/exchange-text.js';
 import { explainAmong } from '../../report/explanation/explain.js';
@@ -89,6 +90,7 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       const checkSelection = await parseCheckFlags(options);
       const history = readLogWithFlags(file, options);
       printImportWarnings(history, file, console, options);
+      rememberHistorySecrets(history);
       const lines = isListing
         ? showListing(history, file, options, events, console)
         : options.counters

@@ -4,6 +4,7 @@ import type { FinishedRun } from '../../app/run/execute-runs.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatTimestamp } from '../../report/format.js';
+import { shownBodyTextOf } from '../../report/shown-body.js';
 import type { CliConsole } from '../console.js';
 import type { MaelstromFlags } from './test-flags.js';
 
@@ -39,6 +40,6 @@ function printMessages(history: History, flags: MaelstromFlags, print: (line: st
     const [verb, message] = kind === send ? ['send', row] : ['recv', history.ref[row]!];
     const from = history.processes[history.process[message]!]!.participant;
     const to = history.participants[history.to[message]!];
-    print(`${formatTimestamp(history.time[row]!)} ${verb} ${from} -> ${to} ${history.bodyText(message)}`);
+    print(`${formatTimestamp(history.time[row]!)} ${verb} ${from} -> ${to} ${shownBodyTextOf(history, message)}`);
   }
 }

@@ -16,6 +16,7 @@ import { shareCommandCache } from '../../support/command-cache.js';
 import { compiledEntry } from '../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../../support/redact.js';
+import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../../support/seen-secrets.js';
 import { openUnnamedFile } from '../../support/unnamed-file.js';
 import { stopSimulationsWhen } from '../run/simulation-watch.js';
 
@@ -101,7 +102,7 @@ const INTERRUPT_GRACE_MS = { realTime: 60_000, simulated: 5000 };
 type WorkerSettings = Pick<WorkerPoolOptions<unknown, unknown>, 'entry' | 'isHosting' | 'isRealTime'>;
 
 /** A worker's result for a task with the secrets that it may quote, or the error that the task threw. */
-type WorkerReply<TaskResult> = { result: TaskResult; secrets: Secret[] } | { error: string };
+type WorkerReply<TaskResult> = { result: TaskResult; secrets: Secret[]; seen: SeenSecret[] } | { error: string };
 /** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
 type WorkerMessage<TaskResult, Interim> =
   | WorkerReply<TaskResult>
@@ -126,7 +127,7 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
   process.on('message', async (task: Task) => {
     let reply: WorkerReply<TaskResult>;
     try {
-      reply = { result: await work(task), secrets: listSecrets() };
+      reply = { result: await work(task), secrets: listSecrets(), seen: takeSeenSecrets() };
     } catch (error) {
       reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
     }
@@ -228,6 +229,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
       if (isClosed || (signal?.aborted && (!acceptsLateResults || 'cause' in reply))) break;
       if ('result' in reply) {
         addSecrets(reply.secrets);
+        reply.seen.forEach(addSeenSecret);
         options.onResult(reply.result, task);
       } else if (isHosted(task)) {
         await dismiss(child);

@@ -12,6 +12,7 @@ import {
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
@@ -111,10 +112,10 @@ export function decideVerdict(
     ...(asked ? listPlanObligations(asked, history, author) : []),
     ...listExpectations(asked ?? {}, unmet, stopped),
   ];
-  return {
-    verdict: concludeRun(checks, requests, history, { promises, blackBox, planned, isSelection, author, amend }),
-    unmet,
-  };
+  const verdict = concludeRun(checks, requests, history, { promises, blackBox, planned, isSelection, author, amend });
+  // The report may quote the history. Most seeds of a search are spared the scan, because a pass of nodes quotes nothing.
+  if (verdict.verdict !== 'pass' || unmet.length > 0 || spec.members !== undefined) rememberHistorySecrets(history);
+  return { verdict, unmet };
 }
 
 /** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */

@@ -162,7 +162,7 @@ export async function runScenario(
     const captured = hasPassed && !options.keepsTraffic ? undefined : (outcome.traffic ?? capture?.decode());
     if (captured === undefined) return result;
     const traffic = scenario.trials ? omitStateTraffic(captured, log) : captured;
-    writeTraffic(folder, traffic);
+    writeTraffic(folder, traffic, log);
     return { ...result, traffic };
   } catch (error) {
     // The native simulator repeats such a run under the same name. A live run cannot be repeated.

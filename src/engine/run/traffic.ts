@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ADAPTER_NAME } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { maskDocument, rememberHistorySecrets } from '../../history/output-masking.js';
 import { revisionOf } from '../../history/revisions.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
@@ -36,10 +37,14 @@ export function listWirePatterns({ faults, steps = [] }: Pick<Scenario, 'faults'
   return [...faults.flatMap(listFaultPatterns), ...awaited].filter(isWirePattern) as MessagePattern[];
 }
 
-/** Saves the traffic in a run's folder, if there was any. */
-export function writeTraffic(folder: string, traffic: CapturedTraffic): void {
+/** Saves the traffic in a run's folder, if there was any. A later process cannot mask a cookie in a path, so that is done here. */
+export function writeTraffic(folder: string, traffic: CapturedTraffic, history: History): void {
+  if (traffic.exchanges.length === 0) return;
+  rememberHistorySecrets(history);
   const path = join(folder, TRAFFIC_FILE);
-  if (traffic.exchanges.length > 0) withErrorPath(path, () => writeFileSync(path, serializeTraffic(traffic)));
+  // A weak password may equal the name of a member.
+  const exchanges = traffic.exchanges.map((one) => ({ ...maskDocument(one), from: one.from, to: one.to }));
+  withErrorPath(path, () => writeFileSync(path, serializeTraffic({ ...traffic, exchanges })));
 }
 
 /** Between the requests of trials, the adapter dumps and restores the stores. That traffic has whole rows, and explains nothing. */

@@ -1,4 +1,4 @@
-import { maskSecrets } from '../../support/redact.js';
+import { maskReportText } from '../../history/output-masking.js';
 import { escapeTerminalData } from '../escape.js';
 import type { Report } from '../report.js';
 import { toTableRow } from './tables.js';
@@ -16,7 +16,7 @@ function renderAnnotation(report: Report): string {
   const { name, verdict, sentence, line } = toTableRow(report);
   const location =
     report.file === undefined ? '' : `file=${escapeProperty(report.file)},${line === '' ? '' : `line=${line},`}`;
-  const message = sentence === '' ? maskSecrets(report.because) : sentence;
+  const message = sentence === '' ? maskReportText(report.because) : sentence;
   return `::${verdict === 'unknown' ? 'warning' : 'error'} ${location}title=${escapeProperty(name)}::${escapeData(`${verdict}: ${message}`)}`;
 }
 

@@ -1,4 +1,4 @@
-import { maskSecrets } from '../../support/redact.js';
+import { maskReportText } from '../../history/output-masking.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { type Report, reportTitle } from '../report.js';
@@ -25,10 +25,10 @@ export function toTableRow(report: Report): TableRow {
   if (kind === 'fail' && first !== undefined)
     sentence = `${first.violation.summary}${more > 0 ? ` (and ${more} more)` : ''}`;
   return {
-    name: maskSecrets(reportTitle(report)),
+    name: maskReportText(reportTitle(report)),
     verdict: kind,
     rule: first === undefined ? '' : `${first.checker}/${first.violation.rule}`,
-    sentence: maskSecrets(sentence),
+    sentence: maskReportText(sentence),
     line: report.line === undefined ? '' : String(report.line),
   };
 }
@@ -40,7 +40,7 @@ export function renderCsv(reports: readonly Report[], skipped: readonly SkippedS
   const columns = [...COLUMNS, ...Object.keys(reports[0]?.metrics ?? {})];
   const records: Record<string, string>[] = [
     ...reports.map((report) => ({ ...report.metrics, ...toTableRow(report) })),
-    ...skipped.map(({ name, why }) => ({ name: maskSecrets(name), verdict: 'skipped', sentence: why })),
+    ...skipped.map(({ name, why }) => ({ name: maskReportText(name), verdict: 'skipped', sentence: why })),
   ];
   const rows = records.map((row) => columns.map((column) => csvCell(row[column] ?? '')).join(','));
   return `${[columns.join(','), ...rows].join('\r\n')}\r\n`;

@@ -1,9 +1,9 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
-import { maskFieldValue } from '../../history/traffic/masking.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
+import { shownBodyOf } from '../shown-body.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
 import { describeStallEvent } from '../terminal/event-line.js';
 import { labelFault, labelOperatorStep } from './fault-label.js';
@@ -111,16 +111,16 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   const cause = history.ref[row]!;
   const why =
     history.why(row) === '' ? '' : ` (${v === 'run' ? describeExitCause(history.why(row)) : history.why(row)})`;
-  const withFields = (name: string) => joinFields(name, history.body(row), { ...focus, noise: undefined });
+  const withFields = (name: string) => joinFields(name, shownBodyOf(history, row), { ...focus, noise: undefined });
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
-  if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
+  if (v === 'run' && k === 'stall') return describeStallEvent(shownBodyOf(history, row));
   if (v === 'run' && k === 'lost-reply') return describeLostReply(readLostReply(history, row));
   if (v === 'run' && k === 'operator') return labelOperatorStep(history, row);
   if (v === 'run' && k === 'trial') return 'the state is read';
   if (v === 'run' && k === 'output') return 'the program ends its output';
   if (v === 'run' && k === 'member-event') {
-    const { member, event, captured } = history.body(row);
+    const { member, event, captured } = shownBodyOf(history, row);
     const { kind, ...fields } = Object(event);
     if (captured === true)
       return joinFields(
@@ -131,36 +131,40 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
     if (typeof member === 'string' && typeof kind === 'string')
       return joinFields(`${member} reports ${kind}`, fields, focus);
   }
-  if (v === 'run' && (k === 'member-exit' || k === 'member-restart') && typeof history.body(row).member === 'string')
-    return `${history.body(row).member} exits${why}`;
+  if (
+    v === 'run' &&
+    (k === 'member-exit' || k === 'member-restart') &&
+    typeof shownBodyOf(history, row).member === 'string'
+  )
+    return `${shownBodyOf(history, row).member} exits${why}`;
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   // A member may not know that it has been replaced.
   if (v === 'node' && k === 'resign' && history.kinds.some((kind) => kind.k === 'member-ready'))
     return 'is no longer taken for the leader';
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');
-  if (v === 'disk' && k === 'truncate') return labelTruncation(history.body(row));
+  if (v === 'disk' && k === 'truncate') return labelTruncation(shownBodyOf(history, row));
   if (v === 'disk') return withFields(`disk ${k}`);
   if (v === 'relay' && k === 'send') {
     const type = history.types[history.type[row]!] ?? 'message';
     // A reply without content is identified by its request.
-    const isBare = cause >= 0 && listFields(history.body(row), NO_FOCUS).length === 0;
+    const isBare = cause >= 0 && listFields(shownBodyOf(history, row), NO_FOCUS).length === 0;
     const request = isBare
-      ? joinFields(history.types[history.type[cause]!] ?? 'message', history.body(cause), NO_FOCUS)
+      ? joinFields(history.types[history.type[cause]!] ?? 'message', shownBodyOf(history, cause), NO_FOCUS)
       : '';
     const sender = history.processes[history.process[row]!];
     const receiver = history.processes.find(
       ({ participant }) => participant === history.participants[history.to[row]!],
     );
     const isInternal = sender?.role === 'node' && receiver?.role === 'node';
-    return `${joinFields(type, history.body(row), isInternal ? focus : { ...focus, noise: undefined })}${isBare ? ` (answers ${request})` : ''}`;
+    return `${joinFields(type, shownBodyOf(history, row), isInternal ? focus : { ...focus, noise: undefined })}${isBare ? ` (answers ${request})` : ''}`;
   }
   if (v === 'relay' && k === 'garbled') return `malformed message${why}`;
   if (v === 'relay' && cause >= 0) return buildLabel(history, cause, focus);
   if (v === 'node' && k === 'recv' && cause >= 0) return `consumes ${buildLabel(history, cause, focus)}`;
   if (v !== 'client') return `${withFields(k)}${why}`;
-  const call = history.body(k === 'invoke' || cause < 0 ? row : cause);
-  return `${labelOperation(k, call, history.body(row), { ...focus, noise: undefined })}${why}`;
+  const call = shownBodyOf(history, k === 'invoke' || cause < 0 ? row : cause);
+  return `${labelOperation(k, call, shownBodyOf(history, row), { ...focus, noise: undefined })}${why}`;
 }
 
 function labelTruncation({ file, at, bytes }: Record<string, unknown>): string {
@@ -240,7 +244,7 @@ function isOnlyField(body: Record<string, unknown>, name: string): boolean {
 }
 
 function formatField(name: string, body: Record<string, unknown>, focus: Focus, depth: number): string[] {
-  const value = maskFieldValue(name, body[name]);
+  const value = body[name];
   if (name === WHOLE_RESULT) return formatField('value', { value }, focus, depth);
   if (name === 'phase' && (value === 'entry' || body.number !== undefined)) return [];
   if (name === 'result' && value === 'read') return [];
@@ -280,9 +284,7 @@ function formatValue(value: unknown, focus = NO_FOCUS, depth = 0): string {
   const format = (element: unknown) => formatValue(element, focus, depth + 1);
   if (Array.isArray(value)) return `[${shortenList(value, focus).map(format).join(' ')}]`;
   const entries = Object.entries(value);
-  const shown = entries
-    .slice(0, MAX_VALUE_LENGTH / 2)
-    .map(([key, element]) => `${key}:${format(maskFieldValue(key, element))}`);
+  const shown = entries.slice(0, MAX_VALUE_LENGTH / 2).map(([key, element]) => `${key}:${format(element)}`);
   return `{${shown.join(' ')}${entries.length > shown.length ? ' …' : ''}}`;
 }
 

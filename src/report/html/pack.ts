@@ -3,7 +3,7 @@ import { computeConsumption } from '../../history/consumption.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { listServers } from '../../history/member-lists.js';
-import { listSecrets, maskDocument, maskSecrets } from '../../support/redact.js';
+import { maskData, maskDocument, maskReportText } from '../../history/output-masking.js';
 import { hasRealTimes } from '../event-times.js';
 import type { NodeLog } from '../node-log.js';
 import { shownBodyOf, shownBodyTextOf } from '../shown-body.js';
@@ -64,7 +64,7 @@ export function packHistory(
     length,
     kinds: history.kinds,
     processes: history.processes,
-    types: history.types.map(maskSecrets),
+    types: history.types.map(maskReportText),
     participants: history.participants,
     nodes: listServers(history.header),
     witness: toPositions([...witness]),
@@ -115,19 +115,11 @@ function serializeBodies(history: History, rows: ArrayLike<number>, from: number
   const bodies: string[] = [];
   for (let i = from; i < Math.min(from + EVENTS_PER_BLOCK, rows.length); i++) {
     const why = history.why(rows[i]!);
-    bodies.push(bodyAsJson(history, rows[i]!) + (why === '' ? '' : `${REASON_SEPARATOR}${JSON.stringify(why)}`));
+    bodies.push(
+      bodyAsJson(history, rows[i]!) + (why === '' ? '' : `${REASON_SEPARATOR}${JSON.stringify(maskData(why))}`),
+    );
   }
-  const text = bodies.join(EVENT_SEPARATOR);
-  return listSecrets().length === 0 ? text : text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g, maskJsonString);
-}
-
-/** The script reads fields by their names, so a name that is one word stays. */
-function maskJsonString(token: string, colon = ''): string {
-  if (colon !== '' && /^"[a-z_]{1,12}"/i.test(token)) return token;
-  const literal = token.slice(0, token.length - colon.length);
-  const text = literal.includes('\\') ? JSON.parse(literal) : literal.slice(1, -1);
-  const masked = maskSecrets(text);
-  return masked === text ? token : JSON.stringify(masked) + colon;
+  return bodies.join(EVENT_SEPARATOR);
 }
 
 /** The text of an imported event is its entry in the log, which may be EDN and has the log's own fields. */

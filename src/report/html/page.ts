@@ -3,6 +3,7 @@ import { sortByOccurrence } from '../../../checkers/core/violation-order.js';
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { listAllMembers } from '../../history/member-lists.js';
+import { rememberHistorySecrets } from '../../history/output-masking.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { traitsOf } from '../../history/traits.js';
 import { escapeXml } from '../escape.js';
@@ -53,6 +54,7 @@ export function renderHtmlReport(
   summary = '',
   traffic?: CapturedTraffic,
 ): string {
+  rememberHistorySecrets(history);
   const title = reportTitle(report);
   const all = numberViolations(report.checks).filter(
     ({ number }) => violationNumber === undefined || number === violationNumber,

@@ -10,11 +10,11 @@ import {
 import type { SeedBatchResult } from '../../../engine/explore/try-seeds.js';
 import { validateSeedBatch } from '../../../engine/explore/validate-batch.js';
 import { describeSchemaError } from '../../../history/io/schema-error.js';
+import { maskDocument } from '../../../history/output-masking.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { VERSION } from '../../../support/package-root.js';
 import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
-import { maskDocument } from '../../../support/redact.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
 import { ensureFileWritable } from '../../reports/output-paths.js';
 import type { HostChoice } from '../../run/host-choice.js';

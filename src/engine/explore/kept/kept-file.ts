@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
+import { maskReportText } from '../../../history/output-masking.js';
 import { WORKLOAD_REVISION } from '../../../history/revisions.js';
 import { withErrorPath } from '../../../support/error-path.js';
-import { maskSecrets } from '../../../support/redact.js';
 import { relativizeCommandPaths } from '../../run/command-paths.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { isSystemCommand, systemReference } from '../../run/open-system.js';
@@ -29,7 +29,7 @@ export function writeKeptFailure(
     revision: failing.workloadRevision ?? WORKLOAD_REVISION,
     nodes: nodesToDocument(portableNodesOf(failing, folder), failing.definition),
     expect: 'pass',
-    kept: { ...kept, rule: maskSecrets(kept.rule) },
+    kept: { ...kept, rule: maskReportText(kept.rule) },
     digest: undefined,
   };
   const text = formatScenarioYaml(document, [

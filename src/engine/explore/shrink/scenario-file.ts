@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
+import { maskReportText } from '../../../history/output-masking.js';
 import { withErrorPath } from '../../../support/error-path.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { maskSecrets } from '../../../support/redact.js';
 import { slugify } from '../../../support/slug.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
 import { openScenario } from '../../run/open-scenario.js';
@@ -151,7 +151,7 @@ const MAX_SLUG_LENGTH = 60;
 export function slugOfFinding(id: string): string {
   return id === ruleOfFinding(id) && id.length <= MAX_SLUG_LENGTH
     ? slug(id)
-    : `${slug(maskSecrets(id))}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
+    : `${slug(maskReportText(id))}-${createHash('sha256').update(id).digest('hex').slice(0, 6)}`;
 }
 
 const slug = (text: string) => slugify(text, MAX_SLUG_LENGTH);
@@ -159,7 +159,7 @@ const slug = (text: string) => slugify(text, MAX_SLUG_LENGTH);
 /** Masks text, and wraps it into lines of at most 110 characters. */
 export function wrapComment(text: string): string[] {
   const lines: string[] = [];
-  for (const word of maskSecrets(text).replaceAll('→', '->').split(/\s+/)) {
+  for (const word of maskReportText(text).replaceAll('→', '->').split(/\s+/)) {
     const last = lines[lines.length - 1];
     if (last === undefined || last.length + word.length > 109) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;

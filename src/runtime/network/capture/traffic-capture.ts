@@ -1,7 +1,7 @@
 import { type Conversation, createConversation } from '../../../history/traffic/conversation.js';
 import { formatByteCount } from '../../../history/traffic/decoder.js';
 import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
-import { clipWireText } from '../../../history/traffic/masking.js';
+import { clipWireText, rememberSecret } from '../../../history/traffic/masking.js';
 import type { NetworkTap, TappedPacket } from '../streams/tap.js';
 import { createPacketStore } from './packet-store.js';
 
@@ -81,6 +81,9 @@ interface TrackedEnd {
   lateArrivals: { size: number; time: number }[];
 }
 
+/** A history lacks the bodies that were sent, so their secrets are remembered here. */
+const clip = (text: string, limit: number) => clipWireText(text, limit, rememberSecret);
+
 function createConnectionTracker(onExchange: (exchange: TrafficExchange) => void) {
   const connections = new Map<number, TrackedConnection>();
   const datagrams = new WeakMap<object, TrafficExchange>();
@@ -91,7 +94,7 @@ function createConnectionTracker(onExchange: (exchange: TrafficExchange) => void
     const createEnd = (): TrackedEnd => ({ hasClosed: false, hasFinArrived: false, lateArrivals: [] });
     const request = `connect to port ${port}`;
     connections.set(connection, {
-      conversation: createConversation({ connection, client: from, server: to, clip: clipWireText, onExchange }),
+      conversation: createConversation({ connection, client: from, server: to, clip, onExchange }),
       attempt: { protocol: 'tcp', connection, from, to, start: time, request, outcome: 'error', role: 'housekeeping' },
       ends: [createEnd(), createEnd()],
     });
