@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { globSync } from 'tinyglobby';
 import { run } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { startCliProcess } from '../../support/cli/cli-process.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
+import { unpackPage } from '../../support/report/unpack-page.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
 const system = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/secrets/system.yaml');
@@ -41,10 +41,9 @@ async function execute(command: string, scenario: object, flags: string, variabl
 }
 
 function findLeaks({ folder, out, err }: Awaited<ReturnType<typeof execute>>): string[] {
-  const unpack = (data: string) => gunzipSync(Buffer.from(data, 'base64')).toString();
   const files = globSync('**', { cwd: folder, ignore: ['**/history.jsonl', '*.pcapng'] }).map((file) => [
     file,
-    readFileSync(join(folder, file), 'utf8').replace(/(?<=>)H4sI[^<]+/g, unpack),
+    unpackPage(readFileSync(join(folder, file), 'utf8')),
   ]);
   return [['stdout', out], ['stderr', err], ...files].flatMap(([name, text]) =>
     (text!.match(/made-up.{0,40}/g) ?? []).slice(0, 3).map((leak) => `${name}: ${leak}`),
@@ -98,6 +97,21 @@ describe.each([
     expect(result.err).toContain('*** exits');
     expect(result.err).toContain('holds a secret from PAY_TOKEN');
   });
+});
+
+testNatively('no report has the password, token or cookie of a login', async () => {
+  const scenario = {
+    system: join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/page-secrets/system.yaml'),
+    steps: ['login', 'list'].map((operation) => ({ client: 'c1', do: operation })),
+  };
+  const result = await execute('run', scenario, '--sim --verbose', {});
+  const [{ history }] = JSON.parse(result.out).runs;
+  const shown = await startCliProcess(['show', history, '--traffic', '--verbose']).ended;
+  expect(shown.out).toContain('GET /orders/***/***');
+  expect(unpackPage(readFileSync(join(result.folder, 'a.html'), 'utf8'))).toContain('{"token":"***"}');
+  // The server's log is saved before its secrets are known.
+  const leaks = findLeaks({ ...result, out: result.out + shown.out }).filter((leak) => !/\.member\.log:/.test(leak));
+  expect([result.code, leaks]).toEqual([1, []]);
 });
 
 testNatively('the library masks a variable that a test has set', async () => {
