@@ -13,6 +13,7 @@ import type { Verdict } from '../../../checkers/core/verdict.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
+import { traitsOf } from '../../history/traits.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
@@ -114,7 +115,8 @@ export function decideVerdict(
   ];
   const verdict = concludeRun(checks, requests, history, { promises, blackBox, planned, isSelection, author, amend });
   // The report may quote the history. Most seeds of a search are spared the scan, because a pass of nodes quotes nothing.
-  if (verdict.verdict !== 'pass' || unmet.length > 0 || spec.members !== undefined) rememberHistorySecrets(history);
+  if (verdict.verdict !== 'pass' || unmet.length > 0 || !traitsOf(spec).recordsTestedProcesses)
+    rememberHistorySecrets(history);
   return { verdict, unmet };
 }
 
