@@ -22,7 +22,7 @@ describe.each(['simulated', 'real time'] as const)('%s', (host) => {
 
   testWith(WALLET)('a hold alone shows a lost update, with its statements', async () => {
     const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', first: 'pay held at SET total' };
-    expect(await runOnWallet('lost-update', { trials, limits: { patience: '1s' } })).toEqual([
+    expect(await runOnWallet('split-update', { trials, limits: { patience: '1s' } })).toEqual([
       1,
       expect.stringMatching(/^FAIL.*\(pay held at SET total\).*is 5 instead of 10.*GET total/),
     ]);

@@ -72,12 +72,16 @@ export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
 }
 
+export function isAdapterRequest({ from, role }: TrafficExchange): boolean {
+  return from === ADAPTER_NAME && role !== 'housekeeping';
+}
+
 /**
  * Returns whether the adapter certainly never had two requests on the wire. Undecoded traffic may be multiplexed, and an adapter
  * that queries a database itself can interleave two operations on one connection, so neither shows that.
  */
 export function wereSentInTurn(exchanges: readonly TrafficExchange[]): boolean {
-  const own = exchanges.filter(({ from, role }) => from === ADAPTER_NAME && role !== 'housekeeping');
+  const own = exchanges.filter(isAdapterRequest);
   if (own.length < 2) return false;
   if (own.some(({ message, protocol }) => message === undefined || serverKindOf(protocol) === 'database')) return false;
   return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));

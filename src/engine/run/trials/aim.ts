@@ -70,7 +70,7 @@ export function planCrashOf(member: string): Omit<PlannedFault, 'number'> {
 
 /** Returns an ordinary fault of a step, which hits this message if it begins before the message goes on. */
 export function planFaultAt(
-  { kind, victim = 'from', limit = 0 }: AimedFault,
+  { kind, victim = 'from', limit = 0 }: Omit<AimedFault, 'matches'>,
   { exchange, isReply }: WireMessage,
 ): Omit<PlannedFault, 'number'> {
   const { from, to, message = '' } = exchange;

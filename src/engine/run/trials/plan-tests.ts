@@ -22,6 +22,8 @@ export interface TrialPlan {
   /** A second request is sent when the fault hits, or else `offset` ns after the first. */
   requests: OperationStep[];
   offset?: number;
+  /** Keeps the first request from reaching the service before the adapter has sent the second. */
+  awaitsSecond?: boolean;
   fault?: AimedFault;
   /** Whether the fault hits work that goes on after the reply. */
   isInBackground?: boolean;

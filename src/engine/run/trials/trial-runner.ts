@@ -6,7 +6,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { wereSentInTurn } from '../steps/conflicts.js';
+import { isAdapterRequest, wereSentInTurn } from '../steps/conflicts.js';
 import { type AimedFault, planCrashOf, planFaultAt } from './aim.js';
 import { EARLY_REDELIVERY, type TrialPace } from './pace.js';
 import type { LoneTrace, TrialPlan } from './plan-tests.js';
@@ -30,6 +30,8 @@ const PAUSE_AFTER_RESET = 20e6;
 /** A hurried trial takes a delivery for abandoned this long after its usual work would be done. */
 const ABANDONED_AFTER = 1e9;
 const HURRY_INTERVAL = 200e6;
+/** Long enough for a busy machine, and too short to make a client time out. */
+const MAX_WAIT_FOR_SECOND_REQUEST = 400e6;
 /** Idle traffic from before a trial shows when the next poll is due. */
 const MAX_EARLIER_EXCHANGES = 500;
 
@@ -144,13 +146,32 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     return { ...trial, requests: [] };
   }
 
-  function* runAtOnce({ requests: [a, b], offset = 0 }: TrialPlan): TrialTask<PerformedTrial> {
+  /** Holds the adapter's first request on the wire until it sends another. */
+  function holdUntilSecondRequest(): void {
+    const isRequest = ({ isReply, exchange }: WireMessage) => !isReply && isAdapterRequest(exchange);
+    onMessage = (first) => {
+      if (!isRequest(first)) return;
+      const number = ++faultCount;
+      context.addFault({ number, ...planFaultAt({ kind: 'hold', limit: MAX_WAIT_FOR_SECOND_REQUEST }, first) });
+      context.toggleFault('begin', number);
+      onMessage = (second) => {
+        if (!isRequest(second)) return;
+        onMessage = undefined;
+        context.schedule(now(), () => context.toggleFault('end', number));
+      };
+    };
+  }
+
+  function* runAtOnce({ requests: [a, b], offset = 0, awaitsSecond }: TrialPlan): TrialTask<PerformedTrial> {
     const trial = yield* begin();
+    if (awaitsSecond) holdUntilSecondRequest();
     const first = send(a);
     // Even the shortest real timer gives the first request a lead.
     if (offset > 0 || !pace.isRealTime) yield* sleep(offset);
     const second = send(b);
-    return { ...trial, requests: [yield* first, yield* second], problem: yield* settle() };
+    const requests = [yield* first, yield* second];
+    onMessage = undefined;
+    return { ...trial, requests, problem: yield* settle() };
   }
 
   function* runWithFault(

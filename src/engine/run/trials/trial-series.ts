@@ -18,9 +18,6 @@ import type { TrialRunner } from './trial-runner.js';
  * It applies the checker's own rule as it goes, but only to decide what to run next.
  */
 
-/** On a busy machine, a fast service may answer one request before the adapter has sent the other. */
-const MAX_ATTEMPTS_TO_OVERLAP = 20;
-
 /** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
 export function* runSeries(run: RunContext, runner: TrialRunner, options: SeriesOptions): TrialTask<boolean> {
   const { races, breaks, reads, first } = run.scenario.trials!;
@@ -74,10 +71,11 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
         }
   }
 
-  function* repeatUntilOverlap(test: TrialTest, plan: TrialPlan): TrialTask {
-    const subject = subjectOf(plan.requests);
-    for (let attempt = 0; attempt < MAX_ATTEMPTS_TO_OVERLAP && !raced.has(subject) && !isOver(subject); attempt++)
-      yield* runTrial(test, plan);
+  /** A fast service may have answered one request while the other still opened its connection, or waited for a CPU. */
+  function* forceOverlap(test: TrialTest, requests: OperationStep[]): TrialTask {
+    const subject = subjectOf(requests);
+    for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !raced.has(subject) && !isOver(subject); attempt++)
+      yield* runTrial(test, { requests, awaitsSecond: true });
   }
 
   /** Serial runs do not distinguish members. If one lacks the login of `given`, they would agree with a race that never happened. */
@@ -104,7 +102,7 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
     const tests = planRace(study(a), study(b), run.scenario, omit);
     yield* runTests({ list: 'races', index }, tests);
-    yield* repeatUntilOverlap({ list: 'races', index, name: tests[0].name }, tests[0].plans[0]);
+    yield* forceOverlap({ list: 'races', index, name: tests[0].name }, pair);
   }
   for (const step of breaks.filter(hasEffect)) {
     const studied = study(step);

@@ -6,11 +6,14 @@ const { MODE, PORT, REDIS_URL } = process.env;
 const connect = (options) => new (require('ioredis'))(REDIS_URL, { autoResendUnfulfilledCommands: false, ...options });
 const login = MODE === 'wrong-password' ? { username: 'app', password: 'wrong' } : {};
 const redis = REDIS_URL && connect({ ...login, maxRetriesPerRequest: 0 }).on('error', () => {});
+const writer = MODE === 'split-update' && connect();
 let total = 0;
 
 const modes = {
   atomic: () => redis.incrby('total', 5),
   'lost-update': async () => redis.set('total', Number(await redis.get('total')) + 5),
+  // A held write does not block the reads, which have their own connection.
+  'split-update': async () => writer.set('total', Number(await redis.get('total')) + 5),
   'two-writes': () => modes.atomic().then(() => redis.incr('receipts')),
   retries: () => modes.atomic().catch(() => sleep(300).then(modes.retries)),
   // This is correct, but restoring the store does not reset it.
