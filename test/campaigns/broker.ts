@@ -16,6 +16,7 @@ const MIGRATING = ' with migration on nats-server';
 export const brokerCampaign: Campaign = {
   description: `nine-process paxos-bank and shard-bank pass ${SECONDS} s of SIGKILLs and partitions on a broker, also while accounts migrate`,
   seeds: 1,
+  sampleSize: 1,
   cases: () => ['paxos-bank', 'shard-bank', `paxos-bank${MIGRATING}`],
   runSeed: (name) => (seed) => inTempDir((out) => run(name, seed, out)),
   findProblems(name, tally) {

@@ -14,7 +14,6 @@ const WITNESSES = join(FINDING_FOLDER, 'witnesses');
 export const bugWitnessesCampaign: Campaign = {
   description: 'each witness in bench/finding fails with its bug and passes without it',
   seeds: 1,
-  isSampled: true,
   sampleSize: 3,
   cases: () =>
     readdirSync(WITNESSES).flatMap((protocol) =>

@@ -10,9 +10,7 @@ export interface Campaign {
   seedsFor?(name: string, seeds: number): number;
   /** The minimum number of seeds per case, however small `--percent` is. */
   minSeeds?: number;
-  /** True if cases are slow, so that `--percent` also runs only a sample of them. */
-  isSampled?: true;
-  /** The number of cases in that sample, if it is not the usual one. */
+  /** If cases are slow, the most that `--percent` runs. The first seed chooses them. */
   sampleSize?: number;
   /** Returns the names of the cases. */
   cases(): string[];

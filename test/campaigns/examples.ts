@@ -20,6 +20,7 @@ const SEEDS_WITHOUT = 3;
 export const examplesCampaign: Campaign = {
   description: 'the Python and JavaScript examples pass every required reference scenario in simulation',
   seeds: SEEDS_WITH_RANDOM_FAULTS,
+  sampleSize: 12,
   seedsFor(name, seeds) {
     const hasRandomFaults = JSON.stringify(scenarioOf(name).source).includes('"random":');
     return hasRandomFaults ? seeds : Math.ceil((seeds * SEEDS_WITHOUT) / SEEDS_WITH_RANDOM_FAULTS);

@@ -23,6 +23,7 @@ export const generatedCampaign: Campaign = {
   description: 'every reference implementation, and each correct node in bench/finding, passes generated scenarios',
   seeds: 2000,
   minSeeds: 10,
+  sampleSize: 4,
   cases: () => [
     ...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined),
     ...INDEPENDENT_NODES.keys(),

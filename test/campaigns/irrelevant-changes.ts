@@ -13,6 +13,7 @@ import { requireAllPass } from './require-all-pass.js';
 export const irrelevantChangesCampaign: Campaign = {
   description: 'irrelevant changes keep the verdict of nodes and members, and all entry points agree on it',
   seeds: 50,
+  sampleSize: 1,
   cases: () => Object.keys({ ...NODE_SUBJECTS, ...MEMBER_SUBJECTS }),
   runSeed(name) {
     const change = combineChanges(name in NODE_SUBJECTS ? 'simulatedNodes' : 'simulatedMembers');
@@ -24,6 +25,7 @@ export const irrelevantChangesCampaign: Campaign = {
 export const changedMutantsCampaign: Campaign = {
   description: 'every mutant is still caught after each irrelevant change to its scenario',
   seeds: 3,
+  sampleSize: 4,
   cases: allMutantNames,
   runSeed: (name) => async (seed) => {
     const changes = Object.values(listIrrelevantChanges('simulatedNodes'));

@@ -35,7 +35,6 @@ const UNRELATED_EDITS = {
 export const keptFailuresCampaign: Campaign = {
   description: 'a kept failure still fails after an unrelated edit of its node, and passes once the bug is fixed',
   seeds: 1,
-  isSampled: true,
   sampleSize: 1,
   cases: () => BUGS,
   async runRange(name, seed) {

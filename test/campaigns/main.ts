@@ -7,9 +7,6 @@ import { CAMPAIGNS } from './registry.js';
 import { currentCommit, writeResults } from './results.js';
 import { analyzeCampaignCases, runCampaignSeeds } from './run-parallel.js';
 
-/** The number of cases that a campaign with `isSampled` runs under `--percent`. */
-const SAMPLED_CASES = 12;
-
 /**
  * `npm run campaign -- NAME` runs a campaign, starting at a random seed. It writes the seeds, counts, violated rules and
  * commit to bench/results/NAME.json. Exits with 0 if the campaign found no problems, and with 1 otherwise.
@@ -47,8 +44,8 @@ async function run(given: string, options: Options): Promise<void> {
   const isPartial = (options.percent ?? 100) < 100;
   const all = campaign.cases().filter((name) => name.includes(options.only ?? ''));
   if (all.length === 0) program.error(`campaign ${name} has no case whose name contains "${options.only}"`);
-  const step = isPartial && campaign.isSampled ? Math.ceil(all.length / (campaign.sampleSize ?? SAMPLED_CASES)) : 1;
-  const cases = all.filter((_, i) => i % step === 0);
+  const step = isPartial ? Math.ceil(all.length / (campaign.sampleSize ?? all.length)) : 1;
+  const cases = all.filter((_, i) => (i + 1) % step === firstSeed % step);
   const planned = cases.reduce((sum, one) => sum + (campaign.seedsFor?.(one, seeds) ?? seeds), 0);
   process.stderr.write(
     `${name}: ${campaign.description}\n${cases.length} cases, up to ${seeds} seeds each, starting at seed ${firstSeed}\n`,

@@ -13,7 +13,7 @@ export const mutantSearchCampaign: Campaign = {
   seeds: 1_000,
   // Enough seeds to run each of a system's scenarios at least once.
   minSeeds: 80,
-  isSampled: true,
+  sampleSize: 6,
   cases: allMutantNames,
   scenario(name) {
     const scenarios = referenceScenariosFor(name).map((scenario) => withMutantNodes(scenario, name));

@@ -7,7 +7,6 @@ export const saboteursCampaign: Campaign = {
   description: 'the search of every system passes its correct node and fails each saboteur, at three time scales',
   seeds: 50,
   minSeeds: 8,
-  isSampled: true,
   // CI gets its part of the matrix from test/contracts/saboteurs/search.test.ts.
   sampleSize: 1,
   seedsFor: (name, seeds) => (CELLS.get(name)!.mustPass ? seeds : SEEDS_TO_FAIL),

@@ -16,6 +16,7 @@ export const scenariosCampaign: Campaign = {
   description: 'every reference scenario passes on any seed, and two runs of a seed produce identical histories',
   seeds: 100,
   minSeeds: 2,
+  sampleSize: 30,
   cases: () =>
     Object.keys(BANK_SYSTEMS).flatMap((system) =>
       readdirSync(join(FOLDER, system))

@@ -25,6 +25,7 @@ const sources = new Map<string, Promise<ScenarioSource>>();
 export const simulatedServersCampaign: Campaign = {
   description: 'simulated databases pass generated scenarios, and every run repeats exactly',
   seeds: 50,
+  sampleSize: 1,
   cases: () => Object.keys(CORRECT_USES),
   runSeed: (name) => async (seed) => {
     const scenario = scenarioOfSeed(await getOrCreate(sources, name, () => planSource(name)), seed);

@@ -18,6 +18,7 @@ import { type PlantedBugCase, readPlantedBugCases } from './tables.js';
 export const plantedBugsCampaign: Campaign = {
   description: 'each bug planted in a Python example fails its scenario of conform, and the correct example passes it',
   seeds: 3,
+  sampleSize: 5,
   cases: () => [...readPlantedBugCases().keys()],
   runSeed: (name) => (seed) => inTempDir((out) => run(readPlantedBugCases().get(name)!, seed, out)),
   findProblems(name, tally) {
@@ -33,7 +34,7 @@ export const simulatedPlantedBugsCampaign: Campaign = {
   // The time limit decides how far a failure is shrunk.
   seeds: 5,
   minSeeds: 5,
-  isSampled: true,
+  sampleSize: 4,
   cases: plantedBugsCampaign.cases,
   scenario: (name) => (seed) => scenarioOf(readPlantedBugCases().get(name)!, seed),
   findProblems(name, tally) {

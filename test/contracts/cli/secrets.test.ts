@@ -40,7 +40,7 @@ function saveRun(name: string, later: object): string {
   const client = { v: 'client', node: 'c1' };
   const events = [
     ...Array.from(history.kind, (kind, row) => ({
-      node: history.participants[history.processes[history.process[row]]?.participant],
+      node: history.processes[history.process[row]]?.participant,
       ...history.kinds[kind],
       body: history.body(row),
     })),
