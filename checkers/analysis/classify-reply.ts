@@ -5,7 +5,7 @@ import {
   isFinalAnswerCode,
   isOwnErrorCode,
 } from '../../src/history/error-codes.js';
-import { findErrorRow, hasDefaultRedirect, statusOfReply } from '../../src/history/error-table.js';
+import { findErrorRow, listDefaultRedirects, statusOfReply } from '../../src/history/error-table.js';
 import { THROWN, TIMED_OUT } from '../../src/history/event.js';
 import type { Header, SystemSpec } from '../../src/history/header.js';
 import { traitsOf } from '../../src/history/traits.js';
@@ -45,7 +45,7 @@ export function classifyReply(
   const plain = classifyByNumbers(reply, status);
   if (plain === ACKNOWLEDGED) return plain;
   const row = findErrorRow(spec, operation, reply);
-  if (row === undefined) return hasDefaultRedirect(reply) ? { ...plain, class: 'redirected' } : plain;
+  if (row === undefined) return listDefaultRedirects(reply).length > 0 ? { ...plain, class: 'redirected' } : plain;
   if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
   if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
   return { ...plain, class: row === 'redirect' ? 'redirected' : row, isDeclared: true };
@@ -71,8 +71,8 @@ function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyCla
     return { class: 'unknown', cause: 'timeout' };
   // An adapter's exception has a definite code too, if the request is a read or was never sent.
   const isRefusal = isDefiniteError(code) && reply[THROWN] === undefined;
-  if (status >= 300)
-    return isRefusal && status >= 500 ? { ...classifyStatus(status), class: 'refused' } : classifyStatus(status);
+  // An adapter that returns a definite error for a 500 knows more about it than the status says.
+  if (status >= 300 && !(isRefusal && status >= 500)) return classifyStatus(status);
   return isRefusal ? { class: 'refused', cause: 'unavailable' } : { class: 'unknown', cause: 'exception' };
 }
 

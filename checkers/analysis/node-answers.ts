@@ -1,3 +1,4 @@
+import { listDefaultRedirects } from '../../src/history/error-table.js';
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { isUpdateIn } from '../../src/history/updates.js';
@@ -74,8 +75,14 @@ export function interpretReply(history: History, operation: number): ReplyMeanin
   if (found.class === 'acknowledged' || (ending[operation] !== ENDED_OK && repliedOperationsOf(history).has(operation)))
     return 'answer';
   if (lapsedOperationsOf(history).has(operation)) return 'failure';
-  // An exception may contain a default phrase by accident, so the other nodes must show that its node is a follower.
-  if (found.class === 'redirected' && mayShowLapse(history, operation) && !areRedirectsUsual(history)) return 'refusal';
+  // An exception may name a variable such as `notLeader`, so the other nodes must then show that its node is a follower.
+  if (
+    found.class === 'redirected' &&
+    mayShowLapse(history, operation) &&
+    listDefaultRedirects(found.reply!).every((match) => /^\w+$/.test(match)) &&
+    !areRedirectsUsual(history)
+  )
+    return 'refusal';
   // No data can stand in the way of a new ID.
   if (
     args(operation).do === 'generate' &&

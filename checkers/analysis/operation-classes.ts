@@ -30,10 +30,13 @@ export const operationClassesOf = oncePerHistory((history): readonly ClassifiedO
     const found = classifyReply(spec, String(args(i).do), reply);
     if (found === ACKNOWLEDGED)
       return operationEffectsOf(history)[i] === TOOK_EFFECT ? found : { class: 'refused', cause: 'data' };
-    const classified = { ...found, reply, code: statusOfReply(spec, reply) ?? reply.code };
+    const status = statusOfReply(spec, reply);
+    const classified = { ...found, reply, code: status ?? reply.code };
     // A single node has nowhere to send a client.
     const isDeadEnd = found.class === 'redirected' && !found.isDeclared && nodes.length === 1;
-    return isDeadEnd ? { ...classified, class: ended === ENDED_FAIL ? 'refused' : 'unknown' } : classified;
+    const isRefusal =
+      ended === ENDED_FAIL || (status === undefined ? ended === ENDED_OK : status >= 400 && status < 500);
+    return isDeadEnd ? { ...classified, class: isRefusal ? 'refused' : 'unknown' } : classified;
   });
 });
 

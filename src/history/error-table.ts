@@ -12,10 +12,24 @@ export type ErrorRow = (typeof DECLARED_CLASSES)[number] | Fields;
 /** In `errorClasses`: the rows at the top of the system file. */
 export const EVERY_OPERATION = '*';
 
-/** The default rows. No other words of a reply can change a verdict, unless the system file lists them. */
-const DEFAULT_REDIRECTS = ['not the leader', 'not leader', 'wrong shard'];
-/** This row must be a word of its own, because programs also have a `redirectTable` and call `response.redirect`. */
-const REDIRECT_WORD = /(?<!\.)redirect(ed|ing|ion|error|exception)?(?![a-z])/i;
+/**
+ * The default rows, which all mean `redirect`. No other words of a reply can change a verdict, unless the system file lists them.
+ * Users have put these into their errors because a manual advised it, so none may be removed. A space stands for any separator or none.
+ */
+const DEFAULT_REDIRECTS = [
+  'not (the |a |writable )?(leader|primary|master)',
+  'not (the )?owne[dr](?![a-z])',
+  'wrong (shard|group|leader)',
+  '(?<![a-z])is a (standby|follower|backup|replica)(?![a-z])',
+  'go to the (leader|primary|master)',
+  'leader is at(?![a-z])',
+  // The reply of a Redis cluster.
+  '(?<![a-z])moved \\d+ \\S+:\\d',
+  // A disk, a variable or an SQLite file that cannot be written is a defect, and not a role.
+  '(?<![a-z])read only(?! (file|property|attribute|database))',
+  // Programs also have a `redirectTable` and call `response.redirect`.
+  '(?<!\\.)redirect(ed|ing|ion|error|exception)?(?![a-z])',
+].map((row) => new RegExp(row.replaceAll(' ', '[\\s_-]*'), 'i'));
 
 export const isNumericKey = (key: string): boolean => /^\d+$/.test(key);
 
@@ -53,11 +67,9 @@ export function findErrorRow(
   return key === undefined ? undefined : table[String(key)];
 }
 
-export function hasDefaultRedirect(reply: Fields): boolean {
-  return (
-    DEFAULT_REDIRECTS.some((phrase) => containsText(reply, phrase)) ||
-    listMatchedTexts(reply).some((text) => REDIRECT_WORD.test(text))
-  );
+/** Returns the parts of a reply that match a default row. */
+export function listDefaultRedirects(reply: Fields): string[] {
+  return listMatchedTexts(reply).flatMap((text) => DEFAULT_REDIRECTS.flatMap((row) => row.exec(text)?.[0] ?? []));
 }
 
 /** Begins the error of a request whose attempts ended differently. A row that matches one of them says nothing about the others. */

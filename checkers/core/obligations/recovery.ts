@@ -1,10 +1,12 @@
 import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
+import { askedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { isSentElsewhere } from '../../analysis/node-answers.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
-import { lastingOutagesOf } from '../../analysis/recovery.js';
+import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
 import { formatErrorRow } from '../../diagnosis/error-rows.js';
 import { formatWait } from '../../diagnosis/gave-up.js';
@@ -54,6 +56,17 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
   return [obligation.open(why, { required, cause: 'starvation' })];
 }
 
+/** The clients of followers may finish last. That is no outage if the node that served after the last fault has not failed since. */
+function wasLeftToFollowers(history: History, { lastSuccess, attempts }: LastingOutage): boolean {
+  const { invoke } = clientOperationsOf(history);
+  const nodeOf = (i: number) => askedNodeOf(history, invoke[i]);
+  return (
+    lastSuccess !== undefined &&
+    invoke[lastSuccess] > faultImpactOf(history).lastEnd &&
+    attempts.every((i) => nodeOf(i) !== nodeOf(lastSuccess) && isSentElsewhere(history, i))
+  );
+}
+
 /** An outage violates `progress` only if the scenario says how long a recovery may take. */
 function requireLastingService(history: History): Obligation {
   const obligation = obligate('recovery', 'operations keep succeeding', operationSourceOf(history));
@@ -66,7 +79,7 @@ function requireLastingService(history: History): Obligation {
     // A system that stops working for no reason is no election, however fast its clients are.
     const needed = attempts.every((i) => ending[i] === ENDED_INFO) ? MIN_ATTEMPTS : MIN_FAILURES_IN_A_ROW;
     const isUnprovoked = faultImpactOf(history).lastEnd < 0 && !mayBeDeclined && attempts.length >= needed;
-    if (silentNode !== undefined || !(isNotable || isUnprovoked)) return [];
+    if (silentNode !== undefined || !(isNotable || isUnprovoked) || wasLeftToFollowers(history, outage)) return [];
     // After a success without faults, a run of failures may be chance: in some designs, only the leader serves requests.
     const isFromFault = since === faultImpactOf(history).lastEnd && !mayBeDeclined;
     if (!isFromFault && !isUnprovoked && !outlastsPatience && attempts.length < MIN_FAILURES_IN_A_ROW) return [];

@@ -43,7 +43,7 @@ const PHRASES = [
   'RangeError: Invalid array length',
   'AssertionError: balance is negative',
   'panic: runtime error: index out of range [3] with length 3',
-  "READONLY You can't write against a read only replica.",
+  'EROFS: read-only file system',
   '503 Service Unavailable',
   'certificate of n1 has expired',
   'key not found',
@@ -89,6 +89,9 @@ test.each<[Setup, string, string]>([
   [['followers', 3, 13], 'NOT_LEADER', 'pass'],
   [['n2 stops', 2, 11], 'redirecting to n1', 'pass'],
   [['followers', 2, 13], 'redirect to n1', 'pass'],
+  [['n2 never serves', 3, 13], 'this instance is read-only', 'pass'],
+  [['n2 stops', 2, 13], 'this instance is read-only', 'unknown'],
+  [['every second request', 2, 13], 'this instance is read-only', 'unknown'],
   [['n2 never serves', 2, 13], 'TypeError: redirectTable is undefined', 'unknown'],
   [['n2 never serves', 3, 13], 'notLeader is not defined', 'unknown'],
   [['n2 never serves', 3, 14], 'too many redirects', 'unknown'],
@@ -111,6 +114,23 @@ test.each<[Setup, string]>([
   const text = "item 7 can't be had: try {later}";
   const [, line] = /"(errors: .*?\})"/.exec((await run(setup, text)).because)!;
   expect((await run(setup, text, load(line))).verdict).toBe(verdict);
+});
+
+test.each([
+  ['n2', 'pass'],
+  ['n1', 'unknown'],
+])('n1 serves, and then only %s gets writes, which it redirects: %s', async (last, verdict) => {
+  const write = (at: string, value: number) => ({ client: `c${value}`, at, do: { write: { key: 0, value } } });
+  const read = { client: 'c0', at: 'n1', do: { read: { key: 0 } } };
+  const served = Array.from({ length: 15 }, (_, n) => [write('n1', n + 1), read]).flat();
+  const steps = [...served, ...Array.from({ length: 12 }, (_, n) => write(last, 20 + n))];
+  const result = await run(
+    [last === 'n2' ? 'followers' : 'all stop', 2, 13],
+    'read-only',
+    {},
+    { workload: undefined, steps },
+  );
+  expect(result.verdict).toBe(verdict);
 });
 
 test('a search is undecided if requests keep ending with an exception', () =>
