@@ -40,6 +40,8 @@ export interface Checker {
   acceptsFinalReads?(round: readonly RecordedOperation[], operations: readonly RecordedOperation[]): boolean;
   /** Present for a user's rules. Returns the completion rows of the final reads whose results an `eventually` rule examines. */
   findReadRows?(history: History): Set<number>;
+  /** Present for a user's rules. Whether one of them asserts on the results of these operations, which came with `status`. */
+  assertsOnRefusals?(history: History, operations: readonly number[], status: number): boolean;
 }
 
 /** A checker option: one of the strings in `enum`, or a boolean if `enum` is absent. */

@@ -53,7 +53,8 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
   if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields`, missing);
 
   const custom = checker as CustomChecker;
-  const { name, says, rules, needs, evidence, acceptsFinalReads, findReadRows, mayAssumeEvents = true } = custom;
+  const { name, says, rules, needs, evidence, acceptsFinalReads, findReadRows, assertsOnRefusals } = custom;
+  const { mayAssumeEvents = true } = custom;
   const broken = (why: string) => uncheckedFindings(custom, 'broken-checker', `${label} ${why}`);
   /** Runs one of the checker's methods. */
   const guard = <Result>(method: object, limitSeconds: number, call: () => Result) =>
@@ -84,6 +85,16 @@ export function adaptCustomChecker(given: unknown, label: string, file?: string)
           return guard(findReadRows, userCallLimitSeconds(history.length), () => findReadRows(history));
         } catch {
           return new Set();
+        }
+      },
+    }),
+    ...(assertsOnRefusals && {
+      assertsOnRefusals(history, operations, status) {
+        try {
+          const limitSeconds = userCallLimitSeconds(history.length);
+          return guard(assertsOnRefusals, limitSeconds, () => assertsOnRefusals(history, operations, status));
+        } catch {
+          return false;
         }
       },
     }),

@@ -1,5 +1,4 @@
 import { findErrorRow, listReplyTexts } from '../../../src/history/error-table.js';
-import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
@@ -10,6 +9,7 @@ import { findSkippedMiss } from '../../analysis/skipped-reads.js';
 import { MIN_ATTEMPTS } from '../../analysis/thresholds.js';
 import { listUnexplainedExceptions } from '../../analysis/unexplained-exceptions.js';
 import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
+import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
 import { isExpected, isKeptCrash, isScenarioRun, type RunFacts, sourceOfOperation } from './run-facts.js';
 
@@ -17,14 +17,17 @@ import { isExpected, isKeptCrash, isScenarioRun, type RunFacts, sourceOfOperatio
 export function listErrorObligations(facts: RunFacts): Obligation[] {
   const { history, isSelection } = facts;
   if (isSelection || !isScenarioRun(history)) return requireMappedMisses(facts);
-  return [...requireMappedMisses(facts), ...requireNoExceptions(history), ...requireAcceptedStatus(facts)];
+  return [...requireMappedMisses(facts), ...requireNoExceptions(facts), ...requireAcceptedStatus(facts)];
 }
 
-function requireNoExceptions(history: History): Obligation[] {
+function requireNoExceptions(facts: RunFacts): Obligation[] {
+  const { history } = facts;
   const { toleratesErrors, hasAdapterErrors } = traitsOf(history.header.spec);
   // Maelstrom lets a node answer any request with an exception.
   if (toleratesErrors && !hasAdapterErrors) return [];
-  const thrown = listUnexplainedExceptions(history).filter((i) => !isExpected(history, i));
+  const thrown = listUnexplainedExceptions(history).filter(
+    (i) => !isExpected(history, i) && !isCheckedRefusal(facts, i),
+  );
   // Catching the exception of a crash does not fix it.
   if (thrown.length < (isKeptCrash(history) ? 1 : MIN_ATTEMPTS)) return [];
   const problem = 'ended with an exception that no fault explains';
@@ -34,7 +37,8 @@ function requireNoExceptions(history: History): Obligation[] {
 }
 
 /** To a client, a response with the status 401 is a result like any other. */
-function requireAcceptedStatus({ history, author }: RunFacts): Obligation[] {
+function requireAcceptedStatus(facts: RunFacts): Obligation[] {
+  const { history, author } = facts;
   const { spec } = history.header;
   if (!traitsOf(spec).hasAdapterErrors) return [];
   const { invoke, ending, args, isHarness } = clientOperationsOf(history);
@@ -47,6 +51,11 @@ function requireAcceptedStatus({ history, author }: RunFacts): Obligation[] {
       !isExpected(history, i) &&
       !findErrorRow(spec, name, classes[i].reply!, spec.errorClasses?.[name] ?? {});
     if (!sent.every(isRejected)) return obligation.met();
+    const checked = sent.find((i) => isCheckedRefusal(facts, i));
+    if (checked !== undefined) {
+      const group = `"${name}" was always refused, and your checks accept that`;
+      return { ...obligation.met(), why: `${group}. It got ${quoteReply(history, checked)}`, group };
+    }
     const why = `"${name}" was never accepted: it got ${quoteReply(history, sent[0])}. If it is meant to be refused, give the operation ${formatErrorRow(history, sent[0], 'refused')}`;
     return obligation.open(why, {
       group: `"${name}" was never accepted`,

@@ -17,6 +17,7 @@ import { quoteReply } from '../../diagnosis/error-rows.js';
 import { faultImpactOf } from '../exercise/faults.js';
 import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
+import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
 import {
   findGeneratingAuthor,
@@ -36,7 +37,7 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
   return [
     ...(exercise.operations.unanswered === 0 ? [] : requireReplies(facts)),
     ...(isOwn || isOpenBank(history.header) ? requireLastingEffects(facts) : []),
-    ...(isOwn ? [...requireAcceptingNodes(history), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
+    ...(isOwn ? [...requireAcceptingNodes(facts), ...noteUnreadResults(history), ...noteUnusedSchemas(history)] : []),
     ...requireIntactNodes(history),
   ];
 }
@@ -130,7 +131,8 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
 }
 
 /** A node may be sold out, or have become a follower. Neither explains that it declines its reads while no other node serves. */
-function requireAcceptingNodes(history: History): Obligation[] {
+function requireAcceptingNodes(facts: RunFacts): Obligation[] {
+  const { history } = facts;
   const { invoke, args } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
   const isAccepted = (i: number) => classes[i].class === 'acknowledged';
@@ -145,7 +147,8 @@ function requireAcceptingNodes(history: History): Obligation[] {
       last.every((i) => classes[i].cause === 'own' && !classes[i].isDeclared && !isExpected(history, i)) &&
       last.some((i) => served.has(canonicalJson(args(i)))) &&
       classes.findLastIndex((_, i) => isAccepted(i)) < last[0] &&
-      !faultLookupOf(history)(-1, invoke[last[0]]);
+      !faultLookupOf(history)(-1, invoke[last[0]]) &&
+      !last.every((i) => isCheckedRefusal(facts, i));
     const group = `${node} kept declining every request`;
     const why = `${group}, last with ${quoteReply(history, sent.at(-1)!)}`;
     const obligation = obligate('serving', `${node} accepts requests`, 'nodes');

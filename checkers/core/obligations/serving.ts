@@ -19,6 +19,7 @@ import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
 import type { FaultInstance } from '../exercise/fault-touch.js';
 import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/faults.js';
 import { findUntoleratedFault } from '../preconditions.js';
+import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
 import { isExpected, isKeptCrash, isScenarioRun, type RunFacts } from './run-facts.js';
 
@@ -45,9 +46,14 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const when = lastEnd < 0 ? '' : ` after ${kill === undefined ? 'the last fault' : 'its restart'}`;
   const isWaived = checks.some(({ checker, options }) => checker === 'progress' && options.everyNode === false);
   const obligation = obligate('serving', `${node} answers${when}`, spec.definedAt?.members ?? 'nodes', !isWaived);
-  const lastAnswer = own.findLast((i) => isAnsweredByNode(history, i)) ?? -1;
+  const lastAnswer = own.findLast((i) => isAnsweredByNode(history, i) || isCheckedRefusal(facts, i)) ?? -1;
   const hasAnswered = invoke[lastAnswer] > lastEnd;
-  const failed = findLastingFailures(history, node, lastAnswer, (i) => isExpected(history, i));
+  const failed = findLastingFailures(
+    history,
+    node,
+    lastAnswer,
+    (i) => isExpected(history, i) || isCheckedRefusal(facts, i),
+  );
   if (hasAnswered && failed.length === 0) {
     const isClear = (i: number) => invoke[i] > lastEnd && interpretReply(history, i) === 'answer';
     if (custom === undefined || own.slice(-MIN_FAILURES_IN_A_ROW).findLast(isClear) !== undefined)

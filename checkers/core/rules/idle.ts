@@ -59,7 +59,7 @@ export function stopWatchedCall(): never {
 const STOPPED = new Error('the rule has read a value');
 
 /** Ways in which a system may get a result wrong. Each applies to all of its values, innermost first. */
-const DISTORTIONS: readonly ((value: unknown) => unknown)[] = [
+export const DISTORTIONS: readonly ((value: unknown) => unknown)[] = [
   (value) => (typeof value === 'number' ? value + 1e5 : value),
   (value) => (typeof value === 'number' ? value - 1e5 : value),
   (value) => (typeof value === 'boolean' ? !value : value),
@@ -101,13 +101,14 @@ function failsIfAltered(rule: UserRule, input: RuleInput, more: Partial<RuleInpu
     { subjects: subjects.map(createView({ missing: true })) },
     ...more,
   ];
-  return alterations.some((alteration) => {
-    const failure = callRuleOnAltered(rule, { ...input, ...alteration });
-    return (
-      failure?.kind === 'violated' ||
-      (failure?.kind === 'broken' && !ENGINE_ERRORS.includes(Object(failure.error).name))
-    );
-  });
+  return alterations.some((alteration) => rejectsAltered(rule, { ...input, ...alteration }));
+}
+
+export function rejectsAltered(rule: UserRule, input: RuleInput): boolean {
+  const failure = callRuleOnAltered(rule, input);
+  return (
+    failure?.kind === 'violated' || (failure?.kind === 'broken' && !ENGINE_ERRORS.includes(Object(failure.error).name))
+  );
 }
 
 interface Watcher {
@@ -118,6 +119,8 @@ interface Watcher {
   onField?(key: string, operation: RuleOperation, part: string): void;
   /** Called when a rule lists the keys of an object. */
   onKeys?(container: object): void;
+  /** Called when a rule reads a field of `args` or `result` that does not exist. */
+  onMissing?(key: string): void;
   /** What a rule gets for a field that does not exist. */
   missing?: unknown;
 }
@@ -128,6 +131,7 @@ export function createView({
   onType,
   onField,
   onKeys,
+  onMissing,
   missing,
 }: Watcher): (operation: RuleOperation) => RuleOperation {
   const proxies = new Map<object, object>();
@@ -159,7 +163,11 @@ export function createView({
         ? field.bind(container)
         : field;
     if (typeof field === 'object' && field !== null) return wrap(field, operation, part || String(key));
-    if (field === undefined) return isOperation || typeof key === 'symbol' ? undefined : missing;
+    if (field === undefined) {
+      if (isOperation || typeof key === 'symbol') return undefined;
+      onMissing?.(key);
+      return missing;
+    }
     if (isOperation && key === 'type') onType?.();
     else if (!isOperation || key !== 'outcome') onValue?.(String(key), container, part || String(key));
     return field;

@@ -21,6 +21,7 @@ import { describeAssertion, describeBrokenRule, formatRuleValue, formatThrowSite
 import { findUnservedRead, listLastAttempts, readFinalRound, type WhyUnchecked, whyNotAwaited } from './final-round.js';
 import { examinesFinalState, findExaminedOperation, findExaminedReads } from './idle.js';
 import { type Realm, type RecordedOperation, readRecordedOperations, toRuleOperation } from './operations.js';
+import { assertsOnRefusal } from './refusals.js';
 import type { RuleOperation } from './types.js';
 import {
   findAbsentFields,
@@ -28,6 +29,7 @@ import {
   type RuleReplay,
   type RuleStrength,
   rateRule,
+  sampleEvenly,
   sampleInputs,
 } from './weak-rules.js';
 
@@ -50,6 +52,20 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
       });
       return new Set(rows);
     },
+    assertsOnRefusals(history, operations, status) {
+      const recorded = readRecordedOperations(history);
+      const byRealm = new Map<unknown, CheckedRun>();
+      return rules.some((rule) => {
+        const run = getOrCreate(byRealm, rule.realm.Object, () => readRun(history, recorded, rule.realm));
+        const refusals = operations.map((i) => run.operations[i]);
+        // Without final reads, a rule cannot fail merely because it misses the effect of an altered operation.
+        if (rule.section === 'eventually')
+          return assertsOnRefusal(rule, { ...finalInputOf(run), subjects: [] }, refusals, status);
+        return sampleEvenly(operations, MAX_REPLAYED_REFUSALS).some((i) =>
+          assertsOnRefusal(rule, inputAt(run.timeline, run.order.indexOf(i)), [run.operations[i]], status),
+        );
+      });
+    },
     acceptsFinalReads(round, operations) {
       const attempts = listLastAttempts(round);
       const reads = attempts.filter(({ kind }) => kind === 'ok');
@@ -65,6 +81,9 @@ export function createRulesChecker(name: string, rules: readonly UserRule[], exp
     },
   };
 }
+
+/** Each costs dozens of calls, and a rule that is about some refusals is seldom about fewer than one in this many. */
+const MAX_REPLAYED_REFUSALS = 20;
 
 /** What became of one rule in one history. */
 type RuleResult = 'held' | 'idle' | { unchecked: WhyUnchecked } | { violation: Diagnosis };

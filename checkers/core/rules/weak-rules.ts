@@ -56,9 +56,11 @@ const MAX_ACCESSES = 200;
 
 function sampleByType(operations: readonly RuleOperation[]): RuleOperation[] {
   const successful = operations.filter(({ outcome }) => outcome === 'ok');
-  return [...groupByKey(successful, ({ type }) => type).values()].flatMap((list) =>
-    list.filter((_, i) => i % Math.ceil(list.length / SAMPLE_SIZE) === 0),
-  );
+  return [...groupByKey(successful, ({ type }) => type).values()].flatMap((list) => sampleEvenly(list, SAMPLE_SIZE));
+}
+
+export function sampleEvenly<Item>(items: readonly Item[], size: number): Item[] {
+  return items.filter((_, i) => i % Math.ceil(items.length / size) === 0);
 }
 
 export function sampleInputs(timeline: Timeline): RuleInput[] {

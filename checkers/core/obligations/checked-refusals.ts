@@ -1,0 +1,65 @@
+/**
+ * An adapter may turn a response with a status from 400 up into an ordinary result, such as `{denied: true}`. The status then hints
+ * that the request has failed unnoticed. If a check has examined that result and holds, it knows better than the status.
+ */
+
+import type { History } from '../../../src/history/history.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { isOpenBank } from '../../analysis/open-bank/calls.js';
+import { operationClassesOf } from '../../analysis/operation-classes.js';
+import { operationsReadBy } from '../../analysis/operation-fields.js';
+import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { listRefusalAlterations } from '../rules/refusals.js';
+import type { CheckResult, RunFacts } from './run-facts.js';
+
+/** The answer for each kind of operation and status, because finding it calls the user's code again. */
+const answers = new WeakMap<RunFacts, Map<string, boolean>>();
+
+/** Whether the operation has a result with a status from 400 up, and a check has examined such results of its kind. */
+export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
+  const { history, checks } = facts;
+  const { invoke, ending, args, isHarness, isGiven } = clientOperationsOf(history);
+  const classes = operationClassesOf(history);
+  const status = classes[operation].code;
+  if (ending[operation] !== ENDED_OK || typeof status !== 'number' || status < 400) return false;
+  const name = String(args(operation).do);
+  return getOrCreate(
+    getOrCreate(answers, facts, () => new Map<string, boolean>()),
+    `${status} ${name}`,
+    () => {
+      const own = [...invoke.keys()].filter((i) => ending[i] === ENDED_OK && !isHarness(i) && !isGiven(i));
+      // A service that refuses everything shows nothing, whatever the checks say.
+      if (!own.some((i) => classes[i].class === 'acknowledged')) return false;
+      const alike = own.filter((i) => classes[i].code === status && args(i).do === name);
+      return (
+        alike.length > 0 && checks.some((check) => check.verdict === 'pass' && examines(history, check, alike, status))
+      );
+    },
+  );
+}
+
+function examines(history: History, { request, by }: CheckResult, operations: number[], status: number): boolean {
+  const { end, args, result } = clientOperationsOf(history);
+  if (by?.assertsOnRefusals !== undefined) return by.assertsOnRefusals(history, operations, status);
+  if (by?.isCustom) {
+    const rows = new Set(operations.map((i) => end[i]));
+    return listRefusalAlterations(status).some(
+      (alter) => by.check(withAlteredBodies(history, rows, alter), request.options).violations.length > 0,
+    );
+  }
+  const name = String(args(operations[0]).do);
+  const isBankCheck = isOpenBank(history.header) && request.name === 'serializability' && name === 'transfer';
+  // Built-in checks skip {ok: false}, unless it is a failed comparison.
+  const isRead = (i: number) => name === 'cas' || result(i).ok !== false;
+  return (isBankCheck || operationsReadBy(request).has(name)) && operations.every(isRead);
+}
+
+function withAlteredBodies(history: History, rows: ReadonlySet<number>, alter: (body: unknown) => unknown): History {
+  const textOf = (row: number) => JSON.stringify(alter(history.body(row)));
+  return {
+    ...history,
+    body: (row) => (rows.has(row) ? JSON.parse(textOf(row)) : history.body(row)),
+    bodyText: (row) => (rows.has(row) ? textOf(row) : history.bodyText(row)),
+    readings: new Map(),
+  };
+}
