@@ -10,6 +10,7 @@ export interface CliProcess {
 }
 
 export interface CliProcessOptions {
+  cwd?: string;
   env?: Record<string, string>;
   /** A command that executes its arguments, such as `ip netns exec NAME`. */
   prefix?: readonly string[];
@@ -17,9 +18,12 @@ export interface CliProcessOptions {
 
 const running = new Set<ChildProcess>();
 
-export function startCliProcess(args: readonly string[], { env, prefix = [] }: CliProcessOptions = {}): CliProcess {
+export function startCliProcess(
+  args: readonly string[],
+  { cwd, env, prefix = [] }: CliProcessOptions = {},
+): CliProcess {
   const [program, ...rest] = [...prefix, process.execPath, compiledEntry('src/cli/main.ts'), ...args];
-  const child = spawn(program!, rest, { env: { ...process.env, TOUCHSTONE_NATS_URL: '', ...env } });
+  const child = spawn(program!, rest, { cwd, env: { ...process.env, TOUCHSTONE_NATS_URL: '', ...env } });
   running.add(child);
   let [out, err] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
