@@ -9,6 +9,7 @@ import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import type { Checker } from '../checker.js';
 import { listRefusalAlterations } from '../rules/refusals.js';
 import type { CheckResult, RunFacts } from './run-facts.js';
 
@@ -20,8 +21,8 @@ export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
   const { history, checks } = facts;
   const { invoke, ending, args, isHarness, isGiven } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
-  const status = classes[operation].code;
-  if (ending[operation] !== ENDED_OK || typeof status !== 'number' || status < 400) return false;
+  const status = findRefusalStatus(history, operation);
+  if (status === undefined) return false;
   const name = String(args(operation).do);
   return getOrCreate(
     getOrCreate(answers, facts, () => new Map<string, boolean>()),
@@ -31,27 +32,41 @@ export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
       // A service that refuses everything shows nothing, whatever the checks say.
       if (!own.some((i) => classes[i].class === 'acknowledged')) return false;
       const alike = own.filter((i) => classes[i].code === status && args(i).do === name);
-      return (
-        alike.length > 0 && checks.some((check) => check.verdict === 'pass' && examines(history, check, alike, status))
-      );
+      return alike.length > 0 && checks.some((check) => check.verdict === 'pass' && examines(history, check, alike));
     },
   );
 }
 
-function examines(history: History, { request, by }: CheckResult, operations: number[], status: number): boolean {
-  const { end, args, result } = clientOperationsOf(history);
-  if (by?.assertsOnRefusals !== undefined) return by.assertsOnRefusals(history, operations, status);
-  if (by?.isCustom) {
-    const rows = new Set(operations.map((i) => end[i]));
-    return listRefusalAlterations(status).some(
-      (alter) => by.check(withAlteredBodies(history, rows, alter), request.options).violations.length > 0,
-    );
-  }
+function examines(history: History, { request, by }: CheckResult, operations: number[]): boolean {
+  if (by?.isCustom) return examinesRefusals(history, by, operations, request.options);
+  const { args, result } = clientOperationsOf(history);
   const name = String(args(operations[0]).do);
   const isBankCheck = isOpenBank(history.header) && request.name === 'serializability' && name === 'transfer';
   // Built-in checks skip {ok: false}, unless it is a failed comparison.
   const isRead = (i: number) => name === 'cas' || result(i).ok !== false;
   return (isBankCheck || operationsReadBy(request).has(name)) && operations.every(isRead);
+}
+
+/** Whether these operations have results with one status from 400 up, and a user's checker tells them from successes. */
+export function examinesRefusals(
+  history: History,
+  checker: Checker,
+  operations: readonly number[],
+  options = {},
+): boolean {
+  const [status, ...others] = new Set(operations.map((i) => findRefusalStatus(history, i)));
+  if (status === undefined || others.length > 0) return false;
+  if (checker.assertsOnRefusals !== undefined) return checker.assertsOnRefusals(history, operations, status);
+  const rows = new Set(operations.map((i) => clientOperationsOf(history).end[i]));
+  return listRefusalAlterations(status).some(
+    (alter) => checker.check(withAlteredBodies(history, rows, alter), options).violations.length > 0,
+  );
+}
+
+function findRefusalStatus(history: History, operation: number): number | undefined {
+  const { code } = operationClassesOf(history)[operation];
+  const hasResult = clientOperationsOf(history).ending[operation] === ENDED_OK;
+  return hasResult && typeof code === 'number' && code >= 400 ? code : undefined;
 }
 
 function withAlteredBodies(history: History, rows: ReadonlySet<number>, alter: (body: unknown) => unknown): History {

@@ -26,6 +26,8 @@ export interface ScriptTrace {
   steps: WireStep[];
   /** Why a request was not sent. */
   unsent?: string | undefined;
+  /** The requests were refused, and the user's checks assert on that, so the refusal may be what is under test. */
+  isCheckedRefusal?: boolean;
 }
 
 export interface FoundPreparations {
@@ -97,7 +99,7 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
       break;
     }
     const states = [found.needed.get(name), found.further.get(name) ?? { after: others }];
-    if (rankOf(usual) < DONE && !(await changesReads(inputs, name, states, trace)))
+    if (rankOf(usual) < DONE && !usual.isCheckedRefusal && !(await changesReads(inputs, name, states, trace)))
       found.ineffective.set(name, describeIneffective(usual));
   }
 
@@ -106,7 +108,10 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
     const alone = await attempt(name);
     if (alone === undefined || alone.requests.length === 0) continue;
     const ownRows = spec.errorClasses?.[name] ?? {};
-    let isServed = rankOf(alone) > 0 || findErrorRow(spec, name, alone.requests[0].result, ownRows) !== undefined;
+    let isServed =
+      rankOf(alone) > 0 ||
+      alone.isCheckedRefusal ||
+      findErrorRow(spec, name, alone.requests[0].result, ownRows) !== undefined;
     for (const candidate of listCandidates(name)) isServed ||= rankOf(await attempt(name, candidate)) > 0;
     if (!isServed) return { ...found, unservedRead: { name, why: describeIneffective(alone) } };
   }

@@ -1,9 +1,12 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import type { Checker } from '../../../../checkers/core/checker.js';
+import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
 import { operationStepsOf } from '../../../../checkers/core/obligations/run-facts.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { ownCheckersOf } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
 import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../../run/steps/wire-steps.js';
 import { toDuration } from '../generate/draws.js';
@@ -101,7 +104,7 @@ export async function traceSteps(
       getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
         const recording = await capture(script.title, script.steps);
         if (typeof recording === 'string') return recording;
-        return readScriptTrace(recording, script, idle, groupOf);
+        return readScriptTrace(recording, script, idle, groupOf, [...ownCheckersOf(inputs.pilot.definition).values()]);
       });
     const preparations = await findPreparations(spaced, (script) =>
       trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced)),
@@ -154,6 +157,7 @@ function readScriptTrace(
   { subjects, preparingSteps = 0 }: OperationScript,
   idle: WireTrace,
   groupOf: (member: string) => string | undefined,
+  checkers: readonly Checker[] = [],
 ): TracedScript {
   const { log } = recording;
   const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
@@ -166,7 +170,14 @@ function readScriptTrace(
     return readTracedRequest(log, tested[i], caused);
   });
   const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
-  return { requests, steps, trace, unsent: unresolved === undefined ? undefined : log.why(unresolved) };
+  const isCheckedRefusal = checkers.some((checker) => examinesRefusals(log, checker, tested));
+  return {
+    requests,
+    steps,
+    trace,
+    isCheckedRefusal,
+    unsent: unresolved === undefined ? undefined : log.why(unresolved),
+  };
 }
 
 /** `tested` are the indexes of the operations under test. */
