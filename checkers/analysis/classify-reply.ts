@@ -8,6 +8,7 @@ import {
 import { findErrorRow, listDefaultRedirects, statusOfReply } from '../../src/history/error-table.js';
 import { THROWN, TIMED_OUT } from '../../src/history/event.js';
 import type { Header, SystemSpec } from '../../src/history/header.js';
+import { LATEST_SETTINGS, type RevisionSettings } from '../../src/history/revisions.js';
 import { traitsOf } from '../../src/history/traits.js';
 
 /** What one reply shows by its code, its status and the `errors` table. node-answers.ts adds what other events show. */
@@ -35,17 +36,19 @@ export interface ReplyClass {
 
 export const ACKNOWLEDGED: ReplyClass = { class: 'acknowledged' };
 
-/** `reply` is the body of an error or of a result. */
+/** `reply` is the body of an error or of a result. A run passes its revision, so that it repeats, but verdicts use the latest. */
 export function classifyReply(
   spec: SystemSpec,
   operation: string,
   reply: Record<string, unknown>,
+  revision = LATEST_SETTINGS,
   status = statusOfReply(spec, reply),
 ): ReplyClass {
-  const plain = classifyByNumbers(reply, status);
+  const plain = classifyByNumbers(reply, revision, status);
   if (plain === ACKNOWLEDGED) return plain;
   const row = findErrorRow(spec, operation, reply);
-  if (row === undefined) return listDefaultRedirects(reply).length > 0 ? { ...plain, class: 'redirected' } : plain;
+  if (row === undefined)
+    return listDefaultRedirects(reply, revision).length > 0 ? { ...plain, class: 'redirected' } : plain;
   if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
   if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
   return { ...plain, class: row === 'redirect' ? 'redirected' : row, isDeclared: true };
@@ -56,7 +59,7 @@ export function isException(found: ReplyClass): boolean {
   return found.cause === 'exception' && found.class !== 'redirected' && !found.isDeclared;
 }
 
-function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyClass {
+function classifyByNumbers(reply: Record<string, unknown>, revision: RevisionSettings, status = 0): ReplyClass {
   const { type, code, ok, result } = reply;
   if (type !== 'error') {
     if (status >= 400) return classifyStatus(status);
@@ -72,7 +75,9 @@ function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyCla
   // An adapter's exception has a definite code too, if the request is a read or was never sent.
   const isRefusal = isDefiniteError(code) && reply[THROWN] === undefined;
   // An adapter that returns a definite error for a 500 knows more about it than the status says.
-  if (status >= 300 && !(isRefusal && status >= 500)) return classifyStatus(status);
+  const isOverruled = isRefusal && status >= 500;
+  if (isOverruled && !revision.widerRefusals) return { ...classifyStatus(status), class: 'refused' };
+  if (status >= 300 && !isOverruled) return classifyStatus(status);
   return isRefusal ? { class: 'refused', cause: 'unavailable' } : { class: 'unknown', cause: 'exception' };
 }
 

@@ -1,5 +1,6 @@
 import { HTTP_STATUS } from './event.js';
 import type { SystemSpec } from './header.js';
+import { LATEST_SETTINGS } from './revisions.js';
 import { traitsOf } from './traits.js';
 
 type Fields = Record<string, unknown>;
@@ -11,6 +12,10 @@ export type ErrorRow = (typeof DECLARED_CLASSES)[number] | Fields;
 
 /** In `errorClasses`: the rows at the top of the system file. */
 export const EVERY_OPERATION = '*';
+
+/** Programs also have a `redirectTable` and call `response.redirect`. */
+const REDIRECT_WORD = '(?<!\\.)redirect(ed|ing|ion|error|exception)?(?![a-z])';
+const compileRow = (row: string) => new RegExp(row.replaceAll(' ', '[\\s_-]*'), 'i');
 
 /**
  * The default rows, which all mean `redirect`. No other words of a reply can change a verdict, unless the system file lists them.
@@ -27,9 +32,9 @@ const DEFAULT_REDIRECTS = [
   '(?<![a-z])moved \\d+ \\S+:\\d',
   // A disk, a variable or an SQLite file that cannot be written is a defect, and not a role.
   '(?<![a-z])read only(?! (file|property|attribute|database))',
-  // Programs also have a `redirectTable` and call `response.redirect`.
-  '(?<!\\.)redirect(ed|ing|ion|error|exception)?(?![a-z])',
-].map((row) => new RegExp(row.replaceAll(' ', '[\\s_-]*'), 'i'));
+  REDIRECT_WORD,
+].map(compileRow);
+const REDIRECTS_OF_REVISION_6 = ['not (the )?leader', 'wrong shard', REDIRECT_WORD].map(compileRow);
 
 export const isNumericKey = (key: string): boolean => /^\d+$/.test(key);
 
@@ -68,8 +73,9 @@ export function findErrorRow(
 }
 
 /** Returns the parts of a reply that match a default row. */
-export function listDefaultRedirects(reply: Fields): string[] {
-  return listMatchedTexts(reply).flatMap((text) => DEFAULT_REDIRECTS.flatMap((row) => row.exec(text)?.[0] ?? []));
+export function listDefaultRedirects(reply: Fields, { widerRefusals } = LATEST_SETTINGS): string[] {
+  const rows = widerRefusals ? DEFAULT_REDIRECTS : REDIRECTS_OF_REVISION_6;
+  return listMatchedTexts(reply).flatMap((text) => rows.flatMap((row) => row.exec(text)?.[0] ?? []));
 }
 
 /** Begins the error of a request whose attempts ended differently. A row that matches one of them says nothing about the others. */

@@ -7,7 +7,7 @@ import { getOrCreate } from '../support/collections.js';
  */
 
 /** The latest revision. All changes between two releases share one. */
-export const WORKLOAD_REVISION = 6;
+export const WORKLOAD_REVISION = 7;
 
 export const REVISION_CHANGES = {
   randomPace: [2, 'The gaps between paced operations are random, not even.'],
@@ -97,6 +97,15 @@ export const REVISION_CHANGES = {
   awaitedWork: [6, "The final reads wait for the members' requests, transactions and pending deliveries."],
   decodedMysql: [6, '`message` matches the statements of MySQL.'],
   requestNames: [6, '`message` matches SQL whatever its schema, and names procedures, notifications and more keys.'],
+
+  widerRefusals: [
+    7,
+    'A run takes "read-only" and more phrases for redirects, and a definite error after a 500 for a refusal.',
+  ],
+  forcedOverlaps: [
+    7,
+    'Trials record whether the adapter sent a pair in turn, and repeat a pair that has not overlapped.',
+  ],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

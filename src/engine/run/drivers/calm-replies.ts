@@ -22,7 +22,7 @@ export function createProbeInterpreter(header: Header, revision: RevisionSetting
     if (!revision.calmAwaitsErrors || isFinalAnswerCode(errorCode)) return { meaning: 'answer' };
     if (!revision.classifiedReplies)
       return { meaning: errorCode === undefined ? 'answer' : interpretErrorInRevision5(header, at, errorCode, why) };
-    const found = classifyReply(header.spec, name, reply ?? {});
+    const found = classifyReply(header.spec, name, reply ?? {}, revision);
     const meaning = interpretClass(header, found, reply);
     const isWithheld = found.cause === 'denied' || (found.cause === 'own' && !isUpdateIn(header.spec, { do: name }));
     return {

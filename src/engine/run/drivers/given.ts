@@ -2,6 +2,7 @@ import { isUnavailableCode } from '../../../history/error-codes.js';
 import { GIVEN_CLIENT, HTTP_STATUS } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
+import { revisionOf } from '../../../history/revisions.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
 import { traitsOf } from '../../../history/traits.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
@@ -59,7 +60,7 @@ export function runGiven(
     const serving = nodesServing(request.operation, request.arguments, placement.latest) ?? nodes;
     session.perform({ ...request, at: serving[attempt % serving.length]! }, (completion) => {
       const { kind, errorCode } = completion!;
-      const found = classifyCompletion(definition.spec, request.name, completion!);
+      const found = classifyCompletion(definition.spec, request.name, completion!, revisionOf(context));
       const isFinal = found.class === 'refused' && found.cause !== 'unavailable';
       const isUnavailable = kind === 'fail' && isUnavailableCode(errorCode) && !isFinal;
       const isRedirected = found.class === 'redirected' && kind !== 'info';

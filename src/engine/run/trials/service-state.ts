@@ -1,7 +1,7 @@
 import { classifyReply } from '../../../../checkers/analysis/classify-reply.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
-import type { SystemSpec } from '../../../history/header.js';
 import { unwrapResult } from '../../../history/references.js';
+import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import type { TrialRequest } from '../../../history/trials.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
@@ -101,7 +101,7 @@ export function createServiceState(
       const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
         context.clients.get(steps[0].client)!.perform(request, then),
       );
-      const read = toTrialRequest(0, request.name, completion!, system.spec);
+      const read = toTrialRequest(0, request.name, completion!, run);
       if (read.outcome !== 'acknowledged' && read.outcome !== 'not-found')
         throw new TrialError(`the final read "${request.name}" ${describeTrialReply(read)}`);
       const { key } = request.arguments;
@@ -152,9 +152,10 @@ export function toTrialRequest(
   id: number,
   operation: string,
   { kind, result, reply: sent, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
-  spec: SystemSpec,
+  { system, scenario }: Pick<RunContext, 'system' | 'scenario'>,
 ): TrialRequest {
-  const found = classifyReply(spec, operation, { ...sent, ...result, type: kind === 'ok' ? undefined : 'error' });
+  const fields = { ...sent, ...result, type: kind === 'ok' ? undefined : 'error' };
+  const found = classifyReply(system.spec, operation, fields, revisionOf(scenario));
   const outcomes = {
     acknowledged: 'acknowledged',
     redirected: 'refused',

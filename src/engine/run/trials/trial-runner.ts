@@ -1,6 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { PendingWorkReport } from '../../../history/pending-work.js';
+import { revisionOf } from '../../../history/revisions.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
@@ -78,7 +79,7 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     // A request that is sent again keeps its key. The number has eight digits, so that it is masked like a generated ID.
     const tx = `${step.client}-${1e7 + trialCount}`;
     context.clients.get(step.client)!.perform({ ...state.requestOf(step), tx }, (completion) => {
-      ended = toTrialRequest(idOf(step), step.operation, completion!, run.system.spec);
+      ended = toTrialRequest(idOf(step), step.operation, completion!, run);
       onEnd?.(ended);
     });
     return awaitCallback((then) => (ended ? then(ended) : (onEnd = then)));
@@ -214,7 +215,8 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
 
   function* runPlan(plan: TrialPlan): TrialTask<PerformedTrial> {
     const trial = yield* plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan);
-    return plan.requests.length > 1 && wereSentInTurn(sent) ? { ...trial, wasSentInTurn: true } : trial;
+    const isRecorded = plan.requests.length > 1 && revisionOf(run.scenario).forcedOverlaps;
+    return isRecorded && wereSentInTurn(sent) ? { ...trial, wasSentInTurn: true } : trial;
   }
 
   return {
