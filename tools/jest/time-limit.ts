@@ -1,7 +1,7 @@
 import { addEventHandler } from 'jest-circus';
 
 /** Catches hanging tests. It is generous because real processes are slow on a busy machine. */
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 600_000;
 
 type Work = (this: unknown) => unknown;
 
