@@ -133,11 +133,12 @@ test.each([
   );
 });
 
-test('nodes that pass every message on to all others end the run', async () => {
+// The limit is a rate, which a busy machine may not reach in real time.
+test('nodes that pass every message on to all others end the run', () => {
   const node = nodeThat(`${ECHO}
     if (type !== 'init') console.log(Array(me === 'n1' ? 2 : 1).fill(0).flatMap(() => all).filter((id) => id !== me)
       .map((dest) => JSON.stringify({ src: me, dest, body: {} })).join('\\n'));`);
-  const result = await runInRealTime(node, options('echo', { workload: { rate: 10, duration: '60s' } }));
+  const result = simulate(node, options('echo', { workload: { rate: 10, duration: '60s' } }));
   expect(summarizeStdioRun(result).violations).toEqual([expect.stringMatching(/^misbehaved: n1 flooded the network/)]);
 });
 
