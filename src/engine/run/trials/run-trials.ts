@@ -1,3 +1,4 @@
+import { revisionOf } from '../../../history/revisions.js';
 import type { TrialsEvent } from '../../../history/trials.js';
 import { chooseTrialPace } from './pace.js';
 import { UnsteadyError } from './series-log.js';
@@ -48,6 +49,8 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
       if (i === 1 && !mayWaitHelp) continue;
       mode = next;
       try {
+        // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
+        if (i > 0 && !mode.restarts && revisionOf(scenario).drainedRetries) yield* runner.settle();
         const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, pace, onTest, onMeasured });
         // The final read may show data that is in none of the stores.
         if (hasEffect || run.system.finalRead === undefined) break;
