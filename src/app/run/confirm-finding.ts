@@ -28,7 +28,7 @@ const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its ow
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
 /** Returns undefined if there is nothing to confirm. */
-export async function confirmFinding(
+export function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
   out: string,
@@ -41,10 +41,18 @@ export async function confirmFinding(
     options.onProgress?.('confirming a finding in a run of its own');
     return runScenario(saved, options);
   };
+  return confirmByReruns(screened, rerun, options.signal);
+}
 
+/** Decides which scenarios to run, and what their results mean. */
+export function confirmByReruns(
+  screened: RunResult,
+  rerun: Rerun,
+  signal?: AbortSignal,
+): Promise<RunResult | undefined> {
   async function confirm(run: RunResult, followsHurry: boolean): Promise<RunResult | undefined> {
     const { trials } = run.scenario;
-    if (trials === undefined || run.verdict.verdict !== 'fail' || options.signal?.aborted) return undefined;
+    if (trials === undefined || run.verdict.verdict !== 'fail' || signal?.aborted) return undefined;
     const finding = findComparisonFinding(run.checks);
     if (finding === undefined) return trials.fresh ? undefined : confirmWithFreshMembers(run, rerun);
     const { test } = finding.details;

@@ -1,0 +1,11 @@
+# Describes the fake service to the parser. Nothing here is ever started.
+name: fake
+operations:
+  pay: {http: POST /pay}
+  cancel: {http: POST /cancel}
+tolerates: {crashes: true, loss: true}
+limits: {patience: 20s, timeout: 2s}
+members:
+  ports: [http]
+  command: "false"
+  groups: {store: {use: redis}}
