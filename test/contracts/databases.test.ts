@@ -73,7 +73,8 @@ const SIMULATED_CASES: Case[] = [
   ['nats', 'anomaly', /^FAIL +linearizability/, whyNoNamespaces],
 ];
 
-const REAL_TIME_CASES = [...ETCD_CASES, ...SIMULATED_CASES];
+/** In real time, an anomaly needs luck and many requests. Those of etcd show that real faults hit. */
+const REAL_TIME_CASES = [...ETCD_CASES, ...SIMULATED_CASES.filter(([, scenario]) => scenario === 'correct')];
 
 for (const [database, scenario, verdict, findForbidden] of REAL_TIME_CASES)
   testWith(database, findForbidden?.({}), `${database} gets its verdict for ${scenario}`, async () => {

@@ -1,17 +1,9 @@
-import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TARBALL_NAME } from '../../src/app/pack-package.js';
-import { openSystemFile } from '../../src/engine/run/open-system.js';
-import { findMissingServer } from '../../src/runtime/members/requirements.js';
-import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
-import { commandsOf } from '../../test/support/docs/commands.js';
-import { TUTORIAL } from '../../test/support/docs/pages.js';
-import { testUnlessMissing } from '../../test/support/external-programs.js';
-import { probeNativeLink } from '../../test/support/native-link.js';
-import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
+import { useInstalledPackage } from '../../test/support/installed-package.js';
 
 /**
  * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
@@ -19,40 +11,13 @@ import { MISSING_NATS_SERVER } from '../../test/support/nats/jetstream.js';
  */
 const PAGE = 'docs/library.md';
 const page = parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, PAGE), 'utf8'));
-const POSTGRESQL = 'examples/databases/postgresql/system.yaml';
 const TOOLS = join(PACKAGE_ROOT, 'node_modules');
-const top = mkdtempSync(join(tmpdir(), 'package-'));
-const home = join(top, 'project');
+const { home, shell } = useInstalledPackage();
 const installed = join(home, 'node_modules', 'touchstone');
 
-beforeAll(async () => {
-  mkdirSync(home);
-  writeFileSync(join(home, 'package.json'), '{}');
-  await shell(`node ${compiledEntry('tools/build/tarball.ts')} .`);
-  const { code, out, err } = await shell('npm install --prefer-offline --no-audit --no-fund ./touchstone-*.tgz');
-  if (code !== 0) throw new Error(`the package cannot be installed:\n${out}${err}`);
+beforeAll(() => {
   for (const { info, text } of page) if (info.startsWith('js ')) writeFileSync(join(home, info.slice(3)), text);
 });
-afterAll(() => rmSync(top, { recursive: true }));
-
-function shell(command: string, cwd = home): Promise<{ code: number; out: string; err: string }> {
-  // Keep the settings of the enclosing npm and Jest run out of the test project.
-  const env = Object.fromEntries(
-    Object.entries(process.env).filter(
-      ([name]) => !/^(npm_(?!config_(registry|cache)$)|TOUCHSTONE(?!_PROGRESS$)|JEST|NODE_ENV|GITHUB)/.test(name),
-    ),
-  );
-  // Call the binary directly, because npx is slow to start.
-  const direct = command.replaceAll('npx touchstone', 'node_modules/.bin/touchstone');
-  return new Promise((resolve) => {
-    execFile(
-      'bash',
-      ['-c', direct],
-      { cwd, env: { ...env, npm_config_prefer_offline: 'true', npm_config_audit: 'false' } },
-      (error, out, err) => resolve({ code: error === null ? 0 : Number(error.code), out, err }),
-    );
-  });
-}
 
 test('the tarball is under 5 MB', () => {
   expect(readFileSync(join(home, TARBALL_NAME)).length).toBeLessThan(5e6);
@@ -73,92 +38,6 @@ test('init writes a node, and conform finds the shipped scenarios', async () => 
   expect(await shell('npx touchstone init --language javascript')).toMatchObject({ code: 0, err: '' });
   const { code, out } = await shell('npx touchstone conform shard-bank --node false --first 1');
   expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
-});
-
-testUnlessMissing(MISSING_NATS_SERVER)(
-  'the nats-service template passes its test, and fails with its bug',
-  async () => {
-    const project = join(top, 'service');
-    await shell(`npx touchstone init --template nats-service ${project}`);
-    expect(await shell('npm install && npx tsc --noEmit && npm test', project)).toMatchObject({ code: 0 });
-    await shell("perl -pi -e 's/CHECK = false/CHECK = true/' src/bugs.ts", project);
-    writeFileSync(join(project, 'race.yaml'), '{system: ./with-rules.yaml, workload: {clients: 8, operations: 400}}');
-    const result = await shell('npx touchstone run race.yaml', project);
-    expect(result).toMatchObject({ code: 1, out: expect.stringContaining('serializability/no-order') });
-  },
-);
-
-const whyNoService =
-  probeNativeLink() ??
-  findMissingServer(openSystemFile(join(PACKAGE_ROOT, POSTGRESQL)).cluster!) ??
-  MISSING_NATS_SERVER;
-
-const testService = testUnlessMissing(whyNoService);
-
-testService("the README's service fails where it is installed", async () => {
-  const file = 'node_modules/touchstone/examples/bookings/system.yaml';
-  const result = await shell(`npx touchstone conform ${file} --sim --fail-fast`);
-  expect(result).toMatchObject({ code: 1, out: expect.stringContaining('bookings has an extra row') });
-});
-
-describe('the http-service template', () => {
-  const project = join(top, 'shop');
-  const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
-
-  testService('goes from init to a found bug and a kept failure', async () => {
-    await shell(`npx touchstone init --template http-service ${project}`);
-    expect(await shell('npm install && npx tsc --noEmit', project)).toMatchObject({ code: 0 });
-    await setBug(true);
-    const search = 'npx touchstone explore with-rules.yaml --sim --first-seed 1 --save-failures failures';
-    expect(await shell(search, project)).toMatchObject({ code: 1, out: expect.stringMatching(/to [1-6] operations/) });
-    expect(await shell('npx touchstone run failures/rules-*', project)).toMatchObject({ code: 1 });
-  });
-
-  testService('passes its test after the fix', async () => {
-    await setBug(false);
-    expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
-  });
-});
-
-describe('the own-system template', () => {
-  let project = home;
-
-  /** Returns the output. Throws it if the exit code is another. */
-  async function runInProject(command: string, expected = 0): Promise<string> {
-    const { code, out, err } = await shell(command, project);
-    if (code !== expected) throw new Error(`${command} exited with code ${code}:\n${out}${err}`);
-    return out;
-  }
-
-  test('goes from init to a found bug, a kept failure and a fix, as in the tutorial', async () => {
-    for (const { line, code, excerpt = '' } of commandsOf(
-      parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, TUTORIAL), 'utf8')),
-    )) {
-      if (line.startsWith('cd ')) project = join(project, line.slice('cd '.length));
-      else expect(await runInProject(line, code)).toContain(excerpt.trim());
-    }
-    expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
-  });
-
-  test('passes its workflow, with its own copy of this package', async () => {
-    const read = (file: string) => readFileSync(join(project, file), 'utf8');
-    expect(JSON.parse(read('package-lock.json')).packages['node_modules/touchstone'].resolved).toMatch(/^file:vendor/);
-    for (const [, line] of read('.github/workflows/touchstone.yml').matchAll(/- run: (?!sudo )(.*)/g)) {
-      // The machine is set up and the packages are installed already, and a test must not depend on random seeds.
-      const command = line!.replace('npm ci', '$& --dry-run').replace(/--seeds \d+/, '--seeds 10 --first-seed 100');
-      await runInProject(command);
-    }
-    for (const report of ['failures', 'search']) expect(read(`reports/${report}.xml`)).toContain('<testcase');
-  });
-
-  test('fails its kept failure when the bug returns, also under ts-node', async () => {
-    const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
-    await runInProject(install);
-    for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
-      const result = await shell(`npx touchstone run failures/invariants-* --node '${runner} src/node.ts'`, project);
-      expect(result).toMatchObject({ code: 1, out: expect.stringContaining('invariants/agree') });
-    }
-  });
 });
 
 test('the shell checks a running cluster on a broker', async () => {

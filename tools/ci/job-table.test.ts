@@ -10,7 +10,7 @@ const rows = readJobTable(PACKAGE_ROOT);
 const slices = listSlices(rows);
 
 test('the fixed part and the slices together hold every test file once', () => {
-  // The tests of the templates run in the projects that tools/build/tarball.test.ts creates.
+  // The tests of the templates run in the projects that test/contracts/templates creates.
   const files = repositoryFiles().filter((file) => file.endsWith('.test.ts') && !file.startsWith('examples/'));
   expect([...FIXED_PARTS, ...slices].flatMap((part) => listTestFiles(PACKAGE_ROOT, [part])).sort()).toEqual(files);
 });

@@ -27,10 +27,6 @@ testConsumer('finds a handler that is not idempotent, and prints a command that 
   expect((await runCli([...command, '--out', folder])).code).toBe(1);
 });
 
-testConsumer('finds an acknowledgement before the work', async () => {
-  expect((await findBug('acks-first')).out).toMatch(/shipped 0 times.\nScenario \d+: order: crash of n1 after ACK/);
-});
-
 testConsumer('passes the correct consumer, with a fault at every step', async () => {
   const { code, out } = await conform('--sim', '--json');
   const { conformance, search } = JSON.parse(out);

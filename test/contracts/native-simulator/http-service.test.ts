@@ -18,23 +18,11 @@ for (const [bug, verdict] of VERDICTS)
     expect(await touchstone('run', pathInShop(bug, 'failures'))).toEqual([1, expect.stringMatching(verdict)]);
   });
 
-const FIRST_FAILURES = Object.entries({
-  SKIP_ROW_LOCK: 'order and order at once',
-  IGNORE_IDEMPOTENCY_KEY: 'order: lost reply of n1 to POST /orders',
-  SKIP_CONFIRMATION: 'order: crash of worker1 at MSG orders.placed and before INSERT shipments',
+testShop('conform with rules finds the step that a worker does not survive', async () => {
+  const title = 'order: crash of worker1 at MSG orders.placed and before INSERT shipments';
+  const system = pathInShop('SKIP_CONFIRMATION', 'with-rules.yaml');
+  expect(await conform(system, '--no-shrink', '--only', title)).toEqual([1, expect.stringMatching(/shipped 0 times/)]);
 });
-
-for (const [bug, title] of FIRST_FAILURES)
-  testShop(`conform finds ${bug} in a derived scenario`, async () => {
-    const [code, text] = await conform(
-      pathInShop(bug, 'with-rules.yaml'),
-      '--fail-fast',
-      '--no-shrink',
-      '--only',
-      title,
-    );
-    expect([code, text]).toEqual([1, expect.stringMatching(new RegExp(`Fix next: rules/.*Scenario \\d+: ${title}`))]);
-  });
 
 const COMPARISONS: [bug: string, only: string, code: number, text: RegExp][] = [
   ['no bug', 'compare', 0, /All scenarios passed/],

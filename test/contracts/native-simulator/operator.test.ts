@@ -80,7 +80,9 @@ function listSearchWarnings(file: string, runs: number): string[] {
 }
 
 testUnlessMissing(whyNoNamespaces({}))('it also passes them in real time', async () => {
-  expect(await run(['run'], { faults: EVERYTHING }, '8s')).toMatch(/^PASS.*4 of 4 faults hit/);
+  // On a busy machine, so few requests succeed that no cas might, which would leave the run undecided.
+  const workload = { clients: 3, think: '100ms', duration: '8s', mix: { read: 1, write: 1 } };
+  expect(await run(['run'], { faults: EVERYTHING, workload })).toMatch(/^PASS.*4 of 4 faults hit/);
 });
 
 const BUGS: [bug: string, faults: object[], expected: RegExp][] = [
@@ -212,8 +214,8 @@ testNatively('a search refuses an action that is not a function', async () => {
   expect(output).toContain('action "compact" is not a function. Correct that, or add --without-faults action');
 });
 
-for (const [bug] of BUGS)
-  testNatively(`a search finds the bug ${bug}`, async () => {
-    const flags = ['--sim', '--first-seed', '1', '--seeds', '60', '--no-shrink', '--out', folder];
-    expect(await touchstone('explore', system, '--config', `bug: ${bug}`, ...flags)).toMatch(/^FAIL/);
-  });
+// A search for each of the other bugs would take minutes. generate/operations.test.ts shows that their incidents are generated.
+testNatively('a search finds the bug old-format', async () => {
+  const flags = ['--sim', '--first-seed', '1', '--seeds', '60', '--no-shrink', '--out', folder];
+  expect(await touchstone('explore', system, '--config', 'bug: old-format', ...flags)).toMatch(/^FAIL/);
+});

@@ -18,10 +18,12 @@ const testPython = testWithLanguages('python without nats-py');
 
 const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
 
-/** Another version of an interpreter runs only the styles of its language. */
+const { TOUCHSTONE_TEST_NODE: node, TOUCHSTONE_TEST_PYTHON: python } = process.env;
+const isOtherVersion = Boolean(node || python);
+
+/** Another version of an interpreter tests only the link of its language. */
 function selectStyles(): string[] {
-  const { TOUCHSTONE_TEST_NODE: node, TOUCHSTONE_TEST_PYTHON: python } = process.env;
-  if (!node && !python) return STYLES;
+  if (!isOtherVersion) return STYLES;
   return STYLES.filter((name) => (name.endsWith('.py') ? python : node));
 }
 
@@ -42,9 +44,10 @@ describe('parity', () => {
     const refusal = /^(?:#|\/\/) Refused: (.*)/m.exec(readFileSync(file, 'utf8'))?.[1];
     const testStyle = name.endsWith('.py') ? testPython : testWithLanguages('javascript');
 
-    testStyle(`${name} in real time`, async () => {
-      expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
-    });
+    if (!isOtherVersion)
+      testStyle(`${name} in real time`, async () => {
+        expect(summarizeStdioRun(await runInRealTime({ file }, { scenario }))).toEqual(passed);
+      });
 
     testStyle(`${name} in the simulator`, async () => {
       const run = () => summarizeStdioRun(simulate({ file }, { scenario }));
