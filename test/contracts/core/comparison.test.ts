@@ -1,3 +1,5 @@
+import { appendFileSync, cpSync, mkdtempSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import {
   BIKES,
   MEMORY_WALLET,
@@ -36,4 +38,20 @@ describe('other state', () => {
     [WALLET, 'mode=idle-adapter', 'pay + pay', 3, /changed nothing/],
     [BIKES, 'bug=no-outbox', 'rent + fault', 1, /^(?!.*fresh members).*crash after COMMIT.*RENTALS lacks a row/],
   ]);
+});
+
+describe('with rules', () => {
+  const { out, testWith, conform } = useServices('simulated');
+
+  testWith(WALLET)('an adapter that prevents every race is reported, and an ordinary one is not', async () => {
+    const folder = mkdtempSync(join(out, 'wallet-'));
+    cpSync(dirname(MEMORY_WALLET), folder, { recursive: true });
+    appendFileSync(join(folder, 'memory.yaml'), 'checks: [./rules.mjs]\n');
+    async function derive(mode: string) {
+      const [, text] = await conform(join(folder, 'memory.yaml'), '--first', '1', '--config', `mode=${mode}`);
+      return text;
+    }
+    expect(await derive('locking-adapter')).toContain('Races: the adapter sends one request at a time');
+    expect(await derive('memory')).toMatch(/^(?!.*Races:).*1 pass pay alone/);
+  });
 });

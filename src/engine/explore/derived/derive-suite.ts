@@ -10,7 +10,7 @@ import { restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
 import { chooseComparisonUse, scriptComparison } from './comparison.js';
 import { listGroupFaults } from './group-faults.js';
 import { type OperationScript, scriptAllInTurn, scriptEachAlone, scriptEachPair } from './operation-scripts.js';
-import { holdEachRace } from './pair-holds.js';
+import { holdEachRace, isRaceSentInTurn } from './pair-holds.js';
 import { breakEveryStep } from './step-faults.js';
 import {
   createSuiteScenario,
@@ -23,6 +23,8 @@ import {
 
 const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
 const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
+const SERIAL_ADAPTER =
+  'no race was tested, because the adapter sends each request only after the previous reply. Let it send them concurrently, without a lock, a blocking call or a limit of one connection.';
 
 const FAULT_LOAD_OPERATIONS = 30;
 const FORMER_MAX_PAIRS = 20;
@@ -46,8 +48,13 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     ...createSuiteScenario(inputs, title, title, fields, broken!.leaseMs),
     mayBeNew: true,
   }));
+  // Trials have their own evidence of overlaps, and declared requests are always sent concurrently.
+  const mayPreventRaces = !isCompared && pilot.members!.adapter !== undefined && chosenPairs.length > 0;
+  const preventsRaces = mayPreventRaces && broken?.traced && (await isRaceSentInTurn(chosenPairs[0], broken.traced));
   const whyUnknown =
-    broken?.whyUnknown ?? (isCompared && !broken ? `the comparison needs --sim, because ${obstacle}.` : undefined);
+    broken?.whyUnknown ??
+    (preventsRaces ? SERIAL_ADAPTER : undefined) ??
+    (isCompared && !broken ? `the comparison needs --sim, because ${obstacle}.` : undefined);
   const common = {
     comparison,
     isTraced: broken?.traced !== undefined,
@@ -56,6 +63,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     hasUnknownSteps: whyUnknown !== undefined,
   };
   const omissions = [
+    ...(preventsRaces ? ['Races: the adapter sends one request at a time.'] : []),
     ...describeOmittedPairs(pairs, maxPairs),
     ...(broken?.omissions ?? [
       `A crash and a lost reply at each step of an operation: that needs --sim, because ${obstacle}.`,

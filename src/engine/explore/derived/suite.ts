@@ -18,7 +18,7 @@ export interface DerivedSuite {
   steps?: number;
   /** Sentences on what the suite leaves out. */
   omissions: string[];
-  /** True if the steps of some operation are unknown, so that the suite cannot pass. */
+  /** True if the steps of some operation are unknown, or cannot race, so that the suite cannot pass. */
   hasUnknownSteps?: boolean | undefined;
   /** Why they are, and the remedy. */
   whyUnknown?: string | undefined;

@@ -26,6 +26,7 @@ const modes = {
   'pops-job': () => redis.lpush('jobs', 5),
   'hangs-once': () => (++total === 2 ? modes.dead() : modes.atomic()),
   dead: () => new Promise(() => {}),
+  'locking-adapter': () => (redis ? modes.atomic() : modes.memory()),
   memory: () => (total += 5),
   async 'memory-race'() {
     const before = total;
