@@ -49,7 +49,9 @@ function rewrite(value: unknown, name: string, rewriter: Rewriter, depth = 0): u
   if (typeof value === 'string' || typeof value === 'number') return rewriter.leaf(value, name);
   if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return value;
   if (Array.isArray(value)) {
-    const nameOfItem = (i: number) => (i === 1 && isHeaderPair(value) ? rewriter.nameOf(value[0], {}, name) : name);
+    // `tokens` may be a count, but each item of a list of that name is a token.
+    const singular = name.replace(/(?<=token)s$/i, '');
+    const nameOfItem = (i: number) => (i === 1 && isHeaderPair(value) ? rewriter.nameOf(value[0], {}, name) : singular);
     const items = value.map((item, i) => rewrite(item, nameOfItem(i), rewriter, depth + 1));
     return items.some((item, i) => item !== value[i]) ? items : value;
   }

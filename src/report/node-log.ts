@@ -1,4 +1,5 @@
 import { maskReportText } from '../history/output-masking.js';
+import { maskFields } from '../history/traffic/masking.js';
 import { truncateText } from '../support/format-text.js';
 import { maskPasswords, redactUrls } from '../support/redact.js';
 import { escapeTerminal } from './escape.js';
@@ -31,5 +32,7 @@ export function cleanLogLine(line: string): string {
         .replace(COLOR_CODES, ''),
     ),
   );
-  return truncateText(escapeTerminal(masked.replaceAll('\t', '  ')), MAX_LINE_LENGTH);
+  // Only a quoted or assigned value counts, because a sentence may go on after `token: `.
+  const withoutFields = maskFields(masked, (_name, value, isLiteral) => isLiteral && !/^\*+$/.test(value));
+  return truncateText(escapeTerminal(withoutFields.replaceAll('\t', '  ')), MAX_LINE_LENGTH);
 }

@@ -1,4 +1,5 @@
 import { addSecrets } from '../../support/redact.js';
+import { maskReportText } from '../output-masking.js';
 import { clipWireText as clip } from './masking.js';
 import { parsePostgresql } from './postgresql/dialect.js';
 import { formatResultRow } from './sql/results.js';
@@ -76,4 +77,10 @@ test('masks a token in the row that its lookup returns', () => {
   const sql = parsePostgresql(`SELECT * FROM "authtoken_token" WHERE "authtoken_token"."key" = 'hunter2'`);
   const row = [{ name: 'key', value: { text: 'hunter2', isBare: false } }];
   expect(formatResultRow(row, clip, formatSql(sql, [], clip).secrets)).toBe("key='***'");
+});
+
+test('a value that a decoder masks is also masked where it has no name', () => {
+  const sql = parsePostgresql("INSERT INTO users (name, password) VALUES ('ann-1234', 'made-up-1')");
+  formatSql(sql, [], clip);
+  expect(maskReportText('stored made-up-1 for ann-1234')).toBe('stored *** for ann-1234');
 });

@@ -56,6 +56,13 @@ export function rememberSecret(name: string, text: string, isArgument = false): 
     addSeenSecret({ value: copyText(value), isDistinctive: isDistinctive(value, isPassword) });
 }
 
+/** For a decoder that is about to mask the value if this returns true. Reports can then mask it elsewhere too. */
+export function rememberIfSecret(name: string, value: string): boolean {
+  const isSecret = isSecretField(name, value);
+  if (isSecret) rememberSecret(name, value);
+  return isSecret;
+}
+
 /** A later request may carry a credential without its scheme, or the value of one cookie. */
 function listCredentials(words: string, text: string): string[] {
   if (!words.endsWith('cookie') || !text.includes('='))

@@ -21,7 +21,12 @@ const ARGUMENTS = {
   form: 'user=ann&client_secret=made-up%2Fform',
   headers: { Authorization: 'Basic made-up-basic', Cookie: 'lang=en; sid=made-up-cookie' },
 };
-const REPLY = { token: TOKEN, 'set-cookie': ['id2=made-up-new-cookie; Path=/'], lock: { token: '1' } };
+const REPLY = {
+  token: TOKEN,
+  tokens: ['made-up-item'],
+  'set-cookie': ['id2=made-up-new-cookie; Path=/'],
+  lock: { token: '1' },
+};
 const LATER = { path: `/a/${TOKEN}/made-up-cookie?q=${encodeURIComponent(PASSWORD)}`, page: '1' };
 const ROWS = {
   auth_tokens: { key: 'made-up-row' },
@@ -54,7 +59,7 @@ function saveRun(name: string, later: object): string {
   const files = {
     'history.jsonl': [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join(''),
     [TRAFFIC_FILE]: serializeTraffic({ exchanges: [{ ...exchange, request: `GET ${LATER.path}` }], omitted: 0 }),
-    'c1.1.log': `refused ${TOKEN} and made-up-basic\n`,
+    'c1.1.log': `refused ${TOKEN} and made-up-basic\nconfig {'password': 'made-up-logged'}\n`,
   };
   mkdirSync(join(parent, name));
   for (const [file, text] of Object.entries(files)) writeFileSync(join(parent, name, file), text);

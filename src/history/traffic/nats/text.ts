@@ -1,7 +1,7 @@
 /** Describes NATS messages in the terms of the API that sent them: core NATS, services, JetStream or its key-value store. */
 
 import { type DecodedMessage, formatPayload, joinPresent, type RequestFields } from '../decoder.js';
-import { isSecretField, maskHeaderLine, WIRE_MASK } from '../masking.js';
+import { maskHeaderLine, rememberIfSecret, WIRE_MASK } from '../masking.js';
 import { generalizeIds, generalizeSubject } from '../message-pattern.js';
 import {
   type NatsWireMessage,
@@ -211,7 +211,7 @@ function readRemoval(content: Content): 'delete' | 'purge' | undefined {
 function formatKvValue({ key }: KvKey, content: Content): string {
   if (readRemoval(content) !== undefined) return '(deleted)';
   const value = textOf(content);
-  if (isSecretField(key, value)) return WIRE_MASK;
+  if (rememberIfSecret(key, value)) return WIRE_MASK;
   // A watcher may ask for headers only.
   return value || (readNatsHeader(content, 'Nats-Msg-Size') === undefined ? '""' : '');
 }

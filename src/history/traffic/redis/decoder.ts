@@ -10,7 +10,7 @@ import {
   type TextClipper,
 } from '../decoder.js';
 import type { TrafficExchange } from '../exchange.js';
-import { isSecretField, WIRE_MASK } from '../masking.js';
+import { rememberIfSecret, WIRE_MASK } from '../masking.js';
 import { generalizeIds } from '../message-pattern.js';
 import type { RespValue } from './call.js';
 import { findFirstKey, listRedisKeys } from './keys.js';
@@ -174,10 +174,10 @@ function isSecretArgument(name: string, words: readonly string[], index: number)
   if (name === 'ACL') return /^[<>#!]/.test(word);
   if (name === 'HELLO' || name === 'MIGRATE')
     return words.slice(Math.max(0, index - 2), index).some((one) => /^AUTH2?$/i.test(one));
-  if (name === 'SETEX' || name === 'PSETEX') return index === 3 && isSecretField(words[1]!, word);
+  if (name === 'SETEX' || name === 'PSETEX') return index === 3 && rememberIfSecret(words[1]!, word);
   // The key of a hash or a stream is followed by a name.
   const isValue = /^[HX]/.test(name) ? index > 2 : /^[CS]/.test(name) && name !== 'SET' ? true : index % 2 === 0;
-  return isValue && HAS_PAIRS.test(name) && isSecretField(words[index - 1]!, word);
+  return isValue && HAS_PAIRS.test(name) && rememberIfSecret(words[index - 1]!, word);
 }
 
 function formatReply(command: RedisCommand | undefined, value: RespValue, clip: TextClipper): string {
@@ -189,7 +189,7 @@ function formatReply(command: RedisCommand | undefined, value: RespValue, clip: 
 }
 
 function formatNamedValue(name: string | undefined, value: RespValue, clip: TextClipper): string {
-  const isSecret = name !== undefined && value.type === '$' && isSecretField(name, value.text);
+  const isSecret = name !== undefined && value.type === '$' && rememberIfSecret(name, value.text);
   return isSecret ? WIRE_MASK : formatValue(value, clip, true);
 }
 

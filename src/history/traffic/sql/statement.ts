@@ -2,7 +2,7 @@
 
 import { type RequestFields, rememberLatest, type TextClipper } from '../decoder.js';
 import type { TrafficExchange } from '../exchange.js';
-import { isSecretField, WIRE_MASK } from '../masking.js';
+import { isSecretField, rememberIfSecret, WIRE_MASK } from '../masking.js';
 import { describeSql } from './fields.js';
 import { type SqlToken, toWordSet } from './tokens.js';
 
@@ -153,7 +153,7 @@ const MAX_SECRETS = 100;
 
 export function formatSqlValue({ text, isBare }: SqlValue, name: string | undefined, clip: TextClipper): string {
   if (isBare && text === 'NULL') return text;
-  if (name !== undefined && isSecretField(name, text)) return `'${WIRE_MASK}'`;
+  if (name !== undefined && rememberIfSecret(name, text)) return `'${WIRE_MASK}'`;
   const shown = clip(text, MAX_VALUE_LENGTH);
   return isBare ? shown : `'${shown.replaceAll("'", "''")}'`;
 }
@@ -173,8 +173,9 @@ export function formatSql(
   const secrets = new Set<string>();
   const shownParameters = new Map<string, string>();
   function formatToken({ kind, text, secretName }: SqlToken): string {
-    if (kind === 'literal' && secretName !== undefined && isSecretField(secretName, text)) {
-      secrets.add(text.replace(/^'|'$/g, ''));
+    const unquoted = kind === 'literal' && secretName !== undefined ? text.replace(/^'|'$/g, '') : undefined;
+    if (unquoted !== undefined && rememberIfSecret(secretName!, unquoted)) {
+      secrets.add(unquoted);
       return `'${WIRE_MASK}'`;
     }
     // The body of a DO block or of a function is SQL too.
