@@ -30,8 +30,8 @@ const DEFAULT_REDIRECTS = [
   'leader is at(?![a-z])',
   // The reply of a Redis cluster.
   '(?<![a-z])moved \\d+ \\S+:\\d',
-  // A disk, a variable or an SQLite file that cannot be written is a defect, and not a role.
-  '(?<![a-z])read only(?! (file|property|attribute|database))',
+  // A disk, a variable, a record or an SQLite file that cannot be written is a defect, and not a role.
+  '(?<![a-z]|marked as )read only(?! (file|property|attribute|record|database))',
   REDIRECT_WORD,
 ].map(compileRow);
 const REDIRECTS_OF_REVISION_6 = ['not (the )?leader', 'wrong shard', REDIRECT_WORD].map(compileRow);

@@ -84,6 +84,7 @@ test.each([
   ['n2 is a standby', true],
   ['ErrWrongGroup', true],
   ['EROFS: read-only file system', false],
+  ['ActiveRecord::ReadOnlyRecord: Item is marked as readonly', false],
   ['attempt to write a readonly database', false],
   ["Cannot assign to read only property 'x'", false],
   ['main thread only', false],

@@ -56,7 +56,7 @@ function requireAcceptedStatus(facts: RunFacts): Obligation[] {
       const group = `"${name}" was always refused, and your checks accept that`;
       return { ...obligation.met(), why: `${group}. It got ${quoteReply(history, checked)}`, group };
     }
-    const why = `"${name}" was never accepted: it got ${quoteReply(history, sent[0])}. If it is meant to be refused, give the operation ${formatErrorRow(history, sent[0], 'refused')}`;
+    const why = `"${name}" was never accepted: it got ${quoteReply(history, sent[0])}. If it is meant to be refused, assert that in a rule, or give the operation ${formatErrorRow(history, sent[0], 'refused')}`;
     return obligation.open(why, {
       group: `"${name}" was never accepted`,
       cause: 'chance',
