@@ -38,3 +38,6 @@ jobs:
       - run: apt-get update && apt-get install --yes --no-install-recommends python3-pip python3-venv
       - run: git config --global --add safe.directory '*'
       - run: .ci/run --slice ${{ matrix.slice }}
+        env:
+          # Each week, the campaigns get other seeds and cases.
+          TOUCHSTONE_TEST_FIRST_SEED: ${{ github.run_number }}

@@ -85,6 +85,9 @@ function requireBrokenRequests(history: History): Obligation[] {
   });
 }
 
+export const SERIAL_ADAPTER_ADVICE =
+  'Let the adapter send requests concurrently, without a lock, a blocking call or a limit of one connection';
+
 /** One trial of a pair suffices, because a hold in background work begins after the first reply. */
 function requireOverlaps(history: History): Obligation[] {
   const races = trialResultsOf(history).tests.filter(({ looks: [{ requests }] }) => requests.length > 1);
@@ -97,7 +100,7 @@ function requireOverlaps(history: History): Obligation[] {
     );
     if (own.some(({ looks }) => hasOverlap(looks[0]))) return obligation.met();
     return obligation.open(
-      `"${subject}" was not tested for races: in every trial, one request had ended before the other was sent. Let the adapter send requests concurrently, without a lock, a blocking call or a limit of one connection. To do without, add: ${formatWaiver('allow', [subject])}`,
+      `"${subject}" was not tested for races: in every trial, one request had ended before the other was sent. ${SERIAL_ADAPTER_ADVICE}. To do without, add: ${formatWaiver('allow', [subject])}`,
     );
   });
 }

@@ -106,7 +106,7 @@ export const REVISION_CHANGES = {
     7,
     'Trials record whether the adapter sent a pair in turn, and repeat a pair that has not overlapped.',
   ],
-  drainedRetries: [7, 'Before trials begin again with a longer wait, the work of the earlier ones may end.'],
+  drainedRetries: [7, 'Trials wait for earlier work to end before they begin again with a longer wait.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

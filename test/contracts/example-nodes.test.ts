@@ -217,7 +217,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
   });
 });
 
-for (const language of ['javascript', 'python'])
+for (const language of ['javascript', 'python'] as const)
   testWithLanguages(language)(`paxos-bank in ${language} ignores a late copy of a rejected FORWARD`, async () => {
     const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples/paxos-bank', language));
     const flags = ['--node', node, '--sim', '--out', join(folder, 'runs')];

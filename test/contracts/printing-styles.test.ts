@@ -19,7 +19,7 @@ import {
 
 /** However a program prints, its correct executions pass and its wrong ones do not. */
 
-const SEEDS = Array.from({ length: 6 }, (_, i) => i + 1);
+const SEEDS = [1, 2, 3, 4, 5, 6];
 
 function expectVerdict(expected: string, checker: string, print: (seed: number) => History): void {
   const others = SEEDS.flatMap((seed) => {

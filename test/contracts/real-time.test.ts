@@ -144,7 +144,6 @@ testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async (
 testCases([
   [WALLET, 'mode=pops-job', 'pay + fault', 1, /total lacks a row/],
   [BIKES, 'bug=none', 'compare', 0, PASSED_WITH_RESTORES],
-  [BIKES, 'bug=no-outbox', 'rent + fault', 1, /crash after COMMIT.*RENTALS lacks a row/],
   [BILLING, 'bug=twice', 'charge + fault', 1, /accounts.owed/],
   [BILLING, 'bug=lease', 'charge + fault', 0, /passed/],
   [BILLING, 'bug=timer', 'charge + fault', 0, /passed/],

@@ -76,7 +76,10 @@ export function createRealTimeTracer(
   }
 
   return {
-    trace,
+    async trace(scenario, { isOptional } = { isOptional: false }) {
+      const traced = await (isOptional ? traceOne(scenario) : trace(scenario));
+      return typeof traced === 'string' ? undefined : traced;
+    },
     explain(suite) {
       if (problem === undefined) return suite;
       if (!options.signal.aborted)

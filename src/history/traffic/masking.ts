@@ -57,7 +57,7 @@ export function rememberSecret(name: string, text: string, isArgument = false): 
 }
 
 /** For a decoder that is about to mask the value if this returns true. Reports can then mask it elsewhere too. */
-export function rememberIfSecret(name: string, value: string): boolean {
+export function rememberIfSecret(name: string, value = ''): boolean {
   const isSecret = isSecretField(name, value);
   if (isSecret) rememberSecret(name, value);
   return isSecret;

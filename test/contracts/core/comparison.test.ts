@@ -51,7 +51,9 @@ describe('with rules', () => {
       const [, text] = await conform(join(folder, 'memory.yaml'), '--first', '1', '--config', `mode=${mode}`);
       return text;
     }
-    expect(await derive('locking-adapter')).toContain('Races: the adapter sends one request at a time');
+    expect(await derive('locking-adapter')).toContain(
+      'Races: the adapter sent the requests of "pay and pay at once" one at a time',
+    );
     expect(await derive('memory')).toMatch(/^(?!.*Races:).*1 pass pay alone/);
   });
 });

@@ -1,3 +1,4 @@
+import { SERIAL_ADAPTER_ADVICE } from '../../../../checkers/compare/obligations.js';
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { pluralize } from '../../../support/pluralize.js';
@@ -10,7 +11,8 @@ import { restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
 import { chooseComparisonUse, scriptComparison } from './comparison.js';
 import { listGroupFaults } from './group-faults.js';
 import { type OperationScript, scriptAllInTurn, scriptEachAlone, scriptEachPair } from './operation-scripts.js';
-import { holdEachRace, isRaceSentInTurn } from './pair-holds.js';
+import { holdEachRace } from './pair-holds.js';
+import { isRaceSentInTurn } from './serial-adapter.js';
 import { breakEveryStep } from './step-faults.js';
 import {
   createSuiteScenario,
@@ -23,8 +25,6 @@ import {
 
 const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
 const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
-const SERIAL_ADAPTER =
-  'no race was tested, because the adapter sends each request only after the previous reply. Let it send them concurrently, without a lock, a blocking call or a limit of one connection.';
 
 const FAULT_LOAD_OPERATIONS = 30;
 const FORMER_MAX_PAIRS = 20;
@@ -48,13 +48,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     ...createSuiteScenario(inputs, title, title, fields, broken!.leaseMs),
     mayBeNew: true,
   }));
-  // Trials have their own evidence of overlaps, and declared requests are always sent concurrently.
-  const mayPreventRaces = !isCompared && pilot.members!.adapter !== undefined && chosenPairs.length > 0;
-  const preventsRaces = mayPreventRaces && broken?.traced && (await isRaceSentInTurn(chosenPairs[0], broken.traced));
   const whyUnknown =
-    broken?.whyUnknown ??
-    (preventsRaces ? SERIAL_ADAPTER : undefined) ??
-    (isCompared && !broken ? `the comparison needs --sim, because ${obstacle}.` : undefined);
+    broken?.whyUnknown ?? (isCompared && !broken ? `the comparison needs --sim, because ${obstacle}.` : undefined);
   const common = {
     comparison,
     isTraced: broken?.traced !== undefined,
@@ -63,7 +58,6 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     hasUnknownSteps: whyUnknown !== undefined,
   };
   const omissions = [
-    ...(preventsRaces ? ['Races: the adapter sends one request at a time.'] : []),
     ...describeOmittedPairs(pairs, maxPairs),
     ...(broken?.omissions ?? [
       `A crash and a lost reply at each step of an operation: that needs --sim, because ${obstacle}.`,
@@ -81,6 +75,13 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   }
   const races = [...chosenPairs, ...chosenPairs.flatMap(({ variants }) => variants)];
   const holds = broken?.traced && (await holdEachRace(races, broken.traced, inputs.maxSteps));
+  const [race] = races;
+  const preventsRaces = !isCompared && holds && race && (await isRaceSentInTurn(inputs, race, trace));
+  if (preventsRaces) {
+    omissions.push(`Races: the adapter sent the requests of "${race.title}" one at a time.`);
+    common.whyUnknown ??= `the requests of "${race.title}" never overlapped. ${SERIAL_ADAPTER_ADVICE}.`;
+    common.hasUnknownSteps = true;
+  }
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),

@@ -2,13 +2,7 @@ import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { DEFAULT_MAX_STEPS } from '../../run/steps/choose-steps.js';
-import {
-  type LoneRequest,
-  limitHoldAt,
-  planHolds,
-  SCHEDULING_MARGIN_MS,
-  wereSentInTurn,
-} from '../../run/steps/conflicts.js';
+import { type LoneRequest, limitHoldAt, planHolds, SCHEDULING_MARGIN_MS } from '../../run/steps/conflicts.js';
 import type { BreakableTrace } from '../../run/steps/step-breaks.js';
 import { formatStepLabel, type WireStep } from '../../run/steps/wire-steps.js';
 import { toDuration } from '../generate/draws.js';
@@ -70,26 +64,6 @@ export async function holdEachRace(
       `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`,
     );
   return { chosen: all.filter((one) => !beyond.has(one)), omissions: [...new Set(omissions)] };
-}
-
-/** A fast service may answer one request before a second has its connection, but not before each of so many. */
-const BURST_SIZE = 8;
-
-/** Returns whether the adapter keeps the requests of a race from overlapping, so that no scenario with rules could test one. */
-export async function isRaceSentInTurn({ name, subjects, firstRound }: RaceScript, { trace }: TracedSteps) {
-  const { preparing, together } = firstRound;
-  const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));
-  const steps = [...preparing, { together: burst }];
-  const traced = await trace({
-    name,
-    title: 'many requests at once',
-    subjects,
-    steps,
-    preparingSteps: preparing.length,
-  });
-  if (typeof traced === 'string') return false;
-  const { exchanges, windows } = traced.trace;
-  return wereSentInTurn(exchanges.filter(({ start }) => start >= windows[0]?.from));
 }
 
 function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {

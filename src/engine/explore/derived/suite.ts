@@ -52,8 +52,8 @@ export interface SuiteInputs {
   maxPairs?: number | undefined;
 }
 
-/** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not get that far. */
-export type ScriptTracer = (scenario: Scenario) => Promise<TracedRun | undefined>;
+/** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not get that far, which an optional one need not. */
+export type ScriptTracer = (scenario: Scenario, options?: { isOptional: boolean }) => Promise<TracedRun | undefined>;
 
 export const MAX_DERIVED_TITLE = 200;
 

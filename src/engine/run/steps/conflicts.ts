@@ -80,9 +80,9 @@ export function isAdapterRequest({ from, role }: TrafficExchange): boolean {
  * Returns whether the adapter certainly never had two requests on the wire. Undecoded traffic may be multiplexed, and an adapter
  * that queries a database itself can interleave two operations on one connection, so neither shows that.
  */
-export function wereSentInTurn(exchanges: readonly TrafficExchange[]): boolean {
+export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequests = 2): boolean {
   const own = exchanges.filter(isAdapterRequest);
-  if (own.length < 2) return false;
+  if (own.length < minRequests) return false;
   if (own.some(({ message, protocol }) => message === undefined || serverKindOf(protocol) === 'database')) return false;
   return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));
 }

@@ -1,6 +1,7 @@
 import { hasLeasedJob, listDifferingTables } from '../../../../checkers/compare/compare-trial.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import { revisionOf } from '../../../history/revisions.js';
 import { findWaiver, hasOverlap, nameTrialSubject, type TrialTest } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
@@ -102,7 +103,8 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     for (const order of [pair, pair.toReversed()]) yield* log.ensure(order, 1);
     const tests = planRace(study(a), study(b), run.scenario, omit);
     yield* runTests({ list: 'races', index }, tests);
-    yield* forceOverlap({ list: 'races', index, name: tests[0].name }, pair);
+    if (revisionOf(run.scenario).forcedOverlaps)
+      yield* forceOverlap({ list: 'races', index, name: tests[0].name }, pair);
   }
   for (const step of breaks.filter(hasEffect)) {
     const studied = study(step);
