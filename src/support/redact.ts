@@ -30,7 +30,7 @@ const SETTING_VARIABLE = /_(?:file|path|dir|ur[il]|endpoint|name|type|header|len
 
 /** The password of a URL, a bearer token, or the value after a name such as `PGPASSWORD=`, `token: ` or `--password `. */
 const PASSWORDS = new RegExp(
-  `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=|"?: +)|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
+  `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=(?!>)|"?: +)|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
   'gi',
 );
 

@@ -16,6 +16,8 @@ test.each([
   ['{"body":"{\\"password\\":\\"a b\\",\\"id\\":1}"}', '{"body":"{\\"password\\":\\"***\\",\\"id\\":1}"}'],
   ['{"password":"cut of', '{"password":"***"'],
   ['{"token":"abc","pwd":1234}', '{"token":"***","pwd":***}'],
+  ['{:password=>"a", "api_key" => "b"}', '{:password=>"***", "api_key" => "***"}'],
+  ["{'password': b'a'}", "{'password': b'***'}"],
   ['sent Bearer abcdefgh.ijk', 'sent Bearer ***'],
 ])('masks %s', (text, masked) => expect(clip(text, 200)).toBe(masked));
 

@@ -90,7 +90,7 @@ export function maskHeaderLine(line: string): string {
 }
 
 /** `name=`, `name: `, `"name":`, or `\"name\":` in JSON inside JSON. A bare `name:` is part of a key such as `token:7`. */
-const FIELD_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)(?:\\?["']\s{0,8}[:=]|\s{0,8}=|: )\s{0,8}/g;
+const FIELD_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)(?:\\?["']\s{0,8}(?::|=>?)|\s{0,8}=>?|: )\s{0,8}(?:b(?=['"]))?/g;
 /** A value may lack its end, because only the start of a payload is kept. */
 const FIELD_VALUE = /"(?:\\.|[^"\\])*"?|\\"(?:\\\\\\"|\\[^"]|[^\\])*(?:\\")?|'(?:''|[^'])*'?|[^\s&,;"')}\]]+/sy;
 const LOGIN_OR_TOKEN = /(?<=:\/\/)[^\s/"]{1,512}(?=@)|(?<=\bBearer )[\w.~+/=-]{8,}/g;
