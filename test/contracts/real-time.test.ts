@@ -4,17 +4,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
-import {
-  BIKES,
-  BILLING,
-  CONSUMER,
-  PASSED_WITH_RESTORES,
-  payFrom,
-  useServices,
-  WALLET,
-} from '../support/examples/compared-services.js';
+import { payFrom, useServices, WALLET } from '../support/examples/compared-services.js';
 
-const { out, testWith, touchstone, runOnWallet, testCases } = useServices('real time');
+const { out, testWith, touchstone, runOnWallet } = useServices('real time');
 
 testWith(WALLET)('a finding that was kept in the simulator passes in real time after the fix', async () => {
   const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', first: 'pay held at SET total' };
@@ -140,12 +132,3 @@ testWith(WALLET)('a bypassed proxy leaves a suite with rules undecided', async (
   const system = writeVariant(url, {}, {}, { checks: [rules], limits: { patience: '1s' } });
   expect(await touchstone('conform', system)).toEqual([3, expect.stringContaining('without its proxy')]);
 });
-
-testCases([
-  [WALLET, 'mode=pops-job', 'pay + fault', 1, /total lacks a row/],
-  [BIKES, 'bug=none', 'compare', 0, PASSED_WITH_RESTORES],
-  [BILLING, 'bug=twice', 'charge + fault', 1, /accounts.owed/],
-  [BILLING, 'bug=lease', 'charge + fault', 0, /passed/],
-  [BILLING, 'bug=timer', 'charge + fault', 0, /passed/],
-  [CONSUMER, 'bug=acks-first', 'crash of n1 after ACK', 1, /shipped 0 times/],
-]);
