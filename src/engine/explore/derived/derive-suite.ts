@@ -25,6 +25,7 @@ import {
 
 const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
 const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
+const UNSEEN_OVERLAPS = 'Whether the adapter lets the requests of a race overlap: that needs --sim.';
 
 const FAULT_LOAD_OPERATIONS = 30;
 const FORMER_MAX_PAIRS = 20;
@@ -82,6 +83,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     common.whyUnknown ??= `the requests of "${race.title}" never overlapped. ${SERIAL_ADAPTER_ADVICE}.`;
     common.hasUnknownSteps = true;
   }
+  if (race && obstacle !== undefined && pilot.members!.adapter !== undefined) omissions.push(UNSEEN_OVERLAPS);
   const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(broken?.steps !== undefined && { steps: broken.steps }),
