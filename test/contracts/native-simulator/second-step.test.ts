@@ -48,7 +48,7 @@ testService('is undecided if an update never does anything', async () => {
   const { code, out } = await conform('system.yaml', ['--first', '999'], REFUSE_CANCEL);
   expect([code, out.replace(/\s+/g, ' ')]).toEqual([
     3,
-    expect.stringMatching(/Fix next: .*"cancel" never did anything.*refused \(404/),
+    expect.stringMatching(/"cancel", which never did anything.*Fix next: "cancel" was never accepted.*status 404/),
   ]);
 });
 
