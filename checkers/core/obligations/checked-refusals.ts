@@ -47,7 +47,7 @@ function examines(history: History, { request, by }: CheckResult, operations: nu
   return (isBankCheck || operationsReadBy(request).has(name)) && operations.every(isRead);
 }
 
-/** Whether these operations have results with one status from 400 up, and a user's checker tells them from successes. */
+/** Whether these operations have results with one status from 400 up, and a user's checker distinguishes them from successes. */
 export function examinesRefusals(
   history: History,
   checker: Checker,

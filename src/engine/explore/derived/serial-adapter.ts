@@ -5,7 +5,7 @@ import { createSuiteScenario, type ScriptTracer, type SuiteInputs } from './suit
 
 /**
  * An adapter with a lock or a blocking call sends one request at a time, so every race passes without having happened. Trials
- * record that themselves. A history with rules does not show it, so one run sends many requests at once, and its traffic tells.
+ * record that themselves. A history with rules does not show it, so one run sends many requests at once, and its traffic is examined.
  */
 
 /** With so many requests, at least two overlap even if the service is fast. */
