@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { chooseComparisonUse } from '../../engine/explore/derived/comparison.js';
-import { deriveSuite } from '../../engine/explore/derived/derive-suite.js';
-import type { DerivedSuite, ScriptTracer } from '../../engine/explore/derived/suite.js';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { createPilotRuns } from '../../engine/explore/pilot-runs.js';
 import { allowSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { recordInterruptibly } from '../../engine/run/simulate.js';
 import type { InterruptedRun } from '../../engine/run/simulation-watch.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { chooseComparisonUse } from '../../engine/service/suite/comparison.js';
+import { deriveSuite } from '../../engine/service/suite/derive-suite.js';
+import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { slugify } from '../../support/slug.js';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
-import type { DerivedSuite } from '../../engine/explore/derived/suite.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { DerivedSuite } from '../../engine/service/suite/suite.js';
 import { nameTrialSubject } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';

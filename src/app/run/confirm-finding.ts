@@ -5,9 +5,9 @@ import { concludeObligations } from '../../../checkers/core/obligations/conclude
 import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
-import { EARLY_REDELIVERY } from '../../engine/run/trials/pace.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { EARLY_REDELIVERY } from '../../engine/service/waits.js';
 import { isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { maskSecrets } from '../../support/redact.js';

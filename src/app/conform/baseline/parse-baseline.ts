@@ -1,5 +1,5 @@
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
-import type { DerivedScenario } from '../../../engine/explore/derived/suite.js';
+import type { DerivedScenario } from '../../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../../report/conformance/conformance-run.js';
 
 /** The gaps that `conform` tolerates, as `SCENARIO: PROBLEM`. SCENARIO is a file name without its extension. */

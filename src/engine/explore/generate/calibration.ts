@@ -2,7 +2,7 @@ import { memberEventsOf } from '../../../../checkers/analysis/member-events.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { scriptEachAlone } from '../derived/operation-scripts.js';
+import { scriptEachAlone } from '../../service/observe/operation-scripts.js';
 import type { PilotObservation, PilotRuns } from '../pilot-runs.js';
 import { toDuration } from './draws.js';
 import { observeMembers } from './member-pilot.js';

@@ -2,17 +2,22 @@ import { SERIAL_ADAPTER_ADVICE } from '../../../../checkers/compare/obligations.
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { pluralize } from '../../../support/pluralize.js';
+import { toDuration } from '../../explore/generate/draws.js';
+import { restrictSerialOperations, thinkTimeFor } from '../../explore/generate/load.js';
 import { hasServerGroup, whyNoProxies } from '../../run/proxy-use.js';
-import { DEFAULT_MAX_PAIRS } from '../../run/steps/choose-steps.js';
-import { LONG_WAIT } from '../../run/trials/pace.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { toDuration } from '../generate/draws.js';
-import { restrictSerialOperations, thinkTimeFor } from '../generate/load.js';
+import {
+  type OperationScript,
+  scriptAllInTurn,
+  scriptEachAlone,
+  scriptEachPair,
+} from '../observe/operation-scripts.js';
+import { isRaceSentInTurn } from '../observe/serial-adapter.js';
+import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
+import { LONG_WAIT } from '../waits.js';
 import { chooseComparisonUse, scriptComparison } from './comparison.js';
 import { listGroupFaults } from './group-faults.js';
-import { type OperationScript, scriptAllInTurn, scriptEachAlone, scriptEachPair } from './operation-scripts.js';
 import { holdEachRace } from './pair-holds.js';
-import { isRaceSentInTurn } from './serial-adapter.js';
 import { breakEveryStep } from './step-faults.js';
 import {
   createSuiteScenario,

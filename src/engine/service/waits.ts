@@ -1,6 +1,6 @@
-import { isHurriedRun } from '../../../history/trials.js';
-import { parseDuration } from '../../../runtime/node-api/duration.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { isHurriedRun } from '../../history/trials.js';
+import { parseDuration } from '../../runtime/node-api/duration.js';
+import type { Scenario } from '../scenario/scenario.js';
 
 /**
  * How long trials wait. Simulated time is cheap, so there every run has all of the patience. In real time, a run that looks for

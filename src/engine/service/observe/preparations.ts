@@ -2,7 +2,7 @@ import { operationsReadBy } from '../../../../checkers/analysis/operation-fields
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
-import type { WireStep } from '../../run/steps/wire-steps.js';
+import type { WireStep } from '../model/wire-steps.js';
 import {
   isOwnOperation,
   listScriptedOperations,

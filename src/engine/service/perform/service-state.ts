@@ -7,13 +7,13 @@ import type { TrialRequest } from '../../../history/trials.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { getOrCreate } from '../../../support/collections.js';
+import type { DriverContext } from '../../run/drivers/driver.js';
+import { runGiven } from '../../run/drivers/given.js';
+import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
+import type { MemberSupervisor } from '../../run/members/member-supervisor.js';
+import type { RunContext } from '../../run/runner/run-context.js';
 import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
-import type { DriverContext } from '../drivers/driver.js';
-import { runGiven } from '../drivers/given.js';
-import { createScenarioDriver } from '../drivers/scenario-driver.js';
-import type { MemberSupervisor } from '../members/member-supervisor.js';
-import type { RunContext } from '../runner/run-context.js';
 import { awaitCallback, type TrialTask } from './task.js';
 
 /** What trials need of a run, on any host. */

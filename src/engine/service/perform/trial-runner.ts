@@ -7,10 +7,10 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { isAdapterRequest, wereSentInTurn } from '../steps/conflicts.js';
-import { type AimedFault, planCrashOf, planFaultAt } from './aim.js';
-import { EARLY_REDELIVERY, type TrialPace } from './pace.js';
-import type { LoneTrace, TrialPlan } from './plan-tests.js';
+import { isAdapterRequest, wereSentInTurn } from '../model/conflicts.js';
+import { type AimedFault, planCrashOf, planFaultAt } from '../plan/aim.js';
+import type { LoneTrace, TrialPlan } from '../plan/plan-tests.js';
+import { EARLY_REDELIVERY, type TrialPace } from '../waits.js';
 import { createServiceState, TrialError, type TrialPorts, toTrialRequest } from './service-state.js';
 import { awaitCallback, type TrialTask } from './task.js';
 

@@ -2,7 +2,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
-import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';
+import type { CausedExchange, TracedTraffic } from '../model/caused-exchanges.js';
 import type { StepBreak } from './step-breaks.js';
 
 /** Starting again takes a real member long enough. */

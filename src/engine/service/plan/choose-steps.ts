@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { formatStepLabel, STEP_EFFECTS, type WireStep } from './wire-steps.js';
+import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-steps.js';
 
 /** Decides which steps get scenarios. A limit never changes the total, and each step that it leaves out is named. */
 

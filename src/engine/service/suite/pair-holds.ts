@@ -1,14 +1,14 @@
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { DEFAULT_MAX_STEPS } from '../../run/steps/choose-steps.js';
-import { type LoneRequest, limitHoldAt, planHolds, SCHEDULING_MARGIN_MS } from '../../run/steps/conflicts.js';
-import type { BreakableTrace } from '../../run/steps/step-breaks.js';
-import { formatStepLabel, type WireStep } from '../../run/steps/wire-steps.js';
-import { toDuration } from '../generate/draws.js';
-import type { FaultEntry } from '../generate/ingredient.js';
-import type { RaceScript } from './operation-scripts.js';
-import type { TracedSteps } from './trace-steps.js';
+import { toDuration } from '../../explore/generate/draws.js';
+import type { FaultEntry } from '../../explore/generate/ingredient.js';
+import { type LoneRequest, limitHoldAt, planHolds, SCHEDULING_MARGIN_MS } from '../model/conflicts.js';
+import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
+import type { RaceScript } from '../observe/operation-scripts.js';
+import type { TracedSteps } from '../observe/trace-steps.js';
+import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
+import type { BreakableTrace } from '../plan/step-breaks.js';
 
 /** Writes a scenario for each hold of a race. See conflicts.ts. */
 

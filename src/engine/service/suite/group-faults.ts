@@ -1,6 +1,6 @@
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
-import { toDuration } from '../generate/draws.js';
-import type { FaultEntry } from '../generate/ingredient.js';
+import { toDuration } from '../../explore/generate/draws.js';
+import type { FaultEntry } from '../../explore/generate/ingredient.js';
 
 /** The faults that a derived suite applies to one member of each group, under a light load. */
 

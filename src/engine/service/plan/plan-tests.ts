@@ -2,9 +2,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../scenario/scenario.js';
-import { chooseSteps } from '../steps/choose-steps.js';
-import { type LoneRequest, limitHoldAt, planHolds } from '../steps/conflicts.js';
-import type { StepBreak } from '../steps/step-breaks.js';
+import { type LoneRequest, limitHoldAt, planHolds } from '../model/conflicts.js';
 import {
   estimateLagMs,
   findWireSteps,
@@ -12,8 +10,10 @@ import {
   mayWrite,
   type WireStep,
   type WireTrace,
-} from '../steps/wire-steps.js';
+} from '../model/wire-steps.js';
 import { type AimContext, type AimedFault, createStepMatcher } from './aim.js';
+import { chooseSteps } from './choose-steps.js';
+import type { StepBreak } from './step-breaks.js';
 
 /** Derives the tests of some requests from the traffic of their serial runs, so that a scenario outlasts a change of the code. */
 

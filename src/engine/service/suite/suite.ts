@@ -1,14 +1,14 @@
 import type { FaultKind } from '../../../history/fault-kinds.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
+import { selectFaultKinds } from '../../explore/generate/fault-model.js';
+import { chooseRequirements } from '../../explore/generate/generate.js';
+import type { SystemProfile } from '../../explore/generate/profile.js';
+import { deriveScenario } from '../../explore/generate/setups.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { selectFaultKinds } from '../generate/fault-model.js';
-import { chooseRequirements } from '../generate/generate.js';
-import type { SystemProfile } from '../generate/profile.js';
-import { deriveScenario } from '../generate/setups.js';
+import type { TracedRun } from '../observe/trace-steps.js';
 import type { ComparisonUse } from './comparison.js';
-import type { TracedRun } from './trace-steps.js';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {

@@ -3,7 +3,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
-import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';
+import type { CausedExchange, TracedTraffic } from '../model/caused-exchanges.js';
 
 /**
  * Aims faults at a step. A run with one fault is identical to the traced run up to that fault, so a count or a time from the

@@ -5,8 +5,8 @@ import type { PlannedFault } from '../../../runtime/faults/fault.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
-import { outlineExchange } from '../steps/caused-exchanges.js';
-import type { WireStep } from '../steps/wire-steps.js';
+import { outlineExchange } from '../model/caused-exchanges.js';
+import type { WireStep } from '../model/wire-steps.js';
 
 /**
  * Recognizes a step of a serial run when it happens again. Unlike two runs of one seed, two trials differ in their times and in

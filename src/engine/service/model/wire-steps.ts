@@ -3,9 +3,15 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
+import { createRealTimeAim } from '../plan/real-time-aim.js';
+import {
+  aimAtRequest,
+  type BreakableTrace,
+  isSentByServer,
+  listStepBreaks,
+  type StepBreak,
+} from '../plan/step-breaks.js';
 import { type CausedExchange, findCausedExchanges, type TracedTraffic, withoutCounters } from './caused-exchanges.js';
-import { createRealTimeAim } from './real-time-aim.js';
-import { aimAtRequest, type BreakableTrace, isSentByServer, listStepBreaks, type StepBreak } from './step-breaks.js';
 
 /**
  * A step is one exchange that an operation causes, directly or in the background. It is identified by its place: it is the nth

@@ -2,10 +2,10 @@ import { studySerialRuns, type Unsteadiness } from '../../../../checkers/compare
 import { subtractStates } from '../../../../checkers/compare/states.js';
 import type { TrialEvent, TrialTest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
+import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { RunContext } from '../runner/run-context.js';
-import type { TrialPace } from './pace.js';
-import type { LoneTrace } from './plan-tests.js';
+import type { LoneTrace } from '../plan/plan-tests.js';
+import type { TrialPace } from '../waits.js';
 import type { TrialTask } from './task.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
 

@@ -1,7 +1,7 @@
-import { wereSentInTurn } from '../../run/steps/conflicts.js';
-import { workloadStartTime } from '../shrink/timeline.js';
+import { workloadStartTime } from '../../explore/shrink/timeline.js';
+import { wereSentInTurn } from '../model/conflicts.js';
+import { createSuiteScenario, type ScriptTracer, type SuiteInputs } from '../suite/suite.js';
 import type { RaceScript } from './operation-scripts.js';
-import { createSuiteScenario, type ScriptTracer, type SuiteInputs } from './suite.js';
 
 /**
  * An adapter with a lock or a blocking call sends one request at a time, so every race passes without having happened. Trials

@@ -6,20 +6,20 @@ import { nameTrialSubject } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { areInConflict } from '../../run/steps/conflicts.js';
-import { estimateLagMs, mayWrite } from '../../run/steps/wire-steps.js';
-import { hasSavedStore } from '../../run/trials/service-state.js';
+import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { toDuration } from '../generate/draws.js';
+import { areInConflict } from '../model/conflicts.js';
+import { estimateLagMs, mayWrite } from '../model/wire-steps.js';
 import {
   listScriptedOperations,
   type Meeting,
   type PairScript,
   type ScriptInputs,
   scriptSingleRequests,
-} from './operation-scripts.js';
-import type { TracedSteps } from './trace-steps.js';
+} from '../observe/operation-scripts.js';
+import type { TracedSteps } from '../observe/trace-steps.js';
+import { hasSavedStore } from '../perform/service-state.js';
 
 /** Writes the scenarios of the comparison: one for each pair of operations, and one for the faults of each update. */
 

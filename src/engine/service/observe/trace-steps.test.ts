@@ -3,9 +3,9 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parsePostgresql } from '../../../history/traffic/postgresql/dialect.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { chooseSteps } from '../../run/steps/choose-steps.js';
-import { findWireSteps, type WireStep } from '../../run/steps/wire-steps.js';
-import { findHoldPoints } from './pair-holds.js';
+import { findWireSteps, type WireStep } from '../model/wire-steps.js';
+import { chooseSteps } from '../plan/choose-steps.js';
+import { findHoldPoints } from '../suite/pair-holds.js';
 
 type Sent = Partial<TrafficExchange> & { start: number };
 const MS = 1e6;

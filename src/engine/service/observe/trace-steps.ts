@@ -6,12 +6,12 @@ import { operationStepsOf } from '../../../../checkers/core/obligations/run-fact
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { toDuration } from '../../explore/generate/draws.js';
+import { listConnections } from '../../explore/generate/member-pilot.js';
+import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
-import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../../run/steps/wire-steps.js';
-import { toDuration } from '../generate/draws.js';
-import { listConnections } from '../generate/member-pilot.js';
-import { workloadStartTime } from '../shrink/timeline.js';
+import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import {
   isOwnOperation,
   listScriptedOperations,

@@ -1,6 +1,6 @@
 import { revisionOf } from '../../../history/revisions.js';
 import type { TrialsEvent } from '../../../history/trials.js';
-import { chooseTrialPace } from './pace.js';
+import { chooseTrialPace } from '../waits.js';
 import { UnsteadyError } from './series-log.js';
 import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
 import { runTask, type TrialTask } from './task.js';

@@ -4,14 +4,15 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { chooseSteps } from '../../run/steps/choose-steps.js';
-import type { StepBreak } from '../../run/steps/step-breaks.js';
+import { toDuration } from '../../explore/generate/draws.js';
+import { LEASE_MS } from '../../explore/generate/generate.js';
+import { hasFinalRead } from '../../explore/generate/load.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
-import { toDuration } from '../generate/draws.js';
-import { LEASE_MS } from '../generate/generate.js';
-import { hasFinalRead } from '../generate/load.js';
+import type { ScriptInputs } from '../observe/operation-scripts.js';
+import { type TracedSteps, type TraceProblem, traceSteps } from '../observe/trace-steps.js';
+import { chooseSteps } from '../plan/choose-steps.js';
+import type { StepBreak } from '../plan/step-breaks.js';
 import { chooseComparisonUse } from './comparison.js';
-import type { ScriptInputs } from './operation-scripts.js';
 import {
   createSuiteScenario,
   type DerivedSuite,
@@ -20,7 +21,6 @@ import {
   type ScriptTracer,
   type SuiteInputs,
 } from './suite.js';
-import { type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
 
 /** Writes a scenario for each fault at each step of the operations. */
 

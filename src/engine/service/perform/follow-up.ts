@@ -7,8 +7,8 @@ import {
 import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { LONG_WAIT } from './pace.js';
-import type { TrialPlan } from './plan-tests.js';
+import type { TrialPlan } from '../plan/plan-tests.js';
+import { LONG_WAIT } from '../waits.js';
 import type { SeriesLog, SeriesOptions } from './series-log.js';
 import type { TrialTask } from './task.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
