@@ -2,11 +2,11 @@ import { AckPolicy, RetentionPolicy } from 'nats';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { type JetStreamServers, MISSING_NATS_SERVER, startJetStream } from '../../../../test/support/nats/jetstream.js';
 import { openGroupStore } from '../../../../test/support/run/store-servers.js';
-import type { Store } from './store.js';
+import type { CombinedStores } from './stores.js';
 
 const testServer = testUnlessMissing(MISSING_NATS_SERVER);
 let servers: JetStreamServers;
-let store: Store;
+let store: CombinedStores;
 
 async function start(retention = RetentionPolicy.Limits) {
   servers = await startJetStream({ credentials: { user: 'me', password: 'p@ss' } });
@@ -105,4 +105,30 @@ testServer('refuses what it cannot undo', async () => {
   await expect(store.restore()).rejects.toThrow('the group db: the stream JOBS has lost saved messages');
   await servers.stopServer(0);
   await expect(store.read()).rejects.toThrow('Check that it is running');
+});
+
+testServer('rewinds nested marks of a stream and of a new bucket', async () => {
+  const { js, manager } = await start();
+  await store.mark();
+  const bucket = await js.views.kv('B');
+  const dump = async () => [(await manager.streams.info('JOBS')).state.messages, (await bucket.get('a'))?.string()];
+  const write = (data: string) => Promise.all([js.publish('jobs', data), bucket.put('a', data)]);
+  for (let round = 0; round < 2; round++) {
+    await write('given');
+    await store.mark();
+    for (const saves of [false, true]) {
+      await write('request');
+      expect(await store.read()).toMatchObject([{ added: [{ data: 'request' }] }, { removed: [{ value: 'given' }] }]);
+      if (saves) {
+        await store.save();
+        await write('trial');
+        await store.restore();
+        expect(await dump()).toEqual([2, 'request']);
+      }
+      await store.rewind(1);
+      expect([await dump(), await store.read()]).toEqual([[1, 'given'], []]);
+    }
+    await store.rewind(0);
+    expect([await dump(), await store.read()]).toEqual([[0, undefined], []]);
+  }
 });

@@ -47,8 +47,8 @@ interface Session {
 
 export function createJetStreamStore(url: string): Store {
   let session: Session | undefined;
-  let saved = new Map<string, StreamCopy>();
-  let latest = saved;
+  const stack: Map<string, StreamCopy>[] = [];
+  let latest = new Map<string, StreamCopy>();
 
   /** Updates `latest`, and returns the names of all streams. */
   async function refresh(): Promise<string[]> {
@@ -67,6 +67,7 @@ export function createJetStreamStore(url: string): Store {
   }
 
   async function listChanges(): Promise<StreamChange[]> {
+    const saved = stack.at(-1)!;
     await refresh();
     for (const [name, { info }] of saved)
       if ((latest.get(name)?.info.state.last_seq ?? -1) < info.state.last_seq)
@@ -77,16 +78,17 @@ export function createJetStreamStore(url: string): Store {
   }
 
   return {
-    async save() {
+    async save({ level }) {
       const names = await refresh();
-      saved = new Map(latest);
-      return names.filter((name) => !saved.has(name)).map((name) => `the stream ${name}`);
+      stack[level] = new Map(latest);
+      return names.filter((name) => !latest.has(name)).map((name) => `the stream ${name}`);
     },
     read: async () => (await listChanges()).flatMap((change) => (isBucket(change) ? readBucket : readStream)(change)),
-    async restore() {
+    async restore({ level }) {
+      stack.length = level + 1;
       for (const change of await listChanges()) {
         const messages = await (isBucket(change) ? restoreBucket : restoreStream)(session!, change);
-        saved.set(change.info.config.name, { info: change.info, messages });
+        stack[level]!.set(change.info.config.name, { info: change.info, messages });
       }
     },
     async redeliver(subjects) {

@@ -19,6 +19,26 @@ test('compares the rows that a module dumps as multisets', async () => {
   expect(tables).toEqual({ users: [{ id: 1, name: 'a' }] });
 });
 
+test('rewinds nested marks', async () => {
+  let tables: object = {};
+  const store = openGroupStore('/state.mjs', '', { dump: () => tables, restore: (saved: object) => (tables = saved) });
+  await store.mark();
+  for (const id of [1, 2]) {
+    tables = { users: [{ id }] };
+    await store.mark();
+    for (let trial = 0; trial < 2; trial++) {
+      tables = { users: [] };
+      expect(await store.read()).toMatchObject([{ removed: [{ id }] }]);
+      await store.save();
+      expect(await store.read()).toEqual([]);
+      await store.rewind(1);
+      expect(tables).toEqual({ users: [{ id }] });
+    }
+    await store.rewind(0);
+    expect(tables).toEqual({});
+  }
+});
+
 let counter = 0;
 test.each([
   [{}, 'cannot save the state of the group db: in "dump": there is no such function'],

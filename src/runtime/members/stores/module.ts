@@ -9,7 +9,7 @@ type Tables = Record<string, StoredRow[]>;
 /** The store of a user's module, which exports `dump(member, cluster)` and `restore(tables, member, cluster)`. */
 export function createModuleStore(load: () => Promise<unknown>, member: Member, cluster: Cluster): Store {
   let loading: Promise<unknown> | undefined;
-  let saved = '{}';
+  const stack: string[] = [];
 
   async function call(name: 'dump' | 'restore', ...args: unknown[]): Promise<unknown> {
     try {
@@ -33,7 +33,7 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
   }
 
   async function read(): Promise<StoreChange[]> {
-    const current = await dump();
+    const [saved, current] = [stack.at(-1)!, await dump()];
     if (current === saved) return [];
     const [before, after]: [Tables, Tables] = [JSON.parse(saved), JSON.parse(current)];
     return Object.keys({ ...before, ...after }).flatMap((name) =>
@@ -42,13 +42,14 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
   }
 
   return {
-    async save() {
-      saved = await dump();
+    async save({ level }) {
+      stack[level] = await dump();
       return [];
     },
     read,
-    async restore() {
-      await call('restore', JSON.parse(saved));
+    async restore({ level }) {
+      stack.length = level + 1;
+      await call('restore', JSON.parse(stack[level]!));
       const [left] = await read();
       if (left !== undefined)
         throw new StoreError(`${left.name} still differs after "restore". It must put back all that "dump" returns`);

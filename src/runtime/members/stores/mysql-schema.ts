@@ -71,6 +71,33 @@ export async function guardMysqlTriggers(query: MysqlQuery): Promise<void> {
   }
 }
 
+const AUTO_INCREMENTS = `SELECT table_schema, table_name, auto_increment FROM information_schema.tables
+  WHERE ${IS_USERS} AND auto_increment > 0`;
+
+function parseAutoIncrements(rows: string[][]): Map<string, string> {
+  return new Map(rows.map(([database, name, next]) => [quoteMysqlName(database!, name!), next!]));
+}
+
+/** Returns the next ID of each table, by its quoted name. */
+export async function listAutoIncrements(query: MysqlQuery): Promise<Map<string, string>> {
+  return parseAutoIncrements(await query(AUTO_INCREMENTS));
+}
+
+/** Only ALTER TABLE lowers a counter, so this waits for every transaction that has read such a table. A new table starts at 1. */
+export async function rewindAutoIncrements(query: MysqlQuery, marked: ReadonlyMap<string, string>): Promise<void> {
+  const targetOf = (table: string) => marked.get(table) ?? '1';
+  const listMoved = (counters: Map<string, string>) =>
+    [...counters.keys()].filter((table) => counters.get(table) !== targetOf(table));
+  const moved = listMoved(await listAutoIncrements(query));
+  if (moved.length === 0) return;
+  const statements = moved.map((table) => `ALTER TABLE ${table} AUTO_INCREMENT = ${targetOf(table)}`);
+  // The server silently chooses a higher value if it finds a higher ID.
+  const results = await query<string[][]>([...statements, AUTO_INCREMENTS].join(';'));
+  const [left] = listMoved(parseAutoIncrements(results.at(-1)!));
+  if (left !== undefined)
+    throw new StoreError(`the AUTO_INCREMENT counter of ${left} cannot be rewound. Only a new start restores it`);
+}
+
 /** Moves the counters of the columns that accept any integer of 32 bits. A restore leaves them alone. */
 export async function moveAutoIncrements(query: MysqlQuery): Promise<void> {
   const columns = await query<

@@ -1,18 +1,18 @@
 import { type Connection, createConnection } from 'mysql2/promise';
 import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
-import type { Store } from './store.js';
+import type { CombinedStores } from './stores.js';
 
 const testServer = testUnlessMissing(probeProgram('MariaDB', '.', 'mariadbd', '--no-defaults', '--version'));
 const START = `mkdir -p data/app; exec mariadbd --no-defaults --datadir=$PWD/data --tmpdir=$PWD --socket= --skip-grant-tables \
   --bind-address=127.0.0.1 --port=$PORT --innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0`;
 
 let server: StoreServer | undefined;
-let store: Store;
+let store: CombinedStores;
 let client: Connection;
 const sql = async (text: string) => (await client.query(text))[0];
 
-async function saveSchema(schema: string) {
+async function saveSchema(schema: string, method: 'save' | 'mark' = 'save') {
   server ??= await startStoreServer(START, 'SIGKILL');
   const uri = `mysql://root@127.0.0.1:${server.port}/app`;
   client = await createConnection({ uri, multipleStatements: true, supportBigNumbers: true, dateStrings: true });
@@ -20,7 +20,7 @@ async function saveSchema(schema: string) {
     `DROP DATABASE IF EXISTS other; DROP DATABASE app; CREATE DATABASE app CHARSET utf8mb4; CREATE DATABASE other; USE app; ${schema}`,
   );
   store = openGroupStore('mysql', uri);
-  await store.save();
+  await store[method]();
 }
 
 afterEach(() => {
@@ -97,3 +97,30 @@ testServer('notices a truncated, a new and an altered table', async () => {
   await sql('ALTER TABLE t ADD m int');
   await expect(store.read()).rejects.toThrow('the table t was dropped or altered');
 });
+
+for (const engine of ['InnoDB', 'MyISAM'])
+  testServer(`rewinds nested marks and their counters (${engine})`, async () => {
+    const columns = `(id int AUTO_INCREMENT PRIMARY KEY) ENGINE ${engine}`;
+    await saveSchema(`CREATE TABLE t ${columns}`, 'mark');
+    const insert = async (table = 't') => Object(await sql(`INSERT INTO ${table} VALUES ()`)).insertId;
+    for (let start = 0; start < 2; start++) {
+      await sql(`CREATE TABLE IF NOT EXISTS late ${columns}`);
+      expect([await insert(), await insert(), await insert('late')]).toEqual([1, 2, 1]);
+      await sql('DELETE FROM t WHERE id = 2');
+      await store.mark();
+      for (const saves of [false, true, true, false]) {
+        expect(await insert()).toBe(3);
+        expect(await store.read()).toMatchObject([{ name: 't', added: [{ id: 3 }], removed: [] }]);
+        if (saves) {
+          await store.save();
+          expect(await insert()).toBe(20_000_001);
+          await store.restore();
+          expect(await sql('SELECT id FROM t')).toEqual([{ id: 1 }, { id: 3 }]);
+        }
+        await store.rewind(1);
+        expect([await sql('SELECT id FROM t'), await store.read()]).toEqual([[{ id: 1 }], []]);
+      }
+      await store.rewind(0);
+      expect(await sql('SELECT id FROM t UNION SELECT id FROM late')).toEqual([]);
+    }
+  });

@@ -10,18 +10,21 @@ import type { StoreChange } from '../../../history/store-changes.js';
 import { getOrCreate } from '../../../support/collections.js';
 import {
   guardMysqlTriggers,
+  listAutoIncrements,
   listMysqlOmissions,
   listMysqlTables,
   MYSQL_RESTORE_MODE,
   MYSQL_STORE_MARK,
   moveAutoIncrements,
+  rewindAutoIncrements,
 } from './mysql-schema.js';
 import { createTableQueries, type MysqlRow, type MysqlTable, parseMysqlRow } from './mysql-tables.js';
 import { diffStoredRows, MAX_SAVED_BYTES, requireWithinLimit, type Store, StoreError } from './store.js';
 
-/** Without the checks of foreign keys, nothing cascades either. */
+/** Without the checks of foreign keys, nothing cascades either. MySQL 8 would report cached AUTO_INCREMENT counters. */
 const SESSION_SETTINGS = `SET ${MYSQL_RESTORE_MODE}, ${MYSQL_STORE_MARK}, foreign_key_checks = 0, time_zone = '+00:00',
-  autocommit = 1, sql_safe_updates = 0, innodb_lock_wait_timeout = 2, lock_wait_timeout = 2`;
+  autocommit = 1, sql_safe_updates = 0, innodb_lock_wait_timeout = 2, lock_wait_timeout = 2
+  /*!80003 , information_schema_stats_expiry = 0 */`;
 const LOCK_WAIT_TIMEOUT = 1205;
 const BUCKET_ROWS = 100;
 /** Every call scans them all. */
@@ -35,9 +38,16 @@ interface SavedTable {
   rows: Map<string, MysqlRow[]>;
 }
 
+/** Both by the quoted names of the tables. Only a mark has counters. */
+interface ServerCopy {
+  tables: Map<string, SavedTable>;
+  counters?: Map<string, string>;
+}
+
 export function createMysqlStore(url: string): Store {
   let connection: Connection | undefined;
-  const saved = new Map<string, SavedTable>();
+  const stack: ServerCopy[] = [];
+  const getSavedTables = () => stack.at(-1)!.tables;
 
   async function query<Row = string[]>(sql: string): Promise<Row[]> {
     connection ??= await connect(url);
@@ -54,6 +64,7 @@ export function createMysqlStore(url: string): Store {
 
   /** A table that is created after the save counts as having been empty. */
   async function watchTables(): Promise<void> {
+    const saved = getSavedTables();
     const tables = await listMysqlTables(query);
     for (const [id, { table }] of saved)
       if (JSON.stringify(tables.get(id)) !== JSON.stringify(table))
@@ -72,7 +83,7 @@ export function createMysqlStore(url: string): Store {
 
   /** Begins a transaction, and returns the buckets that differ from the saved ones. */
   async function findChanges(isolation: string) {
-    const tables = [...saved.values()];
+    const tables = [...getSavedTables().values()];
     const statements = [
       `SET TRANSACTION ISOLATION LEVEL ${isolation}`,
       'BEGIN',
@@ -90,7 +101,7 @@ export function createMysqlStore(url: string): Store {
 
   async function copyTables(): Promise<void> {
     let [rowCount, size] = [0, 0];
-    for (const [id, one] of saved) {
+    for (const [id, one] of getSavedTables()) {
       const count = Number((await query(`SELECT COUNT(*) FROM ${id}`))[0]![0]);
       one.queries = createTableQueries(one.table, Math.max(1, Math.ceil(count / BUCKET_ROWS)));
       rowCount += count;
@@ -108,10 +119,11 @@ export function createMysqlStore(url: string): Store {
   }
 
   return {
-    async save() {
-      saved.clear();
+    async save({ level, isMark }) {
+      stack[level] = { tables: new Map() };
       await watchTables();
-      await moveAutoIncrements(query);
+      if (isMark) stack[level].counters = await listAutoIncrements(query);
+      else await moveAutoIncrements(query);
       await copyTables();
       return listMysqlOmissions(query);
     },
@@ -126,7 +138,8 @@ export function createMysqlStore(url: string): Store {
       await query('COMMIT');
       return changes;
     },
-    async restore() {
+    async restore({ level }) {
+      stack.length = level + 1;
       await watchTables();
       // An open transaction would commit into the next trial. This level shows its writes, so that DELETE waits for it.
       for (const { one, buckets } of await findChanges('READ UNCOMMITTED')) {
@@ -135,6 +148,8 @@ export function createMysqlStore(url: string): Store {
           if (rows) await query(one.queries.insert(rows));
       }
       await query('COMMIT');
+      const { counters } = stack[level]!;
+      if (counters !== undefined) await rewindAutoIncrements(query, counters);
     },
     disconnect() {
       connection?.destroy();

@@ -4,6 +4,9 @@
  *
  * A service's transactions only append to the log, and AFTER triggers lock no rows, so no new conflict arises, even under
  * SERIALIZABLE. The objects are in information_schema, which ORMs and migration tools skip.
+ *
+ * Saved states nest, and the log covers only the top one. A save above level 0 moves the log to the outer log, and a restore of a
+ * lower level first moves those entries back. A restore sums to zero, so it leaves no entries in either log.
  */
 
 const OWN = 'information_schema.touchstone';
@@ -15,17 +18,30 @@ const FIXED_FORMATS = `SET search_path = pg_catalog SET TimeZone = 'UTC' SET Dat
 /** A table up to this size is restored as a whole, so that a query without ORDER BY usually keeps its order. */
 const SMALL_TABLE_BYTES = 16_384;
 
+/** A row takes at least this much of a page. */
+const MIN_ROW_BYTES = 28;
+/** Autovacuum may never run, so one of our own tables is truncated once it has this size. */
+const BLOATED_BYTES = 500_000;
+
+/** A client or a session may hold a block of this sequence's IDs. After a rewind, the block would be handed out twice. */
+const IS_POOLED = '(abs(seqincrement) > 1 OR seqcache > 1)';
+
 /** The SQLSTATE of the errors that these functions raise. */
 export const POSTGRES_REFUSAL = 'TS001';
 
 const TABLES = `
 CREATE TABLE IF NOT EXISTS ${OWN}_log (relation oid, sign int, place tid, literal text COLLATE "C", fields text COLLATE "C");
-CREATE TABLE IF NOT EXISTS ${OWN}_saved (relation oid, name text, width int, literals text[]);
+CREATE TABLE IF NOT EXISTS ${OWN}_saved (level int, relation oid, name text, width int, literals text[]);
+-- The entries of a level lead from its saved state to that of the next level.
+CREATE TABLE IF NOT EXISTS ${OWN}_outer_log (level int, LIKE ${OWN}_log);
+CREATE TABLE IF NOT EXISTS ${OWN}_sequences (level int, relation oid, value bigint, is_called boolean);
 -- A crash empties unlogged tables without firing triggers. This one shows whether that has happened.
 CREATE UNLOGGED TABLE IF NOT EXISTS ${OWN}_uncrashed AS SELECT;
 -- Otherwise a publication of all tables would forbid deletions.
 ALTER TABLE ${OWN}_log REPLICA IDENTITY FULL;
 ALTER TABLE ${OWN}_saved REPLICA IDENTITY FULL;
+ALTER TABLE ${OWN}_outer_log REPLICA IDENTITY FULL;
+ALTER TABLE ${OWN}_sequences REPLICA IDENTITY FULL;
 
 CREATE OR REPLACE VIEW ${OWN}_relations AS
   SELECT c.oid AS relation, relkind, relpersistence, relnatts AS width, concat(nullif(nspname, 'public') || '.', relname) AS name
@@ -52,12 +68,12 @@ BEGIN
 END $$;
 
 -- Adds the triggers to the tables that lack them. After the save, all rows of such a table are new.
-CREATE OR REPLACE FUNCTION ${OWN}_watch(is_saved boolean) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION ${OWN}_watch(top int, is_saved boolean) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE target regclass; altered text;
 BEGIN
   SELECT name INTO altered FROM ${OWN}_saved
-  WHERE relation NOT IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'touchstone_rows' AND tgenabled = 'A')
-    OR (relation, width) NOT IN (SELECT oid, relnatts::int FROM pg_class WHERE relkind = 'r');
+  WHERE level = top AND (relation NOT IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'touchstone_rows' AND tgenabled = 'A')
+    OR (relation, width) NOT IN (SELECT oid, relnatts::int FROM pg_class WHERE relkind = 'r'));
   IF FOUND THEN
     RAISE 'the table % was dropped or altered. Change the schema only in "prepare" or "given"', altered
       USING ERRCODE = '${POSTGRES_REFUSAL}';
@@ -79,25 +95,76 @@ BEGIN
 END $$;`;
 
 const SAVING = `
-CREATE OR REPLACE FUNCTION ${OWN}_save() RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+CREATE OR REPLACE FUNCTION ${OWN}_compact(target regclass) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE literals text[];
+BEGIN
+  IF pg_table_size(target) <= ${BLOATED_BYTES} THEN RETURN; END IF;
+  EXECUTE format('SELECT array_agg((t.*)::text) FROM %s t', target) INTO literals;
+  EXECUTE format('TRUNCATE %s', target);
+  EXECUTE format('INSERT INTO %1$s SELECT * FROM unnest($1::%1$s[])', target) USING literals;
+END $$;
+
+CREATE OR REPLACE FUNCTION ${OWN}_save(top int) RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
 DECLARE one record; literals text[];
 BEGIN
-  DELETE FROM ${OWN}_saved;
-  DELETE FROM ${OWN}_log;
-  PERFORM ${OWN}_watch(false);
+  DELETE FROM ${OWN}_saved WHERE level >= top;
+  IF top = 0 THEN
+    DELETE FROM ${OWN}_outer_log;
+    DELETE FROM ${OWN}_log;
+    PERFORM ${OWN}_watch(top, false);
+  ELSE
+    PERFORM ${OWN}_watch(top, true), ${OWN}_compact('${OWN}_saved'), ${OWN}_compact('${OWN}_outer_log');
+    WITH moved AS (DELETE FROM ${OWN}_log RETURNING *) INSERT INTO ${OWN}_outer_log SELECT top - 1, * FROM moved;
+  END IF;
   FOR one IN SELECT * FROM ${OWN}_relations WHERE relkind = 'r' LOOP
     literals := NULL;
     IF pg_relation_size(one.relation) BETWEEN 1 AND ${SMALL_TABLE_BYTES} THEN
       EXECUTE format('SELECT array_agg((t.*)::text) FROM ONLY %s t', one.relation::regclass) INTO literals;
+    ELSIF top > 0 AND pg_relation_size(one.relation) > 0 THEN
+      -- Earlier restores may have filled a small table with dead rows. One that reaches the limit is too large.
+      EXECUTE format('SELECT array_agg((t.*)::text) FROM (SELECT * FROM ONLY %s LIMIT $1 / ${MIN_ROW_BYTES} + 1) t
+        HAVING sum(greatest(pg_column_size(t.*), ${MIN_ROW_BYTES})) <= $1', one.relation::regclass)
+        INTO literals USING ${SMALL_TABLE_BYTES};
     END IF;
-    INSERT INTO ${OWN}_saved VALUES (one.relation, one.name, one.width, literals);
+    INSERT INTO ${OWN}_saved VALUES (top, one.relation, one.name, one.width, literals);
   END LOOP;
+END $$;`;
+
+const MARKING = `
+CREATE OR REPLACE FUNCTION ${OWN}_mark_sequences(top int) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE target regclass;
+BEGIN
+  DELETE FROM ${OWN}_sequences WHERE level >= top;
+  PERFORM ${OWN}_compact('${OWN}_sequences');
+  FOR target IN SELECT relation FROM ${OWN}_relations WHERE relkind = 'S' LOOP
+    EXECUTE format('INSERT INTO ${OWN}_sequences SELECT $1, tableoid, last_value, is_called FROM %s', target) USING top;
+  END LOOP;
+END $$;
+
+CREATE OR REPLACE FUNCTION ${OWN}_rewind(top int) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE is_outer boolean;
+BEGIN
+  DELETE FROM ${OWN}_saved WHERE level > top;
+  is_outer := FOUND;
+  IF is_outer THEN
+    WITH moved AS (DELETE FROM ${OWN}_outer_log WHERE level >= top RETURNING *)
+    INSERT INTO ${OWN}_log SELECT relation, sign, place, literal, fields FROM moved;
+  END IF;
+  PERFORM ${OWN}_restore(top, is_outer);
+  -- A sequence that is newer than the mark starts again. The last value of one that has not been called reads as null.
+  PERFORM setval(seqrelid, coalesce(value, seqstart), coalesce(is_called, false))
+  FROM ${OWN}_relations r JOIN pg_sequence ON seqrelid = r.relation
+    LEFT JOIN ${OWN}_sequences marked ON marked.relation = seqrelid AND level = top
+  WHERE CASE WHEN relkind = 'S' AND NOT ${IS_POOLED} THEN
+    pg_sequence_last_value(r.relation) IS DISTINCT FROM CASE WHEN is_called THEN value END OR (NOT is_called AND value <> seqstart)
+  END;
 END $$;`;
 
 /** The restore is logged too. Once the rows written since the save are deleted, the log therefore lists what to insert. */
 const RESTORING = `
-CREATE OR REPLACE FUNCTION ${OWN}_restore_table(target regclass, places tid[]) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE missing text[]; columns text; disabling text; enabling text;
+CREATE OR REPLACE FUNCTION ${OWN}_restore_table(target regclass, places tid[], top int, is_outer boolean)
+RETURNS void LANGUAGE plpgsql AS $$
+DECLARE missing text[]; moved text[]; columns text; disabling text; enabling text;
 BEGIN
   -- session_replication_role turns off all other triggers, including those of foreign keys.
   SELECT string_agg(format('DISABLE TRIGGER %I', tgname), ','),
@@ -106,11 +173,18 @@ BEGIN
   WHERE tgrelid = target AND tgenabled IN ('A', 'R') AND tgfoid <> '${OWN}_log_change'::regproc;
   IF disabling IS NOT NULL THEN EXECUTE format('ALTER TABLE %s %s', target, disabling); END IF;
 
-  SELECT literals INTO missing FROM ${OWN}_saved WHERE relation = target;
+  SELECT literals INTO missing FROM ${OWN}_saved WHERE relation = target AND level = top;
   IF missing IS NOT NULL THEN
     EXECUTE format('DELETE FROM ONLY %s', target);
   ELSE
     EXECUTE format('DELETE FROM ONLY %s WHERE ctid = ANY ($1)', target) USING places;
+    -- The restore of a higher level may have moved rows away from their logged places. Only then is the table scanned.
+    IF is_outer THEN
+      SELECT array_agg(literal) INTO moved FROM ${OWN}_changes WHERE relation = target AND count > 0;
+    END IF;
+    IF moved IS NOT NULL THEN
+      EXECUTE format('DELETE FROM ONLY %s t WHERE (t.*)::text COLLATE "C" IN (SELECT unnest($1))', target) USING moved;
+    END IF;
     SELECT array_agg(literal) INTO missing FROM ${OWN}_changes, generate_series(1, -count) WHERE relation = target;
   END IF;
   IF missing IS NOT NULL THEN
@@ -122,20 +196,20 @@ BEGIN
   IF enabling IS NOT NULL THEN EXECUTE format('ALTER TABLE %s %s', target, enabling); END IF;
 END $$;
 
-CREATE OR REPLACE FUNCTION ${OWN}_restore() RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+CREATE OR REPLACE FUNCTION ${OWN}_restore(top int, is_outer boolean) RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
 DECLARE rewritten regclass;
 BEGIN
-  PERFORM ${OWN}_watch(true);
+  PERFORM ${OWN}_watch(top, true);
   -- This waits for the transactions that have written, which would otherwise commit into the next trial.
   LOCK ${OWN}_log IN EXCLUSIVE MODE;
-  PERFORM ${OWN}_restore_table(relation, array_agg(place)) FROM ${OWN}_log
+  PERFORM ${OWN}_restore_table(relation, array_agg(place), top, is_outer) FROM ${OWN}_log
   WHERE pg_relation_filenode(relation) IS NOT NULL GROUP BY relation;
   SELECT relation INTO rewritten FROM ${OWN}_changes;
   IF FOUND THEN
     RAISE 'the table % was rewritten. Use ALTER TABLE, CLUSTER and VACUUM FULL only in "prepare" or "given"', rewritten
       USING ERRCODE = '${POSTGRES_REFUSAL}';
   END IF;
-  IF pg_relation_size('${OWN}_log') > 500000 THEN TRUNCATE ${OWN}_log; ELSE DELETE FROM ${OWN}_log; END IF;
+  IF pg_relation_size('${OWN}_log') > ${BLOATED_BYTES} THEN TRUNCATE ${OWN}_log; ELSE DELETE FROM ${OWN}_log; END IF;
 END $$;`;
 
 /** Sequences that count upwards, and whose values only reach columns that accept any integer of 32 bits. */
@@ -149,7 +223,7 @@ WITH filled (sequence, relation, number) AS (
   UNION ALL
   SELECT sequence, conrelid, conkey[array_position(confkey, number::int2)] FROM filled JOIN pg_constraint ON confrelid = relation
 )
-SELECT relation FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
+SELECT relation, ${IS_POOLED} AS "isPooled" FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
 WHERE seqincrement > 0 AND seqmax >= 2e9 AND seqstart < 1e7 AND relation NOT IN (
   SELECT sequence FROM reached JOIN pg_attribute ON (attrelid, attnum) = (relation, number)
   WHERE atttypid NOT IN ('int4'::regtype, 'int8'::regtype)
@@ -160,14 +234,17 @@ WHERE seqincrement > 0 AND seqmax >= 2e9 AND seqstart < 1e7 AND relation NOT IN 
 export const POSTGRES_SQL = {
   databases: `SELECT datname AS name, datname = current_database() AS "isDefault" FROM pg_database
     WHERE datallowconn AND NOT datistemplate ORDER BY 1`,
-  save: `${TABLES} ${LOGGING} ${SAVING} ${RESTORING} SELECT ${OWN}_save()`,
+  /** It also saves level 0. */
+  install: `${TABLES} ${LOGGING} ${SAVING} ${RESTORING} ${MARKING} SELECT ${OWN}_save(0)`,
+  save: `SELECT ${OWN}_save($1)`,
+  markSequences: `SELECT ${OWN}_mark_sequences($1)`,
   omissions: `SELECT CASE relkind WHEN 'm' THEN 'the materialized view ' ELSE 'the foreign table ' END || name AS phrase
     FROM ${OWN}_relations WHERE relkind IN ('m', 'f')
     UNION SELECT 'the large objects' FROM pg_largeobject_metadata ORDER BY 1`,
   movableSequences: MOVABLE_SEQUENCES,
   moveSequences: `SELECT setval(sequence, start) FROM unnest($1::oid[], $2::int[]) AS moves (sequence, start)
     WHERE coalesce(pg_sequence_last_value(sequence), 0) < start`,
-  watch: `SELECT ${OWN}_watch(true)`,
+  watch: `SELECT ${OWN}_watch($1, true)`,
   changes: `SELECT
       (SELECT name FROM ${OWN}_relations WHERE relation = root) AS name,
       (SELECT array_agg(attname::text ORDER BY array_position(conkey, attnum))
@@ -176,5 +253,6 @@ export const POSTGRES_SQL = {
       json_agg(json_build_array(fields, count) ORDER BY literal) AS rows
     FROM (SELECT *, coalesce(pg_partition_root(relation)::oid, relation) AS root FROM ${OWN}_changes LIMIT $1) changes
     GROUP BY root ORDER BY 1`,
-  restore: `SELECT ${OWN}_restore()`,
+  restore: `SELECT ${OWN}_restore($1, false)`,
+  rewind: `SELECT ${OWN}_rewind($1)`,
 };

@@ -1,14 +1,14 @@
 import { createRequire } from 'node:module';
 import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
-import type { Store } from './store.js';
+import type { CombinedStores } from './stores.js';
 
 const SEARCH = 'for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do PATH=$bin:$PATH; done';
 const testServer = testUnlessMissing(probeProgram('PostgreSQL', '.', 'sh', '-c', `${SEARCH}; initdb -V`));
 const { Client } = createRequire(import.meta.url)('pg');
 
 let server: StoreServer | undefined;
-let store: Store;
+let store: CombinedStores;
 const clients: { end(): Promise<void> }[] = [];
 const urlOf = (database: string) => `postgresql://postgres@127.0.0.1:${server!.port}/${database}?sslmode=disable`;
 
@@ -19,14 +19,14 @@ async function connect(database = 'postgres') {
   return async (text: string) => [await client.query(text)].flat().at(-1).rows;
 }
 
-async function saveSchema(schema: string) {
+async function saveSchema(schema: string, method: 'save' | 'mark' = 'save') {
   server ??= await startStoreServer(
     `${SEARCH}; initdb -D data -U postgres -A trust -E UTF8 -N && exec postgres -D data -F -k '' -h 127.0.0.1 -p $PORT`,
   );
   const sql = await connect();
   await sql(`DROP SCHEMA IF EXISTS public, other CASCADE; CREATE SCHEMA public; CREATE SCHEMA other; ${schema}`);
   store = openGroupStore('postgres', urlOf('postgres'));
-  await store.save();
+  await store[method]();
   return sql;
 }
 
@@ -135,6 +135,91 @@ testServer('adds no conflict between serializable transactions of an ordinary us
   expect(await store.read()).toMatchObject([{ name: 'a' }, { name: 'b' }]);
   await store.restore();
   expect(await second('TABLE a')).toEqual([]);
+});
+
+for (const size of [3, 600])
+  testServer(`rewinds nested marks and their sequences, with ${size} rows`, async () => {
+    const sql = await saveSchema(
+      `CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t (n) SELECT generate_series(1, ${size});
+      CREATE TABLE twins AS SELECT 0 AS n FROM t`,
+      'mark',
+    );
+    const dump = () => sql('SELECT t::text FROM t UNION ALL SELECT twins::text FROM twins ORDER BY 1');
+    const insert = async () =>
+      (await sql('INSERT INTO twins VALUES (0); INSERT INTO t (n) VALUES (0) RETURNING id'))[0].id;
+    const change = `UPDATE t SET n = n + 1 WHERE id = 1 OR id > ${size}; UPDATE twins SET n = n`;
+    const empty = await dump();
+    for (let start = 0; start < 2; start++) {
+      expect(await insert()).toBe(size + 1);
+      await sql('DELETE FROM t WHERE id = 2; CREATE TABLE IF NOT EXISTS late (id serial)');
+      expect(await sql('INSERT INTO late DEFAULT VALUES RETURNING id')).toEqual([{ id: 1 }]);
+      await store.mark();
+      const given = await dump();
+      for (const saveCount of [0, 1, 2, 0]) {
+        expect(await insert()).toBe(size + 2);
+        expect(await store.read()).toMatchObject([{ added: [{ id: size + 2 }] }, { added: [{ n: 0 }] }]);
+        for (let i = 0; i < saveCount; i++) {
+          await store.save();
+          const saved = await dump();
+          await sql(change);
+          await store.restore();
+          expect(await dump()).toEqual(saved);
+          expect(await insert()).toBeGreaterThan(1e7);
+        }
+        await sql(change);
+        await store.rewind(1);
+        expect([await dump(), await store.read()]).toEqual([given, []]);
+      }
+      await store.rewind(0);
+      expect([await dump(), await sql('TABLE late'), await store.read()]).toEqual([empty, [], []]);
+    }
+  });
+
+testServer('moves pooled sequences at the second mark, and never rewinds them', async () => {
+  const sql = await saveSchema(
+    `CREATE SEQUENCE a INCREMENT 50; CREATE SEQUENCE b CACHE 5; CREATE SEQUENCE c; SELECT setval('c', 7, false)`,
+    'mark',
+  );
+  // Each new session fetches a block of its own.
+  const next = async () =>
+    (await (await connect())("SELECT ARRAY[nextval('a'), nextval('b'), nextval('c')]::int[] AS ids"))[0].ids;
+  expect(await next()).toEqual([1, 1, 7]);
+  await store.mark();
+  expect(await next()).toEqual([10_000_050, 20_000_001, 8]);
+  await sql("CREATE TEMP SEQUENCE own; SELECT nextval('own')");
+  await store.rewind(1);
+  expect(await next()).toEqual([10_000_100, 20_000_006, 8]);
+  await store.rewind(0);
+  expect(await next()).toEqual([10_000_150, 20_000_011, 7]);
+});
+
+testServer('many rewinds keep the order of a small table, and the logs small', async () => {
+  const sql = await saveSchema('CREATE TABLE t (id int, text text); CREATE TABLE wide (text text)', 'mark');
+  await sql('INSERT INTO t SELECT generate_series(1, 2000); DELETE FROM t WHERE id > 5');
+  await store.mark();
+  for (let trial = 0; trial < 30; trial++) {
+    await sql("INSERT INTO wide SELECT repeat('x', 500) FROM generate_series(1, 100)");
+    await store.save();
+    await sql("UPDATE t SET text = 'y' WHERE id = 1");
+    await store.rewind(1);
+    expect((await sql('SELECT array_agg(id) AS ids FROM t'))[0].ids).toEqual([1, 2, 3, 4, 5]);
+  }
+  const [{ size }] = await sql(
+    "SELECT sum(pg_table_size(oid))::int AS size FROM pg_class WHERE relname LIKE 'touchstone%'",
+  );
+  expect(size).toBeLessThan(2e6);
+  await store.rewind(0);
+  expect(await sql('TABLE t')).toEqual([]);
+});
+
+testServer('a table that is altered between two marks prevents only the rewind to the first', async () => {
+  const sql = await saveSchema('CREATE TABLE t (id int)', 'mark');
+  await sql('INSERT INTO t VALUES (1); ALTER TABLE t ADD n int');
+  await store.mark();
+  await sql('DELETE FROM t');
+  await store.rewind(1);
+  expect(await sql('TABLE t')).toEqual([{ id: 1, n: null }]);
+  await expect(store.rewind(0)).rejects.toThrow('the table t was dropped or altered');
 });
 
 testServer('covers other databases, names its omissions, and reconnects', async () => {

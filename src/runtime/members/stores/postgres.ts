@@ -30,7 +30,8 @@ interface ChangedTable {
 /** The tables of all databases of a server. postgres-sql.ts explains how their changes are found. */
 export function createPostgresStore(url: string): Store {
   const clients = new Map<string, Client>();
-  let databases: string[] = [];
+  /** The databases of each saved state. The states themselves are in the server. */
+  const stack: string[][] = [];
 
   async function connect(database: string): Promise<Client> {
     const address = new URL(url);
@@ -49,7 +50,8 @@ export function createPostgresStore(url: string): Store {
     for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt++)
       try {
         // A name makes it a prepared statement, which cannot have several commands.
-        return (await client.query<Row>({ text: POSTGRES_SQL[name], values, ...(name !== 'save' && { name }) })).rows;
+        return (await client.query<Row>({ text: POSTGRES_SQL[name], values, ...(name !== 'install' && { name }) }))
+          .rows;
       } catch (error) {
         const { code, message } = Object(error);
         if (code !== LOCK_NOT_AVAILABLE) throw code === POSTGRES_REFUSAL ? new StoreError(message) : error;
@@ -64,41 +66,44 @@ export function createPostgresStore(url: string): Store {
 
   async function queryEach<Row>(name: keyof typeof POSTGRES_SQL, ...values: unknown[]) {
     const rows: (Row & { database: string })[] = [];
-    for (const database of databases)
+    for (const database of stack.at(-1)!)
       for (const row of await query<Row>(database, name, ...values)) rows.push({ ...row, database });
     return rows;
   }
 
   async function requireSameDatabases(): Promise<void> {
-    if (`${await listDatabases()}` !== `${databases}`)
+    if (`${await listDatabases()}` !== `${stack.at(-1)}`)
       throw new StoreError('a database was created or dropped. Do that only in "prepare" or "given"');
   }
 
-  async function moveSequences(): Promise<void> {
-    const sequences = await queryEach<{ relation: number }>('movableSequences');
+  async function moveSequences(isPooledOnly: boolean): Promise<void> {
+    const sequences = await queryEach<{ relation: number; isPooled: boolean }>('movableSequences');
     const moves = sequences.map((sequence, i) => ({ ...sequence, start: startOfIdRange(i, sequences.length) }));
-    for (const database of databases) {
-      const own = moves.filter((move) => move.database === database);
+    for (const database of stack.at(-1)!) {
+      const own = moves.filter((move) => move.database === database && (move.isPooled || !isPooledOnly));
       const [relations, starts] = [own.map(({ relation }) => relation), own.map(({ start }) => start)];
       await query(database, 'moveSequences', relations, starts);
     }
   }
 
   return {
-    async save() {
-      databases = await listDatabases();
-      for (const database of databases) await query(database, 'save');
-      await moveSequences();
+    async save({ level, isMark }) {
+      stack[level] = await listDatabases();
+      for (const database of stack[level]) if (!stack[level - 1]?.includes(database)) await query(database, 'install');
+      if (level > 0) await queryEach('save', level);
+      if (isMark) await queryEach('markSequences', level);
+      if (!isMark || level > 0) await moveSequences(isMark);
       return (await queryEach<{ phrase: string }>('omissions')).map(({ phrase }) => phrase);
     },
     async read() {
       await requireSameDatabases();
-      await queryEach('watch');
+      await queryEach('watch', stack.length - 1);
       return (await queryEach<ChangedTable>('changes', MAX_CHANGED_ROWS + 1)).map(toStoreChange);
     },
-    async restore() {
+    async restore({ level, isMark }) {
+      stack.length = level + 1;
       await requireSameDatabases();
-      await queryEach('restore');
+      await queryEach(isMark ? 'rewind' : 'restore', level);
     },
     disconnect() {
       for (const client of clients.values()) client.end().catch(() => {});

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
-import type { Store } from './store.js';
+import type { CombinedStores } from './stores.js';
 
 const testServer = testUnlessMissing(probeProgram('Redis', '.', 'redis-server', '--version'));
 
 let server: StoreServer | undefined;
-let store: Store;
+let store: CombinedStores;
 const clients: Redis[] = [];
 
 /** The function runs commands that semicolons separate, and returns the last reply. */
@@ -25,12 +25,12 @@ afterEach(() => {
 afterAll(() => server?.stop());
 
 describe.each([1, 1000])('with %d other keys', (size) => {
-  async function saveKeys(commands: string) {
+  async function saveKeys(commands: string, method: 'save' | 'mark' = 'save') {
     server ??= await startStoreServer('exec redis-server --bind 127.0.0.1 --port $PORT --save ""');
     const run = connect();
     await run(`FLUSHALL; MSET ${Array.from({ length: size }, (_, i) => `other${i} 1`).join(' ')}; ${commands}`);
     store = openGroupStore('redis', `redis://127.0.0.1:${server.port}`);
-    await store.save();
+    await store[method]();
     return run;
   }
 
@@ -48,6 +48,28 @@ describe.each([1, 1000])('with %d other keys', (size) => {
       ]);
       await store.restore();
       expect([await store.read(), await run('LRANGE l 0 -1'), await run('TTL a')]).toEqual([[], ['1', '2'], -1]);
+    }
+  });
+
+  testServer('rewinds nested marks', async () => {
+    const run = await saveKeys('SET a 0', 'mark');
+    for (let start = 0; start < 2; start++) {
+      await run('MSET a 1 b 1');
+      await store.mark();
+      for (const saves of [false, true, true, false]) {
+        await run('SET c 2');
+        expect(await store.read()).toMatchObject([{ name: 'c' }]);
+        if (saves) {
+          await store.save();
+          await run('DEL a');
+          await store.restore();
+          expect(await run('MGET a b c')).toEqual(['1', '1', '2']);
+        }
+        await store.rewind(1);
+        expect([await run('MGET a b c'), await store.read()]).toEqual([['1', '1', null], []]);
+      }
+      await store.rewind(0);
+      expect(await run('MGET a b c')).toEqual(['0', null, null]);
     }
   });
 

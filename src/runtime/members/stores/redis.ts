@@ -29,6 +29,14 @@ interface KeyCopy {
   groups: string[];
 }
 
+interface ServerCopy {
+  copies: Map<string, KeyCopy>;
+  databases: number[];
+  /** The keys that can change without a report: those that expire, and streams with their groups. */
+  unreported: KeyCopy[];
+  isLarge: boolean;
+}
+
 /** At least one of the two exists. */
 interface KeyVersions {
   saved?: KeyCopy | undefined;
@@ -62,17 +70,12 @@ const KEYS_SCRIPT = `redis.call('SELECT', ARGV[1]) return cjson.encode(redis.cal
 export function createRedisStore(url: string): Store {
   let client: Redis | undefined;
   let tracker: Redis | undefined;
-  let isLarge = false;
-  let saved = new Map<string, KeyCopy>();
-  let savedDatabases: number[] = [];
-  /** The saved keys that can change without a report: those that expire, and streams with their groups. */
-  let unreported: KeyCopy[] = [];
-  /** The keys that may differ from the saved state, in any database. Undefined means all. */
+  const stack: ServerCopy[] = [];
+  /** The keys that may differ from the top saved state, in any database. Undefined means all. */
   let written: Set<string> | undefined;
 
   /** Begins a new set of written keys. */
   async function track(): Promise<void> {
-    if (!isLarge) return;
     written = new Set();
     tracker ??= await trackWrites(url, (keys) => {
       if (keys === null) written = undefined;
@@ -84,6 +87,7 @@ export function createRedisStore(url: string): Store {
     // The reply follows all earlier reports.
     await tracker?.ping();
     const now = performance.now();
+    const { unreported } = stack.at(-1)!;
     const others = unreported.filter((copy) => copy.type === 'stream' || hasAged(copy, TTL_TOLERANCE, now));
     return written && [...new Set([...written, ...others.map(({ key }) => key)])];
   }
@@ -91,30 +95,34 @@ export function createRedisStore(url: string): Store {
   async function fetchVersions(keys: string[] | undefined): Promise<KeyVersions[]> {
     client ??= await connect(url);
     const current = await fetchKeys(client, keys);
-    const savedIds = keys?.flatMap((key) => savedDatabases.map((database) => identifyKey({ database, key })));
+    const { copies: saved, databases } = stack.at(-1)!;
+    const savedIds = keys?.flatMap((key) => databases.map((database) => identifyKey({ database, key })));
     return [...new Set([...(savedIds?.filter((id) => saved.has(id)) ?? saved.keys()), ...current.keys()])]
       .sort()
       .map((id) => ({ saved: saved.get(id), current: current.get(id) }));
   }
 
   return {
-    async save() {
+    async save({ level }) {
       client ??= await connect(url);
       // Tracking must begin before the copy, whose size then shows whether it is needed.
-      isLarge = true;
       await track();
-      saved = await fetchKeys(client, undefined);
+      const saved = await fetchKeys(client, undefined);
       const copies = [...saved.values()];
-      savedDatabases = [...new Set(copies.map(({ database }) => database))];
-      unreported = copies.filter(({ type, ttlMs }) => type === 'stream' || ttlMs >= 0);
-      isLarge = copies.reduce((sum, { key, dump }) => sum + key.length + dump.length, 0) > SMALL_BYTES;
+      const databases = [...new Set(copies.map(({ database }) => database))];
+      const unreported = copies.filter(({ type, ttlMs }) => type === 'stream' || ttlMs >= 0);
+      const isLarge = copies.reduce((sum, { key, dump }) => sum + key.length + dump.length, 0) > SMALL_BYTES;
+      stack[level] = { copies: saved, databases, unreported, isLarge };
       if (!isLarge) stopTracking();
       return [];
     },
     read: async () => (await fetchVersions(await listSuspectKeys())).flatMap(diffKey),
-    async restore() {
+    async restore({ level }) {
+      // The reports say nothing about the writes between two saved states.
+      if (stack.splice(level + 1).length > 0) written = undefined;
       const keys = await listSuspectKeys();
-      await track();
+      if (stack[level]!.isLarge) await track();
+      else stopTracking();
       const versions = (await fetchVersions(keys)).filter(needsRestore);
       await restoreKeys(client!, versions);
     },

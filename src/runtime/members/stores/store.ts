@@ -1,16 +1,25 @@
 import { isUtf8 } from 'node:buffer';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 
+/** A place in a store's stack of saved states. Calls name it, rather than push and pop, so that they are safe to repeat. */
+export interface SavePoint {
+  /** The number of saved states below it. */
+  level: number;
+  /** A mark includes the ID counters. Any other save moves them to their ranges, and its restore leaves them alone. */
+  isMark: boolean;
+}
+
 /** The data of one group. A store connects when it needs to, and a call that has failed may be repeated. */
 export interface Store {
-  /** Returns noun phrases for what it cannot compare. */
-  save(): Promise<string[]>;
-  /** Returns the parts that differ from the saved state. */
+  /** Adds a state to the stack, or replaces the top one. Returns noun phrases for what it cannot compare. */
+  save(point: SavePoint): Promise<string[]>;
+  /** Returns the parts that differ from the top saved state. */
   read(): Promise<StoreChange[]>;
-  restore(): Promise<void>;
+  /** Forgets the saved states above `point`. */
+  restore(point: SavePoint): Promise<void>;
   /** Makes a broker deliver these unacknowledged messages again, without waiting for their timeout. */
   redeliver?(receipts: readonly string[]): Promise<unknown>;
-  /** Keeps the saved state. It does not wait, because the server may be gone. */
+  /** Keeps the saved states. It does not wait, because the server may be gone. */
   disconnect(): void;
 }
 

@@ -7,7 +7,7 @@ import { createModuleStore } from './module.js';
 import { createMysqlStore } from './mysql.js';
 import { createPostgresStore } from './postgres.js';
 import { createRedisStore } from './redis.js';
-import { MAX_CHANGED_ROWS, requireWithinLimit, type Store, StoreError } from './store.js';
+import { MAX_CHANGED_ROWS, requireWithinLimit, type SavePoint, type Store, StoreError } from './store.js';
 
 /** Each loads its client library when it first connects. */
 const STORES: Record<StoreKind, (url: string) => Store> = {
@@ -17,12 +17,20 @@ const STORES: Record<StoreKind, (url: string) => Store> = {
   jetstream: createJetStreamStore,
 };
 
+/** The stack of saved states holds the marks, and at most one save above them. StateCall describes the methods. */
+export interface CombinedStores extends Pick<Store, 'read' | 'redeliver' | 'disconnect'> {
+  save(): Promise<string[]>;
+  restore(): Promise<void>;
+  mark(): Promise<string[]>;
+  rewind(mark: number): Promise<void>;
+}
+
 /** Presents the stores of all groups as one, whose errors and omissions name the group. */
 export function combineStores(
   groups: readonly GroupState[],
   cluster: Cluster,
   importModule: (path: string) => Promise<unknown>,
-): Store {
+): CombinedStores {
   const stores = groups.map(({ group, state }) => {
     const member = (group === undefined ? cluster.members : cluster.groups[group]!)[0]!;
     const store = isStoreKind(state)
@@ -44,10 +52,24 @@ export function combineStores(
     return results;
   }
 
+  const save = async (point: SavePoint) =>
+    (await callEach('save', (store, label) => saveStore(store, label, point))).flat();
+  const restore = async (point: SavePoint) => void (await callEach('restore', (store) => store.restore(point)));
+  let markCount = 0;
+
   return {
-    save: async () => (await callEach('save', saveStore)).flat(),
+    save: () => save({ level: markCount, isMark: false }),
     read: async () => (await callEach('read', readStore)).flat(),
-    restore: async () => void (await callEach('restore', (store) => store.restore())),
+    restore: () => restore({ level: markCount, isMark: false }),
+    async mark() {
+      const omissions = await save({ level: markCount, isMark: true });
+      markCount++;
+      return omissions;
+    },
+    rewind(mark) {
+      markCount = mark + 1;
+      return restore({ level: mark, isMark: true });
+    },
     redeliver: (receipts) => callEach('change', async (store) => store.redeliver?.(receipts)),
     disconnect() {
       for (const { store } of stores) store.disconnect();
@@ -55,8 +77,8 @@ export function combineStores(
   };
 }
 
-async function saveStore(store: Store, label: string): Promise<string[]> {
-  return (await store.save()).map((omission) => `${omission} of ${label}`);
+async function saveStore(store: Store, label: string, point: SavePoint): Promise<string[]> {
+  return (await store.save(point)).map((omission) => `${omission} of ${label}`);
 }
 
 async function readStore(store: Store): Promise<StoreChange[]> {
