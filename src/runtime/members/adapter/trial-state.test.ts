@@ -1,6 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { compiledEntry } from '../../../support/package-root.js';
 import { startAdapterProcess } from './adapter-process.js';
 
 const BODY = `
@@ -68,8 +72,60 @@ test.each(Object.keys(FILES))('restores the variables of adapter.%s', async (ext
       }
       await ask({ hook: 'reset-state' });
     }
+    await ask({ hook: 'mark-state' });
+    for (let start = 0; start < 2; start++) {
+      expect(await invoke()).toMatchObject(reply(1, 'a'));
+      await ask({ hook: 'mark-state' });
+      for (let trial = 0; trial < 2; trial++) {
+        expect(await invoke()).toMatchObject(reply(2, 'b'));
+        expect(await ask({ hook: 'read-state' })).toMatchObject({ value: [] });
+        await ask({ hook: 'save-state' });
+        await invoke();
+        await ask({ hook: 'restore-state' });
+        expect(await invoke()).toMatchObject(reply(3, 'a'));
+        await ask({ hook: 'rewind-state', mark: 1 });
+      }
+      expect(await ask({ hook: 'restore-state' })).toMatchObject({ error: 'the state has not been saved' });
+      await ask({ hook: 'rewind-state', mark: 0 });
+      expect(await ask({ hook: 'rewind-state', mark: 1 })).toMatchObject({ error: 'the state has no mark 1' });
+    }
+    await ask({ hook: 'reset-state' });
+    expect(await ask({ hook: 'rewind-state', mark: 0 })).toMatchObject({ error: 'the state has no mark 0' });
   } finally {
     await child.close();
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test("a member's process repeats the marks and rewinds of the calls file", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-trials-'));
+  const [adapter, callsFile, noticesFile, TOUCHSTONE_CLUSTER] = [
+    'adapter.mjs',
+    'calls',
+    'notices',
+    'settings.json',
+  ].map((name) => join(folder, name));
+  writeFileSync(adapter, 'let count = 0; export default { open: () => ({}), invoke: () => ({ count: ++count }) };');
+  writeFileSync(callsFile, '');
+  const cluster = { members: [{ name: 'n1', ports: {} }], groups: {} };
+  const settings = { cluster, requestTimeoutMs: 60_000, replyFields: {}, readOnly: {}, ownCodes: [] };
+  writeFileSync(TOUCHSTONE_CLUSTER, JSON.stringify({ ...settings, adapter, callsFile, noticesFile }));
+  const main = compiledEntry('src/runtime/members/adapter/adapter-main.ts');
+  const child = spawn(process.execPath, [main], { env: { ...process.env, TOUCHSTONE_CLUSTER } });
+  const closed = once(child, 'close');
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const rewind = (mark: number) => ({ hook: 'rewind-state', mark });
+  const counts: number[] = [];
+  try {
+    for (const call of [{ hook: 'mark-state' }, { hook: 'mark-state' }, rewind(1), rewind(1), rewind(0)]) {
+      appendFileSync(callsFile, `${JSON.stringify(call)}\n`);
+      child.stdin.write(`${JSON.stringify({ src: 'c1', dest: 'n1', body: { type: 'count' } })}\n`);
+      counts.push(JSON.parse((await lines.next()).value).body.count);
+    }
+    expect(counts).toEqual([1, 2, 2, 2, 1]);
+  } finally {
+    child.kill();
+    await closed;
     rmSync(folder, { recursive: true });
   }
 });

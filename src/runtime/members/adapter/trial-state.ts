@@ -26,19 +26,24 @@ export interface TrialStateOptions {
   closeConnections(): Promise<unknown>;
 }
 
+/** The calls that other processes repeat. */
+type RepeatedCall = Exclude<StateCall, { hook: 'hurry-state' }>;
+
 export async function loadTrialState(options: TrialStateOptions): Promise<TrialState> {
   const { groups, cluster, callsFile, load, importModule, closeConnections } = options;
   const modules = await captureModuleVariables(load);
   const resetVariables = saveVariables(modules);
   let stores = combineStores(groups, cluster, importModule);
   let restoreVariables: (() => void) | undefined;
+  /** Restores the variables of each mark. */
+  let marks: (() => void)[] = [];
 
   function requireSave(): void {
     if (restoreVariables === undefined) throw new Error('the state has not been saved');
   }
 
   // Connections are closed first, because `close` may change variables or end a transaction.
-  const hooks: Record<Exclude<StateCall['hook'], 'hurry-state'>, () => Promise<unknown>> = {
+  const hooks: { [Call in RepeatedCall as Call['hook']]: (call: Call) => Promise<unknown> } = {
     async 'save-state'() {
       await closeConnections();
       const omissions = await stores.save();
@@ -46,7 +51,7 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
       return { omissions };
     },
     async 'read-state'() {
-      requireSave();
+      if (marks.length === 0) requireSave();
       return stores.read();
     },
     async 'restore-state'() {
@@ -55,14 +60,31 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
       await stores.restore();
       restoreVariables!();
     },
+    async 'mark-state'() {
+      await closeConnections();
+      const omissions = await stores.mark();
+      marks.push(saveVariables(modules));
+      restoreVariables = undefined;
+      return { omissions };
+    },
+    async 'rewind-state'({ mark }) {
+      if (marks[mark] === undefined) throw new Error(`the state has no mark ${mark}`);
+      await closeConnections();
+      marks.length = mark + 1;
+      restoreVariables = undefined;
+      await stores.rewind(mark);
+      marks[mark]();
+    },
     async 'reset-state'() {
       await closeConnections();
       stores.disconnect();
       stores = combineStores(groups, cluster, importModule);
       restoreVariables = undefined;
+      marks = [];
       resetVariables();
     },
   };
+  const execute = (call: RepeatedCall) => hooks[call.hook](call as never);
 
   const announce = (text: string) => callsFile && appendFileSync(callsFile, text);
   let repeatedCount = 0;
@@ -71,16 +93,15 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
   return {
     adapter: modules.exports,
     async serve(call) {
-      const { hook } = call;
-      if (hook === 'hurry-state') return stores.redeliver?.(call.receipts);
-      const value = await hooks[hook]();
-      announce(`${hook}\n`);
+      if (call.hook === 'hurry-state') return stores.redeliver?.(call.receipts);
+      const value = await execute(call);
+      announce(`${JSON.stringify(call)}\n`);
       return value;
     },
     async catchUp() {
-      const missed = readFileSync(callsFile!, 'utf8').split('\n').slice(repeatedCount, -1) as (keyof typeof hooks)[];
+      const missed = readFileSync(callsFile!, 'utf8').split('\n').slice(repeatedCount, -1);
       repeatedCount += missed.length;
-      for (const hook of missed) repeating = repeating.then(hooks[hook]);
+      for (const line of missed) repeating = repeating.then(() => execute(JSON.parse(line)));
       await repeating;
     },
   };

@@ -14,17 +14,27 @@ export type AdapterCall =
   | OperatorCall
   | StateCall;
 
-/** These concern the groups that have `state`, and the adapter's variables. Saving, restoring and resetting close the clients' connections. */
+/** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
 export type StateCall =
   /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
   | { hook: 'save-state' }
-  /** Returns a StoreChange for each part that differs from the saved state. */
+  /** Returns a StoreChange for each part that differs from the state that was last saved, marked or rewound to. */
   | { hook: 'read-state' }
   /** After an error, the stores are in an unknown state until the members have been wiped. */
   | { hook: 'restore-state' }
+  /**
+   * Adds a mark, and forgets the save. Marks are numbered from 0. Returns what a save does. Unlike a save, it leaves the ID counters
+   * where they are, except that marks after the first move the sequences from which clients cache blocks of IDs.
+   */
+  | { hook: 'mark-state' }
+  /**
+   * Restores a mark with its ID counters, except those sequences. Forgets the later marks and the save. An error has the same
+   * consequence as in a restore.
+   */
+  | { hook: 'rewind-state'; mark: number }
   /** Asks the brokers to deliver these messages again at once. */
   | { hook: 'hurry-state'; receipts: string[] }
-  /** Follows a wipe of all members. Forgets the save, and gives the variables the values that they had after loading. */
+  /** Follows a wipe of all members. Forgets the marks and the save, and gives the variables the values that they had after loading. */
   | { hook: 'reset-state' };
 
 /** `name` is that of an action. */

@@ -163,6 +163,15 @@ describe('over HTTP', () => {
     expect([await first(), await second('c2')]).toMatchObject([{ body: { cookie: 'csrf=a%3D' } }, initial]);
     createRequestSessions(journal).record({ hook: 'restore-state' });
     expect(await second()).toMatchObject(initial);
+    for (const cookie of ['id=2', 'id=3']) {
+      createRequestSessions(journal).record({ hook: 'mark-state' });
+      replies = [[200, { 'set-cookie': cookie }]];
+      await second();
+    }
+    createRequestSessions(journal).record({ hook: 'rewind-state', mark: 1 });
+    expect(await first()).toMatchObject({ body: { cookie: 'id=2; csrf=a%3D' } });
+    createRequestSessions(journal).record({ hook: 'rewind-state', mark: 0 });
+    expect(await first()).toMatchObject(initial);
   });
 
   test('no reply leaves the outcome unknown', async () => {

@@ -30,6 +30,7 @@ const createState = () => ({
 export function createRequestSessions(journalFile?: string): RequestSessions {
   let state = createState();
   let saved = createState();
+  const marks: (typeof state)[] = [];
   let position = 0;
 
   function apply(change: Change): void {
@@ -39,7 +40,14 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
     } else if ('operation' in change) state.results.set(change.operation, change.result);
     else if (change.hook === 'save-state') saved = structuredClone(state);
     else if (change.hook === 'restore-state') state = structuredClone(saved);
-    else if (change.hook === 'reset-state') state = createState();
+    else if (change.hook === 'mark-state') marks.push(structuredClone(state));
+    else if (change.hook === 'rewind-state' && change.mark in marks) {
+      marks.length = change.mark + 1;
+      state = structuredClone(marks[change.mark]);
+    } else if (change.hook === 'reset-state') {
+      marks.length = 0;
+      state = createState();
+    }
   }
 
   function catchUp(): typeof state {
