@@ -59,6 +59,19 @@ const char *path_within(const char *path, const char *folder) {
   return strncmp(path, folder, length) == 0 && (path[length] == '\0' || path[length] == '/') ? path + length : NULL;
 }
 
+void report_lookup(const Thread *thread, long folder, long address, const char *use) {
+  char path[PATH_MAX];
+  char resolved[PATH_MAX];
+  if (!settings.reports_lookups || !read_path(thread, folder, address, path)) return;
+  // A symbolic link or ".." may lead out of the data folder.
+  const char *target = path_within(path, DATA_FOLDER) && realpath(path, resolved) ? resolved : path;
+  if (path_within(target, DATA_FOLDER) && !strstr(target, "/../")) return;
+  long previous = last_frame_at;
+  send_payload(target, (long)strlen(target), "ask lookup %s", use);
+  last_frame_at = previous;
+  await_answer();
+}
+
 bool format_stored_name(const char *path, char name[MAX_NAME]) {
   const char *rest = path_within(path, DATA_FOLDER);
   if (!rest) return false;

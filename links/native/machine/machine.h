@@ -71,7 +71,7 @@ typedef struct {
   uint64_t seed, startup_seed;
   long uptime, head_start, epoch, timer_slack, max_busy_calls, max_cpu_time, max_memory;
   int cores, real_core;
-  bool has_terminal, has_startup, uses_snapshots, has_dated_snapshot, is_as_installed;
+  bool has_terminal, has_startup, uses_snapshots, has_dated_snapshot, is_as_installed, reports_lookups;
   const char *hostname, *address, *cwd, *home, *forwarders;
   Strings arguments, environment, private_folders, files, sys_files, pipes, inodes, outputs, lost_files, stalled_calls;
   Strings blobs, redirects;

@@ -53,6 +53,7 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "cores")) settings.cores = (int)parse_number(value);
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "terminal")) settings.has_terminal = true;
+  else if (equals(key, "lookups")) settings.reports_lookups = true;
   else if (equals(key, "change")) enable_change(value);
   else if (equals(key, "home")) settings.home = value;
   else if (equals(key, "bin")) settings.forwarders = value;

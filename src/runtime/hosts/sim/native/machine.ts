@@ -47,7 +47,9 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
       machine.boot(seed, server.canStall ? stalls : { ...stalls!, listed: [] }, dataFolder),
     answer(question) {
       if (question.words[1] === 'code') server.onCode?.(question.payload.toString());
-      return machine.answer(question);
+      if (question.words[1] !== 'lookup') return machine.answer(question);
+      server.onLookup!(question.payload.toString(), question.words[2] === 'open');
+      return { payload: Buffer.alloc(0) };
     },
     applyFrame(frame) {
       if (frame.words[0] === 'output') server.onOutput?.(integerArgument(frame, 1), frame.payload);

@@ -34,6 +34,8 @@ export interface NativeServer {
   onTerminalOutput?: ((bytes: Buffer) => void) | undefined;
   /** Receives the path of each program and library that is loaded. */
   onCode?(path: string): void;
+  /** Receives each path outside the data folder before it is opened or inspected, even if it does not exist. */
+  onLookup?(path: string, isOpened: boolean): void;
   canStall?: boolean;
   /** How late its timers may expire, in ns. By default they are exact. */
   timerSlack?: number;

@@ -35,7 +35,7 @@ const CORES = { forRaces: 2, forSpeed: 1 };
 const TEMPORARY_FOLDERS = ['/tmp', '/var/tmp'];
 const USER_FOLDER_VARIABLES = ['XDG_CACHE_HOME', 'XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME'];
 /** The link creates it, with links to the entries of the user's home folder. */
-const SPARE_HOME = '/run/home';
+export const SPARE_HOME = '/run/home';
 
 /** The link runs every program as this user. */
 const NEUTRAL_USER = { USER: 'nobody', LOGNAME: 'nobody' };
@@ -113,6 +113,7 @@ export function listMachineSettings(settings: MachineSettings): string[] {
     ...Object.entries(server?.redirects ?? {}).map(([ending, path]) => `redirect=${ending}\n${path}`),
     ...(server?.outputs ?? []).map((path) => `output=${path}`),
     ...(server?.onTerminalOutput ? ['terminal=1'] : []),
+    ...(server?.onLookup ? ['lookups=1'] : []),
     ...settings.lostFiles.map((path) => `lost=${path}`),
     ...[...settings.pipes].map(([path, mode]) => `pipe=${mode} ${path}`),
   ];
