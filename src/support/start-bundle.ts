@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { fillCacheFolder, findCacheRoot, locateCacheFolder, pruneCache, touchIfIntact } from './user-cache.js';
+import {
+  fillCacheFolder,
+  findCacheRoot,
+  ignoreErrors,
+  locateCacheFolder,
+  pruneCache,
+  touchIfIntact,
+} from './user-cache.js';
 
 /**
  * The product is one CommonJS bundle in ASCII, which exports a function for each entry point. Compiling it takes longer than a short
@@ -75,13 +82,4 @@ function compileWithCache(filename: string, source: Buffer, use: unknown[]): { s
     pruneCache(root, KIND, MAX_FOLDERS);
   };
   return { script, store: () => ignoreErrors(store) };
-}
-
-/** The cache only saves time, so a full disk or a concurrent cleanup must not fail a command. */
-function ignoreErrors<Result>(useCache: () => Result): Result | undefined {
-  try {
-    return useCache();
-  } catch {
-    return undefined;
-  }
 }

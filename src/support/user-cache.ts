@@ -103,3 +103,12 @@ function openOwnFolder(locate: () => string): string | undefined {
     return undefined;
   }
 }
+
+/** The cache only saves time, so a full disk or a concurrent cleanup must not fail a command. */
+export function ignoreErrors<Result>(useCache: () => Result): Result | undefined {
+  try {
+    return useCache();
+  } catch {
+    return undefined;
+  }
+}
