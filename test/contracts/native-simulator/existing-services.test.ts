@@ -1,10 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { findNativeLink } from '../../../src/runtime/hosts/sim/native/build.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
@@ -39,6 +42,45 @@ for (const [host, addresses] of [
   });
 
 const IDLE = 'exec sleep 1000';
+
+testService('a kept installation gives the same history, until a file that the schema includes changes', async () => {
+  const included = write('included.sql', 'CREATE TABLE t AS SELECT random(), now();');
+  const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
+  const db = { use: 'postgres', schema: write('schema.sql', `\\i ${included}`) };
+  const command = `psql "$DATABASE_URL" -c 'TABLE t' && ${IDLE}`;
+  const members = { count: 1, command, ready: '1 row', groups: { db } };
+  const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
+  const scenario = write('scenario.yaml', { system, steps: ['ask'] });
+  const cache = mkdtempSync(join(folder, 'cache-'));
+  const env = { ...process.env, XDG_CACHE_HOME: cache, TOUCHSTONE_NATIVE_LINK: dirname(findNativeLink()) };
+  // A process remembers its installations, so each command needs its own.
+  function simulate() {
+    const out = mkdtempSync(join(folder, 'out-'));
+    const args = [compiledEntry('src/cli/main.ts'), 'run', scenario, '--sim', '--seed', '1', '--out', out];
+    const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+    const names = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(jsonl|log)$/.test(name));
+    return { stdout, files: names.sort().map((name) => readFileSync(join(out, name), 'latin1')) };
+  }
+  const root = join(cache, 'touchstone', 'installations');
+  const listWriteTimes = () => readdirSync(root).map((name) => statSync(join(root, name, 'install')).mtimeMs);
+  // Nothing is kept that depends on a file which has just changed.
+  const aged = sleep(2000);
+  // This file makes the cache unusable.
+  mkdirSync(dirname(root), { mode: 0o700 });
+  writeFileSync(root, '');
+  const { files } = simulate();
+  expect(files.join()).toMatch(/random=0\.\d+/);
+  rmSync(root);
+  await aged;
+  expect(simulate().files).toEqual(files);
+  const [writtenAt] = listWriteTimes();
+  expect(writtenAt).toBeDefined();
+  expect(simulate().files).toEqual(files);
+  expect(listWriteTimes()).toEqual([writtenAt]);
+  writeFileSync(included, 'CREATE NOVELTY;');
+  expect(simulate().stdout).toMatch(/^BROKEN .*NOVELTY/s);
+});
+
 const groups = { db: { command: `echo up; ${IDLE}`, ready: 'up', url: 'db' } };
 const connect = (address: string) => `bash -c ': </dev/tcp/${address}'`;
 const NEWER_DUMP = '-- PostgreSQL database dump\n-- Dumped by pg_dump version 99.0\nSET novel = 0;\nCREATE NOVELTY;\n';
