@@ -1,5 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
@@ -10,9 +22,11 @@ export type Release = { name: string; version: string } & (
   | { registry: 'go'; module: string; next?: string }
   /** The Go module in the folder `server` builds `program`, and pins the release, unless that is a version of the module `library`. */
   | { registry: 'go'; server: string; program: string; library?: string }
-  | { registry: 'npm' }
+  | { registry: 'npm'; dependencies?: string[] }
   /** One jar without dependencies. */
   | { registry: 'maven'; group: string }
+  /** The Maven project in the folder `project` pins its dependencies. Its build.sh runs in a copy of that folder. */
+  | { registry: 'maven'; project: string }
   /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
   | { registry: 'crates.io'; server: string; program: string }
 );
@@ -26,7 +40,7 @@ export function formatRelease(release: Release): string {
   return `${release.name} ${release.version}${'next' in release ? ` to ${release.next}` : ''}`;
 }
 
-function folderOf({ name, version }: Release): string {
+export function folderOf({ name, version }: Release): string {
   return join(RELEASES_FOLDER, `${name}-${version}`);
 }
 
@@ -34,14 +48,16 @@ function folderOf({ name, version }: Release): string {
 export function installRelease(release: Release): Record<string, string> {
   const folder = folderOf(release);
   const marker = join(folder, 'installed');
+  const fingerprint = 'project' in release ? hashProject(release, folder) : '';
   // These include our server, which may have changed. Cargo and Go know whether it has.
   if (release.registry === 'crates.io') buildCrate(release, folder);
   else if ('server' in release) buildGoServer(release, folder);
-  else if (!existsSync(marker)) {
+  else if (!existsSync(marker) || readFileSync(marker, 'utf8') !== fingerprint) {
     console.error(`  installing ${formatRelease(release)}`);
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     if (release.registry === 'pypi') installPackage(release, folder);
+    else if ('project' in release) buildProject(release, folder);
     else if (release.registry === 'maven') copyJar(release, folder);
     else if (release.registry === 'npm')
       execute(
@@ -53,11 +69,13 @@ export function installRelease(release: Release): Record<string, string> {
         '--ignore-scripts',
         '--no-audit',
         `${release.name}@${release.version}`,
+        ...(release.dependencies ?? []),
       );
     else buildModule(release, folder);
-    writeFileSync(marker, '');
+    writeFileSync(marker, fingerprint);
   }
   const prependPath = (programs: string) => ({ PATH: `${programs}${delimiter}${process.env.PATH}` });
+  if ('project' in release) return {};
   if (release.registry === 'maven') return { CLASSPATH: join(folder, `${release.name}-${release.version}.jar`) };
   if (release.registry === 'npm') return { NODE_PATH: join(folder, 'node_modules') };
   if ('next' in release) return prependPath(`${folder}${delimiter}${installNext(release)}`);
@@ -66,6 +84,7 @@ export function installRelease(release: Release): Record<string, string> {
 }
 
 type From<Registry> = Extract<Release, { registry: Registry }>;
+type MavenProject = Extract<Release, { project: string }>;
 type GoProgram = Extract<Release, { module: string }>;
 
 /** Returns a folder that has only the program `NAME-next`. */
@@ -86,7 +105,21 @@ function installPackage({ name, version, dependencies = [], python }: From<'pypi
   execute(folder, interpreter, '-m', 'pip', 'install', ...flags, `${name}==${version}`, ...dependencies);
 }
 
-function copyJar({ group, name, version }: From<'maven'>, folder: string): void {
+/** The hash includes the folder of the build, because a class data archive has the absolute paths of its jars. */
+function hashProject({ project }: MavenProject, folder: string): string {
+  const source = join(PACKAGE_ROOT, project);
+  const hash = createHash('sha256').update(folder);
+  for (const name of readdirSync(source, { recursive: true, encoding: 'utf8' }).sort())
+    if (statSync(join(source, name)).isFile()) hash.update(name).update(readFileSync(join(source, name)));
+  return hash.digest('hex');
+}
+
+function buildProject({ project }: MavenProject, folder: string): void {
+  cpSync(join(PACKAGE_ROOT, project), folder, { recursive: true });
+  execute(folder, 'sh', 'build.sh');
+}
+
+function copyJar({ group, name, version }: Extract<Release, { group: string }>, folder: string): void {
   execute(
     folder,
     'mvn',
