@@ -1,0 +1,53 @@
+import type { Release } from '../real-bugs/releases.js';
+
+/** In this release, the use of an API key can enable it again while it is being disabled. 1.6.16 fixes that. */
+export const BETTER_AUTH: Release = {
+  registry: 'npm',
+  name: 'better-auth',
+  version: '1.6.15',
+  dependencies: [
+    '@better-auth/api-key@1.6.15',
+    '@better-auth/core@1.6.15',
+    '@better-auth/drizzle-adapter@1.6.15',
+    '@better-auth/kysely-adapter@1.6.15',
+    '@better-auth/memory-adapter@1.6.15',
+    '@better-auth/mongo-adapter@1.6.15',
+    '@better-auth/prisma-adapter@1.6.15',
+    '@better-auth/telemetry@1.6.15',
+    '@better-auth/utils@0.4.1',
+    '@better-fetch/fetch@1.1.21',
+    '@noble/ciphers@2.5.0',
+    '@noble/hashes@2.5.1',
+    '@opentelemetry/semantic-conventions@1.45.0',
+    '@standard-schema/spec@1.1.0',
+    'better-call@1.3.5',
+    'defu@6.1.7',
+    'jose@6.3.1',
+    'kysely@0.28.21',
+    'nanostores@1.5.5',
+    'pg-cloudflare@1.4.1',
+    'pg-connection-string@2.14.1',
+    'pg-int8@1.0.1',
+    'pg-pool@3.14.0',
+    'pg-protocol@1.16.1',
+    'pg-types@2.2.0',
+    'pg@8.16.3',
+    'pgpass@1.0.5',
+    'postgres-array@2.0.0',
+    'postgres-bytea@1.0.1',
+    'postgres-date@1.0.7',
+    'postgres-interval@1.2.0',
+    'rou3@0.7.12',
+    'set-cookie-parser@3.2.3',
+    'split2@4.2.0',
+    'xtend@4.0.2',
+    'zod@4.6.7',
+  ],
+};
+
+export const SPRING_SHOP: Release = {
+  registry: 'maven',
+  name: 'spring-shop',
+  version: '1',
+  project: 'bench/comparing/spring',
+};
