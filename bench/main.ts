@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
+import { benchComparing, COMPARING_ROWS } from './comparing.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
@@ -32,6 +33,7 @@ type Options = TransactionBenchOptions &
 
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+  comparing: benchComparing,
   distributed: ({ seeds }) => benchDistributed(seeds),
   finding: benchFinding,
   linearizability: benchLinearizability,
@@ -57,12 +59,13 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
 };
 
 /** A search that ends kills its workers, whose programs become orphans. These benchmarks must count their CPU time too. */
-const BENCHES_WITH_ORPHANS = ['finding', 'real-bugs', 'searching', 'services', 'waiting'];
+const BENCHES_WITH_ORPHANS = ['comparing', 'finding', 'real-bugs', 'searching', 'services', 'waiting'];
 
 const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
+For comparing, --only selects rows, which may also follow its name: ${COMPARING_ROWS.join(', ')}
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, porcupine or porcupine-hard (users' models beside Porcupine, which needs Go)
 For real-bugs, --only selects bugs by their beginning, such as pysyncobj or etcd/14370
@@ -75,6 +78,7 @@ For simulating-servers, --only selects databases: etcd, redis, nats, postgresql
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 For waiting, --only selects commands by their beginning, such as check, run, conform or test (npm ci && npm test in a fresh clone)
 Examples:
+  npm run bench -- comparing better-auth --beside ../touchstone-before
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- finding --only raft+facts/figure-8 --rates
   npm run bench -- real-bugs --only nats/4320 --release affected
@@ -98,11 +102,11 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions, waiting: select rows by keyword',
+    'comparing, finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions, waiting: select rows by keyword',
   )
   .option(
     '--beside <folder>',
-    'runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for searching, services, sharded, shrinking and waiting, with the same source layout)',
+    'comparing, runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for comparing, searching, services, sharded, shrinking and waiting, with the same source layout)',
   )
   .option(
     '--seed <n>',
@@ -118,7 +122,10 @@ await new Command('npm run bench --')
   .addOption(new Option('--release <which>', 'real-bugs: search only these releases').choices(['affected', 'fixed']))
   .option('--replay', 'real-bugs: run the stored failing scenarios instead of searching')
   .addHelpText('after', HELP)
-  .action(async (names: string[], options: Options, program: Command) => {
+  .action(async (words: string[], options: Options, program: Command) => {
+    const rows = words.includes('comparing') ? words.filter((word) => COMPARING_ROWS.includes(word)) : [];
+    if (rows.length > 0) options.only = [...rows, ...(options.only ?? [])];
+    const names = words.filter((word) => !rows.includes(word));
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
     if (unknown.length > 0)
       program.error(`unknown benchmark ${unknown.join(', ')}. Choose from: ${Object.keys(BENCHES).join(', ')}`, {

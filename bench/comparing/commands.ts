@@ -1,0 +1,50 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import type { ComparisonSummary } from '../../src/report/conformance/comparison.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { measureNode, type Program } from '../searching/program.js';
+import { treeCpuSeconds } from '../tree-cpu.js';
+
+export type Project = Pick<Program, 'folder' | 'env'>;
+
+interface ConformOutput {
+  runs: { scenario: string }[];
+  conformance: { comparison?: ComparisonSummary };
+}
+
+const CLI = 'dist/src/cli/main.js';
+
+/** Measures `conform --sim` with these arguments. Unlike `runTouchstone`, it leaves `--jobs` to the caller. */
+export function measureSuite(args: string[], project: Project, checkout = PACKAGE_ROOT) {
+  const command = [join(checkout, CLI), 'conform', ...args, '--sim', '--json'];
+  const { seconds, status, output } = measureNode<ConformOutput>(command, project);
+  // A pair has one scenario for each starting state, and only the titles name the pair.
+  const subjects = output.runs.flatMap(({ scenario }) => /^compare (\S+ \+ [^\s,]+)/.exec(scenario)?.[1] ?? []);
+  const pairs = new Set(subjects.filter((subject) => !subject.endsWith(' + fault')));
+  const findings = output.conformance.comparison?.findings ?? [];
+  return { seconds, status, scenarios: output.runs.length, pairs: pairs.size, findings };
+}
+
+/** Interrupts `conform --sim` at its first verdict. Returns the CPU seconds until then, and the exit code. */
+export async function measureFirstVerdict(system: string, { folder, env }: Project) {
+  const before = treeCpuSeconds();
+  const command = [join(PACKAGE_ROOT, CLI), 'conform', system, '--sim'];
+  const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const [closed, stderr] = [once(child, 'close'), text(child.stderr)];
+  let first: { seconds: number; verdict: string; title: string } | undefined;
+  let stdout = '';
+  for await (const line of createInterface({ input: child.stdout })) {
+    stdout += `${line}\n`;
+    const match = /^ *\d+ {2}(\w+) +(compare .*)/.exec(line);
+    if (first !== undefined || match === null) continue;
+    first = { seconds: treeCpuSeconds() - before, verdict: match[1], title: match[2] };
+    child.kill('SIGINT');
+  }
+  const [status] = (await closed) as [number | null];
+  if (first === undefined)
+    throw new Error(`conform exited with ${status} before any verdict\n${stdout}${await stderr}`);
+  return { ...first, status };
+}
