@@ -17,6 +17,8 @@ export interface ProcessMonitor {
   resume(pid: number): void;
   /** Returns whether the monitor has declared the latest watched process hung. */
   hasTimedOut(): boolean;
+  /** Returns whether a process has yet to be reaped. */
+  hasChildren(): boolean;
   stop(): void;
 }
 
@@ -62,6 +64,7 @@ export function startProcessMonitor(): ProcessMonitor {
     env: {},
   });
   worker.unref();
+  const children = new Set<number>();
 
   function call<Reply>(request: MonitorRequest): Reply {
     const replies = Atomics.load(shared, MONITOR_SLOTS.replies);
@@ -74,8 +77,16 @@ export function startProcessMonitor(): ProcessMonitor {
   }
 
   return {
-    spawn: (request) => call({ spawn: request }),
-    reap: (pid) => call({ reap: pid }),
+    spawn(request) {
+      const pid = call<number | string>({ spawn: request });
+      if (typeof pid === 'number') children.add(pid);
+      return pid;
+    },
+    reap(pid) {
+      children.delete(pid);
+      return call({ reap: pid });
+    },
+    hasChildren: () => children.size > 0,
     watch(pid, isStarting, stackSignal) {
       shared[MONITOR_SLOTS.watches]!++;
       shared[MONITOR_SLOTS.isStarting] = Number(isStarting);

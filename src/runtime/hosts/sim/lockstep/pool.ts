@@ -30,10 +30,11 @@ export function releaseProcess(link: LinkProcess): void {
   if (link.isUsable()) idle.push(link);
 }
 
-/** Kills the idle processes, so that the next run starts new ones. Must not be called during a run. */
+/** Kills the idle processes, so that the next run starts new ones. The monitor stays while a paused run has processes. */
 export function discardPooledProcesses(): void {
   for (const link of idle) link.terminate();
   idle = [];
+  if (monitor?.hasChildren()) return;
   process.off('exit', discardPooledProcesses);
   monitor?.stop();
   monitor = undefined;
