@@ -43,14 +43,17 @@ export function learnVariation(settled: readonly Repetitions[], late: readonly R
   }
 
   const [levels, unsteady] = [new Map<string, number>(), new Set<string>()];
-  for (const runs of [...settled, ...late].filter(({ length }) => length > 1))
+  for (const runs of [...settled, ...late].filter(({ length }) => length > 1)) {
+    const areNewKeys = createNewKeyTest(runs);
     for (const [path, lists] of groupByColumn(runs)) {
       const level = LEVELS.find((one) => new Set(lists.map((list) => tally(list, (v) => maskAt(one, v)))).size === 1);
       if (level === 0) continue;
       if (level === 1 || (level !== undefined && looksGenerated(lists)))
         levels.set(path, Math.max(level, levels.get(path) ?? 0));
+      else if (level !== undefined && areNewKeys(lists)) levels.set(path, 3);
       else if (settled.includes(runs)) unsteady.add(path);
     }
+  }
   return {
     mask: (path, value) => maskAt(levels.get(path) ?? 0, value),
     varying: [...levels.keys()],
@@ -94,6 +97,32 @@ function looksGenerated(lists: readonly ColumnValues[]): boolean {
   if (own.length < 3 || own.some(({ length }) => length === 0) || new Set(all).size < all.length) return false;
   const [first, second, third] = own.map(([value]) => Number(value));
   return !(Math.abs(first - 2 * second + third) < 1e-6);
+}
+
+/**
+ * An ORM may number new rows from a block that it keeps in memory, so their keys count up from run to run. Returns a test of whether
+ * a column differs only by such keys, as the key itself and the references to it do.
+ */
+function createNewKeyTest(runs: Repetitions): (lists: readonly ColumnValues[]) => boolean {
+  const keysOf = (rows: readonly ChangedRow[], sign: number) =>
+    rows.flatMap(({ table, source: { kind, primaryKey = [] }, cells, sign: own }) =>
+      own === sign && kind === 'table' && primaryKey.length === 1
+        ? cells.flatMap(({ column, value }) =>
+            column === primaryKey[0] && Number.isInteger(value) ? { table, value } : [],
+          )
+        : [],
+    );
+  const newKeys = runs.map((rows) => {
+    const removed = keysOf(rows, -1);
+    const isNew = ({ table, value }: (typeof removed)[number]) =>
+      !removed.some((old) => old.table === table && old.value === value);
+    return new Set(keysOf(rows, 1).flatMap((key) => (isNew(key) ? key.value : [])));
+  });
+  const isInAllRuns = (value: CellValue, lists: readonly ColumnValues[]) =>
+    lists.every((list) => list.some((one) => one.value === value));
+  return (lists) =>
+    lists.length > 2 &&
+    lists.every((list, i) => list.every(({ value }) => newKeys[i].has(value) || isInAllRuns(value, lists)));
 }
 
 function isToken(text: string): boolean {
