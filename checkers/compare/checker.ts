@@ -53,7 +53,9 @@ export const compare: Checker = {
       if (settings[key]?.length) findings.qualify(`the system file has the waiver ${formatWaiver(key, settings[key])}`);
     const done = findings.done({
       trials: tests.filter((one) => one.problem === undefined).length,
-      serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
+      serialRuns:
+        [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length -
+        (results.borrowedRuns ?? 0),
     });
     const { bookkeeping, varying } = serial;
     const omissions = [...results.omissions, ...listHiddenUpdates(results)];

@@ -31,7 +31,7 @@ export function trialEventSchemas(length: number) {
     },
     trials: closedRecord(
       { omissions: listOf(TEXT) },
-      { problem: TEXT, lastTest: TEXT, neededFreshMembers: { type: 'boolean' } },
+      { problem: TEXT, lastTest: TEXT, neededFreshMembers: { type: 'boolean' }, borrowedRuns: COUNT },
     ),
   };
 }

@@ -27,6 +27,8 @@ export interface SerialRuns {
   unsteady: Unsteadiness | undefined;
   /** The tables that any of these runs has changed, apart from bookkeeping. */
   usedTables: ReadonlySet<string>;
+  /** Returns whether some update changes this table or column whenever it is sent alone. */
+  isAlwaysChanged(path: string): boolean;
   /** Tables and columns. */
   bookkeeping: string[];
   varying: string[];
@@ -52,9 +54,7 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
 }
 
 export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedSystem): SerialRuns {
-  const serial = trials.filter(
-    ({ test, stage }) => test === undefined && stage !== 'back-to-back' && stage !== 'restarted',
-  );
+  const serial = trials.filter(({ test, stage }) => test === undefined && (stage === 'settled' || stage === 'late'));
   const backToBack = trials.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const byOrder = groupByKey(serial, ({ requests }) => orderOf(requests));
   const [settled, late] = ['settled', 'late'].map((wanted) =>
@@ -81,6 +81,19 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
       readRows(run).filter(({ table }) => !usedTables.has(table)),
     ))
       bookkeeping.add(path);
+  const pathsOf = (run: TrialEvent) =>
+    listChangedPaths(subtractStates(toNetState(readRows(run)))).map(({ path }) => path);
+  let updated: string[][][] | undefined;
+  function isAlwaysChanged(path: string): boolean {
+    const overlaps = (other: string) => `${path}.`.startsWith(`${other}.`) || other.startsWith(`${path}.`);
+    updated ??= settled.flatMap((runs) =>
+      runs[0].requests.length === 1 && isUpdateRequest(system, runs[0].requests[0]) ? [runs.map(pathsOf)] : [],
+    );
+    return updated.some((runs) => runs.every((paths) => paths.some(overlaps)));
+  }
+  // During a long watch, a timer may also let the requests' own data expire.
+  for (const run of trials.filter(({ stage }) => stage === 'idle'))
+    for (const path of pathsOf(run)) if (!isAlwaysChanged(path)) bookkeeping.add(path);
   const toRows = (groups: TrialEvent[][]) => groups.map((runs) => runs.map(rowsOf));
   const variation = learnVariation(toRows(settled), toRows(late));
   const toReplyRow = ({ operation, reply }: TrialRequest) => flattenReply(operation, reply);
@@ -114,6 +127,7 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
     unsteady: settled.map(findUnsteadiness).find(Boolean),
     bookkeeping: [...bookkeeping],
     usedTables,
+    isAlwaysChanged,
     varying: variation.varying,
     listIgnored,
   };

@@ -52,6 +52,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'config',
     'first',
     'only',
+    'for',
     'seeds',
     'maxSteps',
     'maxPairs',

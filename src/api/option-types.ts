@@ -126,11 +126,13 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   first?: number;
   /** Run only the scenarios whose title contains one of these texts, in any case. No generated search follows. */
   only?: readonly string[];
+  /** Start no further scenario after this time, such as `10m`. No generated search follows. */
+  for?: string;
   /** The number of seeds for each scenario. The default is 1, or 5 with `sim` unless the scenario is derived. */
   seeds?: number;
   /** The most steps that the derived scenarios break. The default is 150, without the middle turns of loops. */
   maxSteps?: number;
-  /** The most pairs of operations that the derived scenarios run. The default is 100. */
+  /** The most pairs of operations with shared data that the derived scenarios run. The default is 500. */
   maxPairs?: number;
   /** Start no more runs after the first one that fails or cannot complete. */
   failFast?: boolean;

@@ -107,6 +107,11 @@ export const REVISION_CHANGES = {
     'Trials record whether the adapter sent a pair in turn, and repeat a pair that has not overlapped.',
   ],
   drainedRetries: [7, 'Trials wait for earlier work to end before they begin again with a longer wait.'],
+  anonymousKeys: [7, 'In trials, the transaction ID of a request does not name its client.'],
+  watchedTimers: [
+    7,
+    'Trials watch the idle members for longer if a table differs that the requests do not always change.',
+  ],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

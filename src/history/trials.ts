@@ -21,9 +21,9 @@ export interface TrialEvent {
   requests: TrialRequest[];
   /**
    * `late` follows a long wait, and `resent` a repetition of the request. A `back-to-back` run settles only after both requests.
-   * A `restarted` one has a crash, but no request.
+   * A `restarted` one has a crash, but no request. An `idle` one has neither, and is long enough for the members' own timers.
    */
-  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted';
+  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle';
   changes: StoreChange[];
   /** Why the trial proves nothing. */
   problem?: string | undefined;
@@ -39,6 +39,9 @@ export function hasOverlap({ requests, wasSentInTurn }: Pick<TrialEvent, 'reques
 
 /** The `problem` of a trial whose fault or hold did not hit. */
 export const STEP_NOT_REACHED = 'its step was not reached';
+
+/** Among the omissions of a run that has skipped a broker's timeout. */
+export const EARLY_REDELIVERY = 'what expires before a redelivery, which trials in real time ask for early';
 
 export interface TrialTest {
   /** The place of its requests in the scenario's `trials`. */
@@ -67,6 +70,8 @@ export interface TrialsEvent {
   omissions: string[];
   /** Set if restoring the stores did not suffice, so that the trials began again with fresh members. */
   neededFreshMembers?: boolean;
+  /** How many of the serial runs an earlier scenario on the same members has performed. */
+  borrowedRuns?: number;
   /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;
   lastTest?: string | undefined;

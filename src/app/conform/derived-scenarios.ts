@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { createPilotRuns } from '../../engine/explore/pilot-runs.js';
-import { allowSnapshots } from '../../engine/explore/snapshot-runs.js';
-import { recordInterruptibly } from '../../engine/run/simulate.js';
 import type { InterruptedRun } from '../../engine/run/simulation-watch.js';
-import type { Scenario } from '../../engine/scenario/scenario.js';
+import { hasSavedStore } from '../../engine/service/perform/service-state.js';
+import type { SessionPool } from '../../engine/service/perform/session-pool.js';
+import { WornError } from '../../engine/service/perform/shared-members.js';
 import { chooseComparisonUse } from '../../engine/service/suite/comparison.js';
 import { deriveSuite } from '../../engine/service/suite/derive-suite.js';
-import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suite.js';
+import type { DerivedSuite, SuiteInputs } from '../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { slugify } from '../../support/slug.js';
@@ -20,13 +20,13 @@ import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { planRuns } from '../run/plan-runs.js';
+import { countRealTimeJobs } from '../run/shared-run.js';
 import { reportSlowStartups } from '../run/simulated-programs.js';
 import { formatScenarioFor } from '../scenario-files.js';
-import { countRealTimeJobs, createRealTimeTracer } from './real-time-traces.js';
+import { createRealTimeTracer, type TraceAttempt, traceInOwnRuns } from './script-tracers.js';
+import { hasInTitle } from './select-scenarios.js';
 
 const MAX_NAME_LENGTH = 100;
-/** The steps of the simulator after which a trace is cut. */
-const MAX_TRACE_STEPS = 200_000;
 
 /**
  * Derives the suite of a system with members, and saves its scenarios in the output directory, so that printed commands can
@@ -36,7 +36,7 @@ export async function saveDerivedSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  signal: AbortSignal,
+  { signal, sessions }: { signal: AbortSignal; sessions: SessionPool },
 ): Promise<DerivedSuite> {
   const [setup] = restrictSetups(system, request);
   const [{ scenario: pilot, hostChoice: host }] = planRuns(
@@ -45,34 +45,49 @@ export async function saveDerivedSuite(
     context,
   );
   const hasAddedCheckers = request.checkers.length > 0;
+  const isComparedOnly = chooseComparisonUse(pilot, hasAddedCheckers) === 'alone';
   // The comparison needs neither, so the user need not hear that this machine lacks them.
-  const faults =
-    host.kind !== 'sim' && chooseComparisonUse(pilot, hasAddedCheckers) === 'alone'
-      ? { partition: false, 'power-loss': false }
-      : {};
+  const faults = host.kind !== 'sim' && isComparedOnly ? { partition: false, 'power-loss': false } : {};
   const declared = await readDeclaredProfile(pilot, { faults, isAlone: isSingleMachine(system, [setup]) }, context);
   const onInterrupted = (run: InterruptedRun) => saveInterruptedRun(run, request.out, context);
   const runs = createPilotRuns(signal, onInterrupted);
   const profile = pilot.host === 'sim' ? (await calibrateProfile(pilot, declared, context, runs)).profile : declared;
+  const { maxSteps, maxPairs, only = [] } = request;
+  const isWanted = only.length === 0 ? undefined : (name: string) => only.some((text) => hasInTitle({ name }, text));
+  const inputs = { pilot, setup, profile, maxSteps, maxPairs, hasAddedCheckers, isWanted };
   const progress = context.openProgress();
-  const showProgress = ({ name }: Scenario) => progress.show('finding the steps', name);
-  const jobs = request.jobs ?? countRealTimeJobs(pilot);
-  const real = createRealTimeTracer({ host, out: request.out, signal }, jobs, showProgress, (text) =>
-    context.onNotice(escapeTerminal(text)),
-  );
-  const simulate: ScriptTracer = async (scenario) => {
-    showProgress(scenario);
-    const snapshots = allowSnapshots(scenario, 'dated');
-    const options = { capturesTraffic: true, skipsSettling: true, cutAt: { steps: MAX_TRACE_STEPS }, snapshots };
-    const recording = await recordInterruptibly(signal, scenario, Infinity, { ...options, onInterrupted });
-    reportSlowStartups(context);
-    return recording?.stepRows?.length === scenario.steps!.length ? recording : undefined;
-  };
-  const { maxSteps, maxPairs } = request;
-  const inputs = { pilot, setup, profile, maxSteps, maxPairs, hasAddedCheckers };
-  const deriving =
-    host.kind === 'sim' ? deriveSuite(inputs, simulate) : deriveSuite(inputs, real.trace).then(real.explain);
-  const suite = await deriving.finally(progress.clear);
+  const onNotice = (text: string) => context.onNotice(escapeTerminal(text));
+
+  async function derive(attempt: TraceAttempt, given: SuiteInputs): Promise<DerivedSuite> {
+    const shown: TraceAttempt = (scenario) => {
+      progress.show('finding the steps', scenario.name);
+      return attempt(scenario).finally(() => reportSlowStartups(context));
+    };
+    if (host.kind === 'sim')
+      return deriveSuite(given, (scenario) =>
+        shown(scenario).then((run) => (typeof run === 'string' ? undefined : run)),
+      );
+    const real = createRealTimeTracer(shown, request.jobs ?? countRealTimeJobs(pilot), signal, onNotice);
+    return real.explain(await deriveSuite(given, real.trace));
+  }
+
+  /** Rules need a run for each trace, because their faults are aimed by its counts and times. */
+  async function deriveOnFewestStarts(): Promise<DerivedSuite> {
+    if (isComparedOnly && hasSavedStore(pilot)) {
+      const options = { host, signal, onNotice };
+      try {
+        const suite = await derive((scenario) => sessions.trace(scenario, options), { ...inputs, sharesMembers: true });
+        await sessions.checkTraces(options);
+        return suite;
+      } catch (error) {
+        if (!(error instanceof WornError)) throw error;
+        onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);
+        await sessions.stopSharing();
+      }
+    }
+    return derive(traceInOwnRuns({ host, out: request.out, signal }, onInterrupted), inputs);
+  }
+  const suite = await deriveOnFewestStarts().finally(progress.clear);
 
   // Each configuration gets a folder. Its values may be secret, and a file name cannot be masked.
   const variant =
@@ -82,14 +97,22 @@ export async function saveDerivedSuite(
   const folder = join(request.out, `${slugify(system.name, MAX_NAME_LENGTH)}-suite${variant}`);
   createOutputDirectory(folder);
   const taken = new Set<string>();
-  const scenarios = suite.scenarios.map((derived) => {
-    const stem = DERIVED_PREFIX + slugify(derived.name, MAX_NAME_LENGTH);
+  function chooseFileName(wanted: string): string {
+    const stem = DERIVED_PREFIX + slugify(wanted, MAX_NAME_LENGTH);
     let name = stem;
     for (let count = 2; taken.has(name); count++) name = `${stem}_${count}`;
     taken.add(name);
+    return name;
+  }
+  const scenarios = suite.scenarios.map((derived) => {
+    const name = chooseFileName(derived.name);
     const scenario = { ...derived.scenario, file: join(folder, `${name}.yaml`) };
     writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
     return { ...derived, name, scenario };
   });
-  return { ...suite, scenarios };
+  return {
+    ...suite,
+    scenarios: scenarios.sort((a, b) => (a.priority ?? 0) - (b.priority ?? 0)),
+    unobserved: (suite.unobserved ?? []).map((one) => ({ ...one, name: chooseFileName(one.name) })),
+  };
 }

@@ -2,20 +2,22 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { SessionPool } from '../../engine/service/perform/session-pool.js';
 import type { DerivedSuite } from '../../engine/service/suite/suite.js';
 import { nameTrialSubject } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';
+import { withAllCores } from '../../runtime/hosts/sim/native/shared-core.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { ensureDirectoryWritable, ensureFileWritable } from '../reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../run/plan-runs.js';
+import { countRealTimeJobs } from '../run/shared-run.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { saveDerivedSuite } from './derived-scenarios.js';
-import { countRealTimeJobs } from './real-time-traces.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 
 export interface PlannedSuite {
@@ -41,7 +43,7 @@ export async function planSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  { signal, isOnWorkers }: { signal: AbortSignal; isOnWorkers: boolean },
+  { signal, sessions, isOnWorkers }: { signal: AbortSignal; sessions: SessionPool; isOnWorkers: boolean },
 ): Promise<PlannedSuite> {
   const { host, seeds: usualSeeds } = conformanceScopeOf(request);
   if (host !== 'sim' && request.shrinkTimeout !== undefined)
@@ -63,7 +65,9 @@ export async function planSuite(
       (nameOf) =>
         `${nameOf('--config')} applies only to derived scenarios, but ${system.name} has scenario files. Set "config" in a system file instead.`,
     );
-  const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, signal) : undefined;
+  const suite = hasDerivedSuite(system)
+    ? await saveDerivedSuite(system, request, context, { signal, sessions })
+    : undefined;
   const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
   const derivedSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
@@ -85,16 +89,22 @@ export async function planSuite(
   const isReference = system.node === undefined && builtIn !== undefined && system.program === builtIn.program;
   const userNodes = request.mix === true ? 'first' : request.node === undefined && isReference ? 'none' : 'all';
   const spec = written.length > 0 ? system.spec : selectClaims(derived[0]);
-  const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios };
-  plan.comparison = planComparison(system, [...written, ...derived]);
+  const { unobserved = [] } = suite ?? {};
+  const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: 'only' as const }))];
+  const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
+  plan.comparison = planComparison(system, [...written, ...derived], unobserved);
   if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
   // A checker that is an object cannot move to a worker.
   const canOverlap = suite?.isTraced && request.checkers.every((checker) => typeof checker === 'string');
   return {
     plan,
-    unselected,
+    unselected: [...unselected, ...unobserved.map(({ title }) => title)],
     defaultJobs:
-      host === 'sim' ? availableParallelism() : canOverlap ? Math.min(...selected.map(countRealTimeJobs)) : 1,
+      host === 'sim'
+        ? withAllCores(availableParallelism)
+        : canOverlap
+          ? Math.min(...selected.map(countRealTimeJobs))
+          : 1,
     baseline: readBaseline(request.baseline, system, plan, suite),
     selected: planRuns(selected, request, context, { isRemote: isOnWorkers }).map((run, i) => ({
       ...run,
@@ -103,7 +113,11 @@ export async function planSuite(
   };
 }
 
-function planComparison({ spec }: System, all: readonly Scenario[]): ConformancePlan['comparison'] {
+function planComparison(
+  { spec }: System,
+  all: readonly Scenario[],
+  unobserved: NonNullable<DerivedSuite['unobserved']>,
+): ConformancePlan['comparison'] {
   const scenarios = all.flatMap(({ file, trials }) => {
     if (trials === undefined) return [];
     const tested = [...trials.races, ...trials.breaks.map((step) => [step])];
@@ -111,7 +125,12 @@ function planComparison({ spec }: System, all: readonly Scenario[]): Conformance
     return { name: scenarioNameOf(file), subjects };
   });
   if (scenarios.length === 0) return undefined;
-  return { settings: spec.compare || {}, scenarios, isWholeSuite: scenarios.length === all.length };
+  const others = unobserved.map(({ name, subject }) => ({ name, subjects: [subject] }));
+  return {
+    settings: spec.compare || {},
+    scenarios: [...scenarios, ...others],
+    isWholeSuite: scenarios.length === all.length,
+  };
 }
 
 /** Leaves out the checks and guarantees of other configurations, such as a bank's other levels. */

@@ -14,6 +14,8 @@ import type { FinishedRun } from '../run/execute-runs.js';
 /** Runs that are decided together: the seeds of a scenario, or all derived scenarios. */
 export interface RunGroup extends RunOrigin {
   id: number | 'derived';
+  /** Lets a run pass those that wait. */
+  isUnordered?: boolean;
 }
 
 /** Passes on the runs of a suite in their order. A run whose result depends on the rest of its group waits for it. */
@@ -22,18 +24,24 @@ export function createSeedMerger(groupOf: (run: FinishedRun) => RunGroup, onRun:
   let merged = mergeRuns([]);
   const waiting: { run: FinishedRun; weighed: WeighedRun }[] = [];
 
-  function release(isComplete: boolean): void {
-    for (; waiting.length > 0; waiting.shift()) {
-      const [{ run, weighed }] = waiting;
-      if (!dependsOnOthers(run, weighed)) {
-        onRun(run);
-        continue;
-      }
-      const report = withObligations(run.report, excuseByOtherRuns(weighed, decideRuns(merged)));
-      // The share of starved runs is known only at the end.
-      if (!isComplete && (!report.asExpected || weighed.standing === 'starved')) return;
-      onRun({ ...run, report, code: exitCodeOf(report) });
+  function release(isComplete: boolean, isUnordered = false): void {
+    for (let i = 0; i < waiting.length; ) {
+      const decided = decide(waiting[i], isComplete);
+      if (decided !== undefined) {
+        waiting.splice(i, 1);
+        onRun(decided);
+      } else if (isUnordered) i++;
+      else return;
     }
+  }
+
+  /** Returns undefined if the run must wait for later ones. */
+  function decide({ run, weighed }: (typeof waiting)[number], isComplete: boolean): FinishedRun | undefined {
+    if (!dependsOnOthers(run, weighed)) return run;
+    const report = withObligations(run.report, excuseByOtherRuns(weighed, decideRuns(merged)));
+    // The share of starved runs is known only at the end.
+    if (!isComplete && (!report.asExpected || weighed.standing === 'starved')) return undefined;
+    return { ...run, report, code: exitCodeOf(report) };
   }
 
   function add(run: FinishedRun): void {
@@ -45,7 +53,7 @@ export function createSeedMerger(groupOf: (run: FinishedRun) => RunGroup, onRun:
     const weighed = weighRun(run.report, group);
     merged = mergeRuns([weighed], merged);
     waiting.push({ run, weighed });
-    release(false);
+    release(false, group.isUnordered);
   }
 
   return { add, flush: () => release(true) };

@@ -60,7 +60,7 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
-function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
+export function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
   // The two operations of a comparison have no order.
   const swapped = name.replace(/^compare (\S+) \+ ([^\s,]+)/, 'compare $2 + $1');
   const titles = /\S \+ \S/.test(text) ? [name, swapped] : [name];

@@ -1,6 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
-import { isInSample, repeatIfDue, repeatThoroughly } from '../../engine/explore/determinism.js';
+import {
+  type Divergence,
+  firstDivergence,
+  isInSample,
+  repeatIfDue,
+  repeatThoroughly,
+} from '../../engine/explore/determinism.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../engine/explore/tally.js';
 import { traceDivergence } from '../../engine/explore/traced-runs.js';
 import type { EarlyStop } from '../../engine/explore/try-seeds.js';
@@ -24,6 +30,8 @@ export interface SimulationGuard {
   review(run: FinishedRun): FinishedRun;
   /** A native run is repeated where it ran, which knows the snapshots that it has used. */
   repetitionOf(index: number): RepetitionPolicy;
+  /** Compares the beginning of shared members with its repetition. Returns a clause if they differ. */
+  reviewRepetition(scenario: Scenario, histories: readonly [Uint8Array, Uint8Array]): string | undefined;
   /** Returns the first reason to stop. */
   stopReason(): EarlyStop['reason'] | 'workers' | undefined;
   /** Explains that reason to the user, or returns undefined if there is none. */
@@ -44,6 +52,8 @@ export function createSimulationGuard(
   let firstStopped: FinishedRun | undefined;
   /** What to do if the first stop is due to a difference between a worker and this machine. */
   let machineAdvice: string | undefined;
+  /** Set if shared members did not repeat. No run shows that. */
+  let unrepeated: { scenario: Scenario; divergence: Divergence } | undefined;
   const earlier = createSeedTally();
   const confirmed = new Set<string>();
 
@@ -95,8 +105,17 @@ export function createSimulationGuard(
       return run;
     },
     repetitionOf: (index) => ({ confirmed: [...confirmed], isSampled: index === 0 || isInSample(index) }),
-    stopReason: () => (machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers'),
+    reviewRepetition(scenario, histories) {
+      const difference = firstDivergence(...histories);
+      if (difference === undefined) return undefined;
+      const divergence = traceDivergence(scenario, { seed: scenario.seed, ...difference });
+      unrepeated = { scenario, divergence };
+      return describeEarlyStop({ seed: scenario.seed, reason: 'nondeterministic', divergence });
+    },
+    stopReason: () =>
+      unrepeated ? 'nondeterministic' : machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers',
     explain() {
+      if (unrepeated) return `Fix next: ${formatDivergence(unrepeated.scenario, unrepeated.divergence).join('\n')}`;
       if (firstStopped?.stop === undefined) return undefined;
       const { index, report, stop } = firstStopped;
       if (machineAdvice !== undefined) {

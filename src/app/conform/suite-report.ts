@@ -30,7 +30,7 @@ export function reportOnSuite(
     ...{ scenario: `the suite of ${system}`, system: '', nodes: [], seed: 0, where: '', ...command },
     ...{ expected: 'pass', asExpected: false, verdict: 'unknown', because, obligations, checks: [], notExercised: [] },
     unmet: verdict === 'fail' ? [{ where: reason.source, summary: because, events: [] }] : [],
-    ...(reason.kind === 'completion' && { broken: because }),
+    ...(reason.kind === 'completion' && !interrupted && { broken: because }),
   };
 }
 

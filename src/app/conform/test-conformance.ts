@@ -1,30 +1,26 @@
-import { dirname } from 'node:path';
 import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
 import { decide, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import { authorOf } from '../../engine/run/scenario-author.js';
-import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { withSeed } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { createSessionPool } from '../../engine/service/perform/session-pool.js';
 import type { History } from '../../history/history.js';
-import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import type { SkippedSuite } from '../../report/ci/junit.js';
-import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
-import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
-import { type ConformanceSummary, summarizeConformance } from '../../report/conformance/summary.js';
+import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
+import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT, type TextLayout } from '../../report/terminal/layout.js';
+import { addIfAbsent } from '../../support/collections.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from '../explore/shrink-failures.js';
 import { asPathArgument } from '../options/command-line.js';
 import { formatOptions, type RunRequest } from '../options/run-request.js';
-import { executeRuns, type FinishedRun, type RunExecutor } from '../run/execute-runs.js';
-import { describeInterruptedRun } from '../run/interrupted-run.js';
+import type { RunExecutor } from '../run/execute-runs.js';
 import { probeLanguageLinks, withNativeFallback, withReportedSimulator } from '../run/native-fallback.js';
-import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
+import type { PlannedRun } from '../run/plan-runs.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { compareWithBaseline, createBaseline, formatGap, isNewGap } from './baseline/apply-baseline.js';
 import type { Baseline } from './baseline/parse-baseline.js';
@@ -36,9 +32,9 @@ import {
   searchAfterScenarios,
 } from './generated-search.js';
 import { keepFailedScenario, keepFinding } from './keep-findings.js';
-import { type PlannedSuite, planSuite } from './plan-suite.js';
-import { createSeedMerger, type RunGroup } from './seed-merger.js';
-import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
+import { planSuite } from './plan-suite.js';
+import { runSuite } from './run-suite.js';
+import type { MachineCheck } from './simulation-guard.js';
 import { reportOnSuite } from './suite-report.js';
 
 export interface ConformHooks extends ShrinkObserver {
@@ -48,8 +44,10 @@ export interface ConformHooks extends ShrinkObserver {
   distribute?:
     | ((selected: readonly PlannedRun[], seeds: number) => { execute: RunExecutor; checkMachine: MachineCheck })
     | undefined;
-  /** Receives the runs in the planned order. `errorText` explains an error that prevented a result. */
-  onRun?(run: ConformanceRun, history: History | undefined, errorText: string | undefined): void;
+  /** Receives each run as soon as its verdict is known. `errorText` explains an error that prevented a result. */
+  onVerdict?(run: ConformanceRun, errorText: string | undefined): void;
+  /** Receives the runs in the planned order. */
+  onRun?(run: ConformanceRun, history: History | undefined): void;
   /** Receives the first run of a scenario that needs an optional feature which the programs lack. */
   onUnsupported?(run: ConformanceRun, feature: string): void;
   /** Receives the run at which the generated search failed. */
@@ -66,7 +64,7 @@ export interface ConformanceResults {
   summary: ConformanceSummary;
   /** The scenarios that need an optional feature which the programs lack. */
   skipped: SkippedSuite[];
-  /** The scenarios that `--only` leaves out. */
+  /** The scenarios that `--only` or `--for` leaves out. */
   unselected: SkippedSuite[];
   interrupted: boolean;
   /** The generated search that followed the scenarios, if one was due. */
@@ -100,25 +98,34 @@ export async function testConformance(
   // An inherited scenario names the built-in system, so the command that repeats it must name the file.
   const named =
     system.inheritsScenariosOf === undefined ? given : { ...given, flags: { ...given.flags, system: nameOrPath } };
-  // Deriving a suite takes runs too, so both parts share one signal.
-  // The derived suite and the search run the same pilots, whose notices should appear once.
+  const deadline = performance.now() + (given.for ?? Infinity);
+  // The scenarios and the search run the same programs, whose notices should appear once.
   const shown = new Set<string>();
-  const planning = {
-    ...context,
-    onNotice(text: string) {
-      shown.add(text);
-      context.onNotice(text);
-    },
-  };
-  const searching = { ...context, onNotice: (text: string) => void (shown.has(text) || context.onNotice(text)) };
-  const { request, suite, results, codes, guard } = await context.interruptible(async (signal) => {
-    const planned = await withNativeFallback(named, context, async (request) => {
-      const suite = await planSuite(system, request, planning, { signal, isOnWorkers: hooks.distribute !== undefined });
-      if (suite.plan.host === 'sim') probeLanguageLinks(suite.selected[0]!.scenario);
-      return { request, suite };
-    });
-    return { ...planned, ...(await runSuite(planned.suite, planned.request, withSignal(context, signal), hooks)) };
-  });
+  const quiet = { ...context, onNotice: (text: string) => void (addIfAbsent(shown, text) && context.onNotice(text)) };
+  const sessions = createSessionPool();
+  // Deriving a suite takes runs too, so both parts share one signal.
+  const { request, suite, results, codes, guard, obligations } = await context
+    .interruptible(async (signal) => {
+      const planned = await withNativeFallback(named, context, async (request) => {
+        const suite = await planSuite(system, request, quiet, {
+          signal,
+          sessions,
+          isOnWorkers: hooks.distribute !== undefined,
+        });
+        if (suite.plan.host === 'sim') probeLanguageLinks(suite.selected[0]!.scenario);
+        return { request, suite };
+      });
+      const options = {
+        request: planned.request,
+        context: withSignal(quiet, signal),
+        hooks,
+        sessions,
+        signal,
+        deadline,
+      };
+      return { ...planned, ...(await runSuite(planned.suite, options)) };
+    })
+    .finally(sessions.close);
   const { selected, baseline } = suite;
   const { runs, summary } = results;
   if (summary.comparison !== undefined && request.saveFailures !== undefined)
@@ -129,12 +136,12 @@ export async function testConformance(
   const canSearch =
     hasRules && summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
   // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
-  const wantsSearch = [request.baseline, request.first, request.only?.[0], hooks.distribute].every(
+  const wantsSearch = [request.baseline, request.first, request.for, request.only?.[0], hooks.distribute].every(
     (one) => one === undefined,
   );
   let searchFailure: Report | undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
-    results.search = await searchAfterScenarios(nameOrPath, summary, request, searching, (report, history) => {
+    results.search = await searchAfterScenarios(nameOrPath, summary, request, quiet, (report, history) => {
       if (report.verdict === 'fail') searchFailure ??= report;
       hooks.onSearchFailure?.(report, history);
     });
@@ -142,7 +149,7 @@ export async function testConformance(
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
   const whyUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
-  const isSelection = summary.notRun.some(({ reason }) => reason === 'first' || reason === 'only');
+  const isSelection = summary.notRun.some(({ reason }) => ['first', 'only', 'for'].includes(reason));
   // The scenario that should show why there are no trials may run, and then would ask for rules instead.
   const showsNoCause =
     suite.plan.derived?.isDiagnostic === true &&
@@ -150,7 +157,7 @@ export async function testConformance(
     runs.every(({ report }) => decide(sortObligations(report.obligations ?? [])).reason?.kind === 'safety');
   const lacksSteps =
     request.baseline === undefined && !isSelection && (code === EXIT.asExpected || showsNoCause) && whyUnknown !== '';
-  const obligations = lacksSteps ? [STEPS_KNOWN.open(whyUnknown)] : [];
+  if (lacksSteps) obligations.push(STEPS_KNOWN.open(whyUnknown));
   const again = [
     'conform',
     asPathArgument(nameOrPath),
@@ -175,6 +182,8 @@ export async function testConformance(
     const tested = { system: system.inheritsScenariosOf ?? system.name, notRun: summary.notRun };
     code = createBaseline(request.baseline, runs, tested, interrupted, addNote);
   }
+  // A baseline speaks only of runs, so it would hide members that do not repeat.
+  if (guard.stopReason() === 'nondeterministic') code = worstExitCode([code, EXIT.broken]);
   if (request.baseline !== undefined && code === EXIT.asExpected && whyUnknown !== '')
     addNote(`The suite is incomplete, which does not count with --baseline: ${whyUnknown}\n`);
 
@@ -214,95 +223,6 @@ export async function testConformance(
   const nextStep = suggestsSearch ? formatLongerSearch(nameOrPath, request, context.program) : '';
   const isInterrupted = interrupted || shrunk.some((file) => 'interrupted' in file);
   return { ...results, conclusion, shrunk, nextStep, code: isInterrupted ? EXIT.interrupted : code };
-}
-
-async function runSuite(
-  { plan, selected, unselected: titles, baseline, defaultJobs }: PlannedSuite,
-  request: RunRequest,
-  context: AppContext,
-  hooks: ConformHooks,
-): Promise<{ results: ConformanceResults; codes: number[]; guard: SimulationGuard }> {
-  const planned = selected.flatMap((run, i) =>
-    planSeeds(run, run.derivedSeeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.derivedSeeds })),
-  );
-  const groups = selected.map(
-    ({ scenario, derivedSeeds }, id): RunGroup =>
-      derivedSeeds === undefined
-        ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
-        : { id: 'derived', isFragment: true },
-  );
-  const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
-  let cannotStart = false;
-  const remote = hooks.distribute?.(selected, plan.seeds);
-  const jobs = remote?.execute ?? request.jobs ?? defaultJobs;
-  const runs: ConformanceRun[] = [];
-  const codes: number[] = [];
-  const toRun = ({ index, report, code }: FinishedRun): ConformanceRun => ({
-    number: planned[index].number,
-    seeds: planned[index].seeds,
-    report,
-    interrupted: code === EXIT.interrupted,
-  });
-  /** The optional feature that the programs lack, by the number of a scenario that needs it. */
-  const unsupported = new Map<number, string>();
-  const guard = createSimulationGuard(planned, remote?.checkMachine);
-  const seeds = createSeedMerger(groupOf, (finished) => {
-    const [run, history] = [toRun(finished), finished.coverage === undefined ? finished.loadHistory() : undefined];
-    const feature = history && missingFeatureOf(finished, history);
-    if (feature !== undefined) {
-      if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
-      return void unsupported.set(run.number, feature);
-    }
-    if (finished.coverage !== undefined) run.coverage = finished.coverage;
-    else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
-      run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
-    runs.push(run);
-    codes.push(finished.code);
-    const { seed, history: path } = run.report;
-    if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
-    // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.
-    hooks.onRun?.(run, history, finished.stop === undefined ? finished.errorText : undefined);
-  });
-  const { interrupted, isCutShort } = await executeRuns(planned, jobs, request, context, {
-    review: guard.review,
-    repetitionOf: guard.repetitionOf,
-    shouldStop(finished) {
-      const isGivenUp = remote !== undefined && finished.worker === undefined;
-      // All derived scenarios start in the same way, and each attempt may take a minute.
-      cannotStart ||= groupOf(finished).id === 'derived' && !isGivenUp && hasNotStarted(finished.report);
-      return (
-        cannotStart ||
-        finished.stop !== undefined ||
-        (request.failFast === true &&
-          failsConformance(toRun(finished), baseline) &&
-          missingFeatureOf(finished) === undefined)
-      );
-    },
-    onRun: seeds.add,
-  });
-  seeds.flush();
-  const ownReason = isCutShort ? 'workers' : cannotStart ? 'not-started' : 'fail-fast';
-  const stoppedBy = interrupted ? 'interrupted' : (guard.stopReason() ?? ownReason);
-  const summary = summarizeConformance(plan, runs, stoppedBy, unsupported);
-  const skipped = [...unsupported].map(([number, feature]) => ({
-    name: selected[number - 1]!.scenario.name,
-    why: describeUnsupportedFeature(feature),
-  }));
-  const unselected = titles.map((name) => ({ name, why: SKIP_REASONS.only }));
-  return { results: { runs, plannedRuns: planned.length, summary, skipped, unselected, interrupted }, codes, guard };
-}
-
-function hasNotStarted({ broken, exercise }: Report): boolean {
-  return broken !== undefined && exercise?.operations.due === exercise?.operations.neverStarted;
-}
-
-/**
- * Returns the optional feature for lack of which a run performed no operation. Such a run is left out of the results:
- * all that it could show is how the nodes start, and every other scenario shows that too.
- */
-function missingFeatureOf(run: FinishedRun, history = run.loadHistory()): string | undefined {
-  const isComplete = run.code !== EXIT.interrupted && run.stop === undefined && run.report.broken === undefined;
-  return isComplete && history !== undefined ? findUnsupportedFeature(history) : undefined;
 }
 
 /** Returns the first new failure that violates one of its scenario's own checks. Unmet expectations cannot be shrunk. */

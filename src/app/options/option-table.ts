@@ -218,7 +218,7 @@ export const RUN_OPTIONS = {
   },
   maxPairs: {
     flag: '--max-pairs <n>',
-    help: `run at most this many pairs of operations in the derived scenarios (default: ${DEFAULT_MAX_PAIRS})`,
+    help: `run at most this many pairs of operations that share data in the derived scenarios (default: ${DEFAULT_MAX_PAIRS})`,
     value: VALUES.positive,
   },
   baseline: {

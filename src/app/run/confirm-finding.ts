@@ -1,18 +1,21 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { type ComparisonFinding, findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
 import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { EARLY_REDELIVERY } from '../../engine/service/waits.js';
-import { isHurriedRun, type TrialTest } from '../../history/trials.js';
+import type { SessionPool } from '../../engine/service/perform/session-pool.js';
+import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { maskSecrets } from '../../support/redact.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
+import type { RepetitionPolicy } from './confirm-run.js';
+import { makeRoomFor } from './shared-run.js';
 
 /**
  * A trial that shares its members with others only screens, because restoring the stores spares the members' memory. So a
@@ -27,21 +30,41 @@ const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its ow
 
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
+/** Several starting states or seeds may show the same finding. */
+export function identifyFinding(finding: ComparisonFinding): string {
+  return `${findingIdOf('compare', finding)} ${finding.details.paths.toSorted()}`;
+}
+
 /** Returns undefined if there is nothing to confirm. */
-export function confirmFinding(
+export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
-  out: string,
+  { confirmedFindings = [], sessions }: RepetitionPolicy & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
-  const rerun: Rerun = (scenario) => {
-    const folder = join(out, basename(dirname(resolve(screened.scenario.file))), 'findings');
+  const finding = findComparisonFinding(screened.checks);
+  if (finding !== undefined && confirmedFindings.includes(identifyFinding(finding))) return undefined;
+  // A failed assertion would be held against every later scenario of these members.
+  if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
+  let isAnnounced = false;
+  const rerun: Rerun = async (scenario) => {
+    if (finding !== undefined && !isAnnounced)
+      options.onNotice?.(`Unconfirmed: ${findingIdOf('compare', finding)}: ${finding.summary}`);
+    isAnnounced = true;
+    const folder = join(options.out, basename(dirname(resolve(screened.scenario.file))), 'findings');
     const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
     createOutputDirectory(folder);
     writeOutputFile('--out', saved.file, formatScenarioFor(saved, folder));
-    options.onProgress?.('confirming a finding in a run of its own');
-    return runScenario(saved, options);
+    await makeRoomFor(saved, sessions, options);
+    const onProgress = (text: string) => options.onProgress?.(`confirming a finding in a run of its own: ${text}`);
+    onProgress('starting');
+    return runScenario(saved, { ...options, onProgress });
   };
-  return confirmByReruns(screened, rerun, options.signal);
+  const confirmed = await confirmByReruns(screened, rerun, options.signal);
+  if (confirmed?.broken !== undefined && confirmed.verdict.verdict !== 'fail')
+    options.onNotice?.(
+      `Note: ${screened.history} has a finding whose confirming run did not finish: ${screened.verdict.because}`,
+    );
+  return confirmed;
 }
 
 /** Decides which scenarios to run, and what their results mean. */

@@ -30,6 +30,8 @@ import { formatCallDifference } from '../explore/early-stop.js';
 export interface RepetitionPolicy {
   /** Findings that an earlier run has confirmed. A run that has only these is not repeated. */
   confirmed?: readonly string[] | undefined;
+  /** The same for the comparison. See `identifyFinding`. */
+  confirmedFindings?: readonly string[] | undefined;
   /** Repeats the run even if it passes. */
   isSampled?: boolean | undefined;
 }

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { EarlyStop } from '../../engine/explore/try-seeds.js';
 import { occupiesFixedPorts } from '../../engine/run/proxy-use.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { RunCoverage } from '../../report/conformance/conformance-run.js';
@@ -42,8 +43,15 @@ export interface RunObserver {
   wantsMore?(): boolean;
   /** Called first when a run ends. The other callbacks receive the run that it returns. */
   review?(run: FinishedRun): FinishedRun;
-  /** Receives the runs in the planned order. A run that ends early waits until all earlier ones have ended. */
+  /** Receives the runs in the planned order, unless `isUnordered`. A run that ends early waits until all earlier ones have ended. */
   onRun(run: FinishedRun): void;
+  isUnordered?: boolean;
+  /** Asked before each run but the first. If it returns true, no more runs start. */
+  isOver?(): boolean;
+  /** Lets scenarios with trials share members. These are the ones of this process, and each worker gets its own. */
+  sessions?: SessionPool;
+  /** Called after each run on those members. */
+  afterSharedRun?(): Promise<void>;
   /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
   shouldStop?(run: FinishedRun): boolean;
   /** Says which native runs are repeated. It is called when one is about to start. */
@@ -75,12 +83,17 @@ export function executeRuns(
   const tasks = planned.map((run, index): RunTask => ({ ...run, index, request }));
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
-  let isStopped = false;
+  let taken = 0;
+  let finishedCount = 0;
+  let hasStopped = false;
+  const isStopped = () => hasStopped || (taken + finishedCount > 0 && observer.isOver?.() === true);
 
   function finish(result: RunTaskResult, history?: History): void {
     const finished = toFinishedRun(tasks[result.index]!, result, history, context);
     const run = observer.review?.(finished) ?? finished;
-    if (observer.shouldStop?.(run) === true) isStopped = true;
+    if (observer.shouldStop?.(run) === true) hasStopped = true;
+    finishedCount++;
+    if (observer.isUnordered) return deliver(run);
     buffered.set(run.index, run);
     while (buffered.has(delivered)) deliver(buffered.get(delivered++)!);
   }
@@ -92,17 +105,44 @@ export function executeRuns(
   function deliver(run: FinishedRun): void {
     buffered.delete(run.index);
     observer.onRun(run);
-    if (observer.wantsMore?.() === false) isStopped = true;
+    if (observer.wantsMore?.() === false) hasStopped = true;
   }
 
   return context.interruptible(async (signal) => {
-    const sharingOf = (index: number) => ({ sharesStartups: tasks.length > 1, ...observer.repetitionOf?.(index) });
-    const sink = { tasks, signal, isStopped: () => isStopped, sharingOf, finish, abort };
+    const { sessions } = observer;
+    const sink: RunSink = {
+      tasks,
+      signal,
+      isStopped,
+      take: () => (signal.aborted || isStopped() ? undefined : tasks[taken++]),
+      countFinished: () => finishedCount,
+      sharingOf: (index) => ({
+        sharesStartups: tasks.length > 1,
+        sharesMembers: sessions !== undefined,
+        ...observer.repetitionOf?.(index),
+      }),
+      finish,
+      abort,
+    };
+    const runElsewhere = async (count: number) =>
+      (await import('./run-in-workers.js')).runInWorkers(sink, count, context);
+    const runHere = () => runInThisProcess(sink, context, observer);
     let isCutShort = false;
-    if (typeof jobs === 'function') ({ isCutShort } = await jobs(sink));
-    else if (observer.hooks === undefined && needsWorkers(planned, jobs, request))
-      await (await import('./run-in-workers.js')).runInWorkers(sink, jobs, context);
-    else await runInThisProcess(sink, context, observer.hooks);
+    if (typeof jobs === 'function') {
+      await sessions?.close();
+      ({ isCutShort } = await jobs(sink));
+    } else if (sessions !== undefined && planned.every(({ scenario }) => canShareMembers(scenario))) {
+      // The members that were observed serve one of the jobs. A simulation needs a process for each, but real members mostly wait.
+      const isSimulated = planned[0].hostChoice.kind === 'sim';
+      const lanes = isSimulated || occupiesFixedPorts(planned[0].scenario) ? 1 : jobs;
+      await Promise.all([
+        ...Array.from({ length: lanes }, runHere),
+        ...(isSimulated && jobs > 1 ? [runElsewhere(jobs - 1)] : []),
+      ]);
+    } else if (observer.hooks === undefined && needsWorkers(planned, jobs, request)) {
+      await sessions?.close();
+      await runElsewhere(jobs);
+    } else await runHere();
     // An executor that stops early can leave a gap in the order.
     for (const run of [...buffered.values()].sort((a, b) => a.index - b.index)) deliver(run);
     return { interrupted: signal.aborted, isCutShort };
@@ -117,15 +157,19 @@ function needsWorkers(planned: readonly PlannedRun[], jobs: number, { checkers }
   return planned.length > 1 && (jobs > 1 || (areSimulated && checkers.every((checker) => typeof checker === 'string')));
 }
 
-async function runInThisProcess(sink: RunSink, context: AppContext, hooks: RunHooks | undefined): Promise<void> {
+async function runInThisProcess(
+  sink: RunSink,
+  context: AppContext,
+  { hooks, sessions, afterSharedRun }: RunObserver,
+): Promise<void> {
   // All runs share one signal, so that an interrupt between two runs is not lost.
   const shared = withSignal(context, sink.signal);
-  for (const task of sink.tasks) {
-    if (sink.signal.aborted || sink.isStopped()) return;
-    const { result, run } = await performRunTask(task, shared, { ...sink.sharingOf(task.index), ...hooks });
+  for (let task = sink.take(); task !== undefined; task = sink.take()) {
+    const { result, run } = await performRunTask(task, shared, { ...sink.sharingOf(task.index), sessions, ...hooks });
     sink.finish(result, run?.log);
     // A simulation never returns to the event loop, where an interrupt is handled.
     await setImmediate();
+    await afterSharedRun?.();
   }
 }
 

@@ -32,12 +32,12 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
   const unfinished = new Set<number>();
   const histories = new Map<number, string>();
   const progress = context.openProgress();
-  let started = 0;
-  const showCount = () => progress.show('scenarios', `${started - unfinished.size} of ${tasks.length} done`);
+  const showCount = () => progress.show('scenarios', `${sink.countFinished()} of ${tasks.length} done`);
 
   function takeTask(): WorkerRunTask | undefined {
-    if (started === tasks.length || sink.isStopped()) return undefined;
-    const { index, hostChoice, request, scenario } = tasks[started++]!;
+    const task = sink.take();
+    if (task === undefined) return undefined;
+    const { index, hostChoice, request, scenario } = task;
     const programs = programsByIndex.get(index);
     unfinished.add(index);
     return {
@@ -48,7 +48,7 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
       program: context.program,
       secrets: listSecrets(),
       sharing: sink.sharingOf(index),
-      showsProgress: jobs === 1,
+      showsProgress: jobs === 1 && !sink.sharingOf(index).sharesMembers,
       isHostable: programs !== undefined,
       hosting: programs?.isPaused ? undefined : programs?.known,
     };

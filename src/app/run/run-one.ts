@@ -10,6 +10,7 @@ import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '.
 import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { SessionPool } from '../../engine/service/perform/session-pool.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
@@ -29,6 +30,7 @@ import { noteRealTimeRun } from './missing-simulator.js';
 import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
+import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
 import { createProgramPreparer, reportSlowStartups } from './simulated-programs.js';
 
 /** Lets a command add to the progress line and the report of a run in this process. */
@@ -45,6 +47,8 @@ export interface RunHooks extends RepetitionPolicy {
   isConfirmed?: boolean;
   /** Set if other runs follow, which repays saving the members' start-ups. */
   sharesStartups?: boolean | undefined;
+  /** The members that the command keeps running for its trials. */
+  sessions?: SessionPool | undefined;
 }
 
 export interface CompletedRun extends ConfirmedRun {
@@ -76,6 +80,7 @@ export async function runAndReport(
         out: request.out,
         checkOverrides: checkOverridesOf(request),
         onProgress,
+        onNotice: (text) => context.onNotice(escapeTerminal(text)),
         onJoin(event) {
           progress.clear();
           context.onJoin(event);
@@ -87,19 +92,16 @@ export async function runAndReport(
       if (hostChoice.kind === 'sim') onProgress('starting');
       const snapshots =
         hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'dated') : undefined;
-      const takeRecorded = () => (recorded = hooks.recorded?.());
+      const shared = await recordOnSharedMembers(scenario, hooks.sessions, options);
+      if (shared === undefined) await makeRoomFor(scenario, hooks.sessions, options);
+      const takeRecorded = () => (recorded = shared ?? hooks.recorded?.());
       const first = await runInSuitableSimulator(scenario, { ...options, snapshots }, takeRecorded, context);
       reportSlowStartups(context);
       const confirm = async (result: RunResult, given: ScenarioRunOptions, policy: RepetitionPolicy) =>
-        hooks.isConfirmed ? { result, isConfirmed: true } : confirmRun(result, given, policy, context);
-      const alone = await confirmFinding(first.result, { ...first.options, snapshots: undefined }, request.out);
-      if (alone?.broken !== undefined && alone.verdict.verdict !== 'fail') {
-        progress.clear();
-        const { verdict, history } = first.result;
-        context.onNotice(
-          escapeTerminal(`Note: ${history} has a finding whose confirming run did not finish: ${verdict.because}`),
-        );
-      }
+        hooks.isConfirmed || result.isExcerpt
+          ? { result, isConfirmed: true }
+          : confirmRun(result, given, policy, context);
+      const alone = await confirmFinding(first.result, { ...first.options, snapshots: undefined }, hooks);
       let { result, isConfirmed } = alone
         ? { result: alone, isConfirmed: true }
         : await confirm(first.result, first.options, hooks);

@@ -17,7 +17,7 @@ export interface RunTask extends PlannedRun {
 }
 
 /** How a run depends on the others of its command. */
-export type RunSharing = Pick<RunHooks, 'sharesStartups' | keyof RepetitionPolicy>;
+export type RunSharing = Pick<RunHooks, 'sharesStartups' | keyof RepetitionPolicy> & { sharesMembers?: boolean };
 
 /** The run's report, or the message and exit code of the error that prevented it. */
 export type RunTaskResult = { index: number; stop?: EarlyStop | undefined; worker?: string } & (
@@ -31,6 +31,9 @@ export interface RunSink {
   signal: AbortSignal;
   /** Whether the observer wants no more runs. */
   isStopped(): boolean;
+  /** Returns the next run to start, unless none is left or wanted. */
+  take(): RunTask | undefined;
+  countFinished(): number;
   /** Call this when the run is about to start. */
   sharingOf(index: number): RunSharing;
   finish(result: RunTaskResult, history?: History): void;

@@ -7,6 +7,7 @@ import type { RunResult } from '../../engine/run/result.js';
 import { observeHistoryPaths, type RecordedSimulation } from '../../engine/run/run.js';
 import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
+import { createSessionPool } from '../../engine/service/perform/session-pool.js';
 import { measureCoverage } from '../../report/conformance/conformance-run.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { Activity } from '../../support/activity.js';
@@ -40,7 +41,8 @@ export interface WorkerRunResult {
 export type WorkerNews = Activity | { notice: string } | { index: number; history: string };
 
 // This module is the entry point of a worker process. If the parent dies, the worker exits, which stops its children.
-process.on('disconnect', () => process.exit(EXIT.asExpected));
+const sessions = createSessionPool();
+process.on('disconnect', () => sessions.close().finally(() => process.exit(EXIT.asExpected)));
 serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   const { index, hostChoice, hosting } = given;
   addSecrets(given.secrets);
@@ -55,7 +57,11 @@ serveTasks(async (given: WorkerRunTask): Promise<WorkerRunResult> => {
   const task = { index, hostChoice, scenario: fromPortableScenario(given.scenario), request };
   const recorded = hosting && (await recordHostedPass(task, hosting));
   if (hosting !== undefined && recorded === undefined) return {};
-  const hooks = { ...given.sharing, ...(recorded && { recorded: () => recorded }) };
+  const hooks = {
+    ...given.sharing,
+    ...(given.sharing.sharesMembers && { sessions }),
+    ...(recorded && { recorded: () => recorded }),
+  };
   const { result, run } = await performRunTask(task, createContext(given), hooks);
   if (run?.log === undefined || !hasPassed(run)) return { result };
   // The coverage saves the parent from reading the history.

@@ -55,6 +55,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     'first',
     'only',
     declareOption(
+      'for',
+      'start no further scenario after this time, such as 10m, and list the rest as not tested',
+    ),
+    declareOption(
       'seeds',
       `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived)`,
       '--seeds <n>',
@@ -97,9 +101,10 @@ Examples:
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
   touchstone conform ./shop.yaml --sim --only checkout --only "lost reply"
+  touchstone conform ./shop.yaml --sim --for 5m
 
 With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
-It is left out with --first, --only, --baseline or --workers.
+It is left out with --first, --only, --for, --baseline or --workers.
 
 For a system file, conform runs the scenarios of that system in the folder "scenarios" beside it, except those that
 expect a failure. If the file extends a built-in system, it also runs that system's reference scenarios. To test a bank
@@ -129,8 +134,8 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     layout,
     distribute: workers && distributeConformance(workers, request, context),
     onUnsupported: lines.addUnsupported,
-    onRun(run, history, errorText) {
-      reports.add(run.report, history);
+    onRun: (run, history) => reports.add(run.report, history),
+    onVerdict(run, errorText) {
       lines.add(run);
       if (errorText !== undefined) console.err(errorText);
     },

@@ -11,6 +11,7 @@ import {
   sampleProcessTree,
 } from '../../runtime/hosts/sim/lockstep/hang-detector.js';
 import { stepLimitSeconds } from '../../runtime/hosts/sim/lockstep/link-process.js';
+import { withAllCores } from '../../runtime/hosts/sim/native/shared-core.js';
 import { type Activity, beginActivity, observeActivities, setActivityDetail } from '../../support/activity.js';
 import { shareCommandCache } from '../../support/command-cache.js';
 import { compiledEntry } from '../../support/package-root.js';
@@ -204,7 +205,7 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
   };
 
   function startWorker(): ChildProcess {
-    const child = takeSpareWorker(kind) ?? forkWorker(options);
+    const child = takeSpareWorker(kind) ?? withAllCores(() => forkWorker(options));
     children.add(child);
     child.on('exit', () => children.delete(child));
     return child;

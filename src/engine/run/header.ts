@@ -76,7 +76,7 @@ export function scenarioClients(scenario: Scenario): string[] {
   if (scenario.workload !== undefined) {
     return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
   }
-  const names = new Set<string>();
+  const names = new Set(scenario.trials?.clients);
   for (const step of scenario.steps ?? []) {
     if ('together' in step) for (const { client } of step.together) names.add(client);
     else if ('client' in step) names.add(step.client);

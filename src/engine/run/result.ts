@@ -29,7 +29,9 @@ export interface RunResult {
   /** Describes the unresponsive nodes or client that made the run end early. */
   silent?: string | undefined;
   /** Set if the run is broken because a simulated program did not finish a step. Such a run is slow to repeat. */
-  hung?: true;
+  hung?: true | undefined;
+  /** Set if its members have served other scenarios too, so that its seed alone does not repeat its history. */
+  isExcerpt?: true;
   /** What the user's programs printed in a simulation. */
   output?: readonly NodeOutput[];
   /** What they sent each other, if it was captured and decoded. */

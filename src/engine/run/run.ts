@@ -5,18 +5,12 @@ import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.
 import type { Header } from '../../history/header.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { fileSink } from '../../history/io/recorder/sinks.js';
-import { revisionOf } from '../../history/revisions.js';
+import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import type { ExternalNodes, JoinEvent } from '../../runtime/hosts/process/join/external-nodes.js';
-import { createProcessHost } from '../../runtime/hosts/process/process-host.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
-import type { Broker } from '../../runtime/nats/broker.js';
-import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
-import type { WireListener } from '../../runtime/network/streams/live-decoding.js';
 import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
-import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { maskUnlessChecked } from '../../runtime/program/program-io.js';
-import { openRealProgram } from '../../runtime/program/real-program.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { slugify } from '../../support/slug.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -24,15 +18,15 @@ import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
-import { createRunHeader, needsBroker, scenarioProcesses, wholeProgramOf } from './header.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { withOutsideSystem } from './outside.js';
 import { openPcapFile } from './pcap-file.js';
 import { chooseProxyUse } from './proxy-use.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
-import { formatRunProgress, type RunProgress } from './runner/progress.js';
-import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
+import { runProcesses, withBroker } from './run-processes.js';
+import { type RunProgress, reportProgress } from './runner/progress.js';
+import type { RunnerOptions } from './runner/runner.js';
 import {
   advanceInSlices,
   type Simulation,
@@ -52,11 +46,13 @@ export interface ScenarioRunOptions extends SnapshotOption {
   checkOverrides?: CheckOverrides;
   /** Receives one-line status updates. While nodes run, `progress` has the figures behind the text. */
   onProgress?(text: string, progress?: RunProgress): void;
+  /** Receives a sentence that the user should see at once. It is not escaped. */
+  onNotice?(text: string): void;
   /** Receives the tickets of external nodes, and the news of their joining. */
   onJoin?(event: JoinEvent): void;
   /** Aborts the run. Its history is sealed as unsettled. */
   signal?: AbortSignal;
-  /** This run as a worker has simulated it. It is saved, and not simulated again. */
+  /** This run as a worker or shared members have performed it. It is saved, and not performed again. */
   recorded?: RecordedSimulation | undefined;
   /** Decodes and saves the members' traffic even if it passes. */
   keepsTraffic?: boolean | undefined;
@@ -66,12 +62,14 @@ export interface ScenarioRunOptions extends SnapshotOption {
   tap?: NetworkTap;
 }
 
-/** A finished simulation. */
+/** A finished run. */
 export interface RecordedSimulation {
   history: Uint8Array;
   outcome: SimulationOutcome;
   /** How long it took in real time. */
   seconds: number;
+  /** Decoding is costly, so it is left until the traffic is needed. */
+  readTraffic?(): CapturedTraffic;
   /** Present if it has been checked too. The history is then not parsed again. */
   checked?: Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected' | 'log'> | undefined;
 }
@@ -93,10 +91,11 @@ export interface StartedRun {
   path: string;
   header: Header;
   runner: Simulation['runner'];
+  /** Returns what simulated programs have printed so far. */
+  readOutput?(): readonly NodeOutput[];
 }
 
 const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
-const PROGRESS_EVERY_MS = 200;
 const HISTORY_FILE = 'history.jsonl';
 
 let onHistoryPath: ((path: string) => void) | undefined;
@@ -117,35 +116,27 @@ export async function runScenario(
 ): Promise<RunResult> {
   const sim = options.host.kind === 'sim';
   rejectUnsupportedFaults(scenario, options.host);
-  const run = sim ? `seed-${scenario.seed}` : newRunId();
+  const run = nameRun(scenario, options.host);
   const folder = createRunFolder(options.out, scenario, run);
   const path = join(folder, HISTORY_FILE);
   onHistoryPath?.(path);
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
-  const cleanups: ((needsEvidence: boolean) => Promise<void>)[] = [];
-  const proxyUse = sim ? undefined : chooseProxyUse(scenario, options.tap !== undefined);
-  const capture = (sim || proxyUse) && options.recorded === undefined ? startTrafficCapture(scenario) : undefined;
-  const tap = joinTaps(capture?.tap, options.tap);
+  const cleanups: RunCleanup[] = [];
+  const { recorded } = options;
+  const isCaptured = recorded === undefined && (sim || chooseProxyUse(scenario, options.tap !== undefined));
+  const capture = isCaptured ? startTrafficCapture(scenario) : undefined;
   let hasPassed = false;
   try {
-    const outcome: SimulationOutcome = sim
-      ? await runSimulated(scenario, path, options, control, tap)
-      : await withOutsideSystem(
-          scenario,
-          {
-            folder,
-            proxyUse,
-            signal: options.signal,
-            onProgress: options.onProgress,
-            afterVerdict: (cleanup) => cleanups.push(cleanup),
-          },
-          (outside) =>
-            withBroker(scenario, run, options, (broker) =>
-              runProcesses(scenario, { run, folder, path, outside, broker, tap }, options, control),
-            ),
-        );
+    if (recorded !== undefined) withErrorPath(path, () => writeFileSync(path, recorded.history));
+    const place = {
+      run,
+      folder,
+      tap: joinTaps(capture?.tap, options.tap),
+      afterVerdict: (cleanup: RunCleanup) => cleanups.push(cleanup),
+    };
+    const outcome = recorded?.outcome ?? (await performRun(scenario, options, control, place));
     writeNodeOutput(folder, outcome.output);
-    const checked = options.recorded?.checked;
+    const checked = recorded?.checked;
     if (checked !== undefined) return { ...base, history: path, ...outcome, ...checked };
     options.onProgress?.('reading the history');
     const executed = control.onSealed?.() ?? scenario;
@@ -159,7 +150,10 @@ export async function runScenario(
       ...checkRun(executed, log, outcome.broken ?? outcome.silent, options.checkOverrides, options.onProgress),
     };
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
-    const captured = hasPassed && !options.keepsTraffic ? undefined : (outcome.traffic ?? capture?.decode());
+    const captured =
+      hasPassed && !options.keepsTraffic
+        ? undefined
+        : (outcome.traffic ?? recorded?.readTraffic?.() ?? capture?.decode());
     if (captured === undefined) return result;
     const traffic = scenario.trials ? omitStateTraffic(captured, log) : captured;
     writeTraffic(folder, traffic, log);
@@ -176,6 +170,39 @@ export async function runScenario(
   }
 }
 
+export function nameRun({ seed }: Scenario, host: ScenarioRunOptions['host']): string {
+  return host.kind === 'sim' ? `seed-${seed}` : newRunId();
+}
+
+export type RunCleanup = (needsEvidence: boolean) => Promise<void>;
+
+interface RunPlace {
+  /** See `nameRun`. */
+  run: string;
+  folder: string;
+  tap: NetworkTap | undefined;
+  /** Receives what must be called when the caller knows whether the members' files are worth keeping. */
+  afterVerdict(cleanup: RunCleanup): void;
+}
+
+/** Runs a scenario without checking it. Throws RunNotStartedError or NotSimulableError. */
+export function performRun(
+  scenario: Scenario,
+  options: ScenarioRunOptions,
+  control: RunControl,
+  { run, folder, tap, afterVerdict }: RunPlace,
+): Promise<SimulationOutcome> {
+  const { signal, onProgress } = options;
+  const path = join(folder, HISTORY_FILE);
+  if (options.host.kind === 'sim') return runSimulated(scenario, path, options, control, tap);
+  const proxyUse = chooseProxyUse(scenario, options.tap !== undefined);
+  return withOutsideSystem(scenario, { folder, proxyUse, signal, onProgress, afterVerdict }, (outside) =>
+    withBroker(scenario, run, options, (broker) =>
+      runProcesses(scenario, { run, folder, path, outside, broker, tap }, options, control),
+    ),
+  );
+}
+
 /** Writes the history and the logs of a simulation to a new folder in `out`, without checking it. Returns that folder. */
 export function writeUncheckedRun({ scenario, recorded }: InterruptedRun, out: string): string {
   const folder = createRunFolder(out, scenario, `seed-${scenario.seed}`);
@@ -190,142 +217,13 @@ function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['h
   if (message !== undefined) throw new ScenarioError([{ file: scenario.file, line: 0, column: 0, message }]);
 }
 
-function startBroker(name: string, plan: Parameters<typeof openBroker>[1]): Promise<Broker> {
-  return openBroker(parseBrokerChoice(name), plan).catch((error: Error) => {
-    // A file system error is not a broker failure.
-    throw 'path' in error ? error : new RunNotStartedError(error.message);
-  });
-}
-
-/** Starts a broker if a node needs one, and stops it however `body` ends. */
-async function withBroker<Result>(
-  scenario: Scenario,
-  run: string,
-  { host, onProgress }: ScenarioRunOptions,
-  body: (broker: Broker | undefined) => Promise<Result>,
-): Promise<Result> {
-  const { broker: name, external } = host as ProcessHostChoice;
-  if (external === undefined && !needsBroker(scenario)) return body(undefined);
-  onProgress?.('starting the broker');
-  const broker = await startBroker(name, { run, nodes: scenarioProcesses(scenario).map(({ id }) => id), external });
-  try {
-    return await body(broker);
-  } finally {
-    await broker.stop();
-  }
-}
-
-type ProcessHostChoice = Extract<ScenarioRunOptions['host'], { kind: 'nats' }>;
-
-interface ProcessRun {
-  run: string;
-  folder: string;
-  path: string;
-  outside: OutsideSystem | undefined;
-  broker: Broker | undefined;
-  tap: NetworkTap | undefined;
-}
-
-/** Runs the nodes as real processes, on NATS or on stdio. */
-async function runProcesses(
-  scenario: Scenario,
-  { run, folder, path, outside, broker, tap }: ProcessRun,
-  { host, onProgress, onJoin, signal }: ScenarioRunOptions,
-  { driver, wrapRecorder = (recorder) => recorder, onStart }: RunControl,
-): Promise<Pick<RunResult, 'stepRows' | 'broken' | 'silent'>> {
-  const { external } = host as ProcessHostChoice;
-  const nodes = scenarioProcesses(scenario);
-  const system = scenario.definition;
-  const header = createRunHeader(scenario, system, { run, host: 'nats', identities: broker?.identities ?? 'enforced' });
-  let sealed: () => void = () => {};
-  let failure: { error: unknown } | undefined;
-  const done = new Promise<void>((resolve) => (sealed = resolve));
-  // The host calls the runner from the event loop, where an exception would end the process and all other runs.
-  const guard =
-    <Args extends unknown[]>(callback: (...args: Args) => void) =>
-    (...args: Args) => {
-      try {
-        if (failure === undefined) callback(...args);
-      } catch (error) {
-        failure = { error };
-        sealed();
-      }
-    };
-  const dispatch = guard((callback: () => void) => runner.finished() || callback());
-  const runner: Runner = createRunner({
-    scenario,
-    system,
-    header,
-    driver,
-    outside: outside?.attach(dispatch, (problem) => runner.abort(problem)),
-    recorder: wrapRecorder(sinkRecorderFactory(fileSink(path), header)),
-    onFinish: sealed,
-  });
-  const interrupt = guard(() => runner.abort('interrupted'));
-  const listener = Object.fromEntries(Object.entries(runner.listener).map(([name, on]) => [name, guard(on)]));
-  const processes = await createProcessHost(
-    {
-      broker,
-      run,
-      system: system.name,
-      systemFile: system.file,
-      nodes,
-      out: folder,
-      external,
-      onJoin,
-      onProgress,
-      signal,
-      extras: outside?.forNodes,
-    },
-    { ...runner.listener, ...listener },
-  ).catch((error: Error) => {
-    throw new RunNotStartedError(error.message);
-  });
-  const whole = wholeProgramOf(scenario);
-  const program = whole && openRealProgram(whole, folder, dispatch, runner.abort);
-  const ticker = setInterval(() => {
-    runner.flush();
-    if (!runner.awaitsMembers()) reportProgress(runner.progress(), onProgress);
-  }, PROGRESS_EVERY_MS);
-  const schedule: typeof processes.schedule = (time, action) => processes.schedule(time, guard(action));
-  const onMessage: WireListener = (...message) => {
-    let outcome: ReturnType<WireListener>;
-    dispatch(() => (outcome = runner.listener.wireMessage?.(...message)));
-    return outcome;
-  };
-  try {
-    // What servers send while they shut down is no part of the run.
-    const tapRun: NetworkTap = (packet) => dispatch(() => tap?.(packet));
-    const observer = { now: processes.now, schedule, revision: revisionOf(scenario), tap: tapRun, onMessage };
-    runner.start({ ...processes, program, members: outside?.members?.attach(dispatch, observer), schedule });
-    onStart?.({ path, header, runner });
-    if (signal?.aborted) interrupt();
-    else signal?.addEventListener('abort', interrupt);
-    await done;
-  } finally {
-    clearInterval(ticker);
-    signal?.removeEventListener('abort', interrupt);
-    await program?.close();
-    await processes.close();
-  }
-  if (failure !== undefined) throw failure.error;
-  const writeError = runner.writeError();
-  if (writeError !== undefined) throw writeError;
-  if (runner.awaitsMembers()) throw new RunNotStartedError(runner.broken());
-  return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
-}
-
 async function runSimulated(
   scenario: Scenario,
   path: string,
-  { onProgress, signal, recorded, pcap, snapshots }: ScenarioRunOptions,
+  { onProgress, onNotice, signal, pcap, snapshots }: ScenarioRunOptions,
   { driver, wrapRecorder = (recorder) => recorder, onStart, whileIdle }: RunControl,
   trafficTap: NetworkTap | undefined,
 ): Promise<SimulationOutcome> {
-  if (recorded !== undefined) {
-    withErrorPath(path, () => writeFileSync(path, recorded.history));
-    return recorded.outcome;
-  }
   const pcapFile = pcap === undefined ? undefined : openPcapFile(pcap);
   const tap = joinTaps(trafficTap, pcapFile?.tap);
   const sink = fileSink(path);
@@ -333,8 +231,14 @@ async function runSimulated(
     const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver, {
       tap,
       snapshots,
+      onNotice,
     });
-    onStart?.({ path, header: simulation.header, runner: simulation.runner });
+    onStart?.({
+      path,
+      header: simulation.header,
+      runner: simulation.runner,
+      readOutput: () => simulation.outcome().output ?? [],
+    });
     await advanceInSlices(simulation, signal, {
       shouldPause: () => whileIdle?.() !== undefined,
       async onPause() {
@@ -353,10 +257,6 @@ async function runSimulated(
   } finally {
     pcapFile?.close();
   }
-}
-
-function reportProgress(progress: RunProgress, onProgress: ScenarioRunOptions['onProgress']): void {
-  onProgress?.(formatRunProgress(progress), progress);
 }
 
 /** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */

@@ -34,7 +34,10 @@ import { needsDecodedTraffic, startTrafficCapture } from './traffic.js';
 import { findHiddenHandler, findUnsupportedFault } from './unsupported-faults.js';
 
 /** What a simulation yields besides its history. */
-export type SimulationOutcome = Pick<RunResult, 'stepRows' | 'broken' | 'silent' | 'hung' | 'output' | 'traffic'>;
+export type SimulationOutcome = Pick<
+  RunResult,
+  'stepRows' | 'broken' | 'silent' | 'hung' | 'output' | 'traffic' | 'isExcerpt'
+>;
 
 export interface CaptureOption {
   /** Asks for the `traffic`, which a search has no time for. */
@@ -279,7 +282,11 @@ export function startSimulation(
   scenario: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
   driver: ScenarioDriver = createScenarioDriver(scenario),
-  { snapshots, ...observers }: Pick<SimulatorOptions, 'onTimer' | 'tap'> & SnapshotOption = {},
+  {
+    snapshots,
+    onNotice,
+    ...observers
+  }: Pick<SimulatorOptions, 'onTimer' | 'tap'> & Pick<RunnerOptions, 'onNotice'> & SnapshotOption = {},
 ): Simulation {
   const system = scenario.definition;
   if (scenario.host === 'nats')
@@ -304,7 +311,7 @@ export function startSimulation(
     timerSlack,
     ...(date && { date }),
   });
-  const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
+  const runner = createRunner({ scenario, system, header, driver, onNotice, recorder: recorderOf(header) });
   const watch = watchSimulation(scenario.seed, () => simulator.now());
   const options: SimulatorOptions = {
     seed: scenario.seed,

@@ -89,6 +89,8 @@ export interface ScenarioTrials {
   wait?: number;
   first?: string;
   fresh?: boolean;
+  /** For a run that gets its requests later. No file has this key. */
+  clients?: string[];
   maxSteps?: number;
 }
 

@@ -3,12 +3,97 @@ import { parseDuration } from '../../runtime/node-api/duration.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /**
- * How long trials wait. Simulated time is cheap, so there every run has all of the patience. In real time, a run that looks for
- * findings is hurried: it asks brokers to redeliver at once, and gives a differing state only a few seconds. That can make a correct
- * service look wrong, so each finding is confirmed by a run with `first` or `fresh`, which is never hurried.
- * Durations are in ns.
+ * Every wait of the service path, in ns. Simulated time is cheap, so there every run has all of the patience. In real time, a run
+ * that looks for findings is hurried: it asks brokers to redeliver at once, and gives a differing state only a few seconds. That can
+ * make a correct service look wrong, so each finding is confirmed by a run with `first` or `fresh`, which is never hurried.
  */
-export interface TrialPace {
+
+const MS = 1e6;
+const SECOND = 1e9;
+
+const SIMULATED = {
+  // Observing.
+
+  /** Between two requests of a script. */
+  betweenRequests: 2 * SECOND,
+  /** For work that no traffic announces. Many locks and retries last 30 s by default. */
+  long: 35 * SECOND,
+  /** Replaces `long` if there is a leader, whose heartbeats make waiting costly. */
+  longWithLeader: 5 * SECOND,
+  /** Bounds a `limits.patience` that replaces `long`. */
+  longest: 120 * SECOND,
+  /** How long a trace outlasts the last step that its operation is known to have. */
+  afterLastStep: SECOND,
+  /** The longest time for which idle members are watched, to see what their own timers do. */
+  timerWatch: 600 * SECOND,
+  /** The age at which `given` is repeated on shared members. Tokens tend to last five minutes or more. */
+  renewal: 240 * SECOND,
+
+  // Faults and holds.
+
+  /** How long a crashed member stays down. */
+  downtime: SECOND,
+  /** How long a process may wait for its turn on a busy machine. */
+  scheduling: 0,
+  /** A request counts as blocked once it has taken twice as long as alone, and this much more to open connections. */
+  connecting: 100 * MS,
+  /** How far a trial's hold may outlast the other request. A longer one would let leases expire, and would no longer be a race. */
+  backgroundHold: 2 * SECOND,
+  /** The same if a client waits for the held statement. If the other waits for its locks, more would make both time out. */
+  awaitedHold: Infinity,
+  /** How long a request is kept back until the adapter sends the other. It must not make a client time out. */
+  secondRequest: 400 * MS,
+
+  // Trials.
+
+  /** The wait after a request if the scenario states none. */
+  usual: 35 * SECOND,
+  /** Covers the round trips of work that follows a reply at once. */
+  shortest: 100 * MS,
+  /** Replaces `shortest` if the state is a member's own memory or files, whose changes no traffic shows. */
+  unseenWork: 2 * SECOND,
+  /** A member that watches a store reacts to its restoration. */
+  afterRestore: 20 * MS,
+  /** Long enough to see a poll a few times. */
+  idle: 3 * SECOND,
+  /** The first of the growing waits in which a differing state is watched. */
+  firstRecheck: SECOND,
+  /** By how much a race with a hold may outlast a serial run. */
+  raceLead: 3 * SECOND,
+  /** A member may repeat a step whose reply was lost after a back-off, when the state already looks right. */
+  retry: 10 * SECOND,
+
+  // Hurried trials.
+
+  /** What a hurried trial adds to twice its wait before it gives up on a differing state. */
+  hurriedMargin: 2 * SECOND,
+  /** A delivery counts as abandoned this long after its usual work would be done. */
+  abandonedAfter: SECOND,
+  redeliveryInterval: 200 * MS,
+};
+
+export type ServiceWaits = Readonly<typeof SIMULATED>;
+
+const REAL_TIME: ServiceWaits = {
+  ...SIMULATED,
+  betweenRequests: SECOND,
+  timerWatch: 65 * SECOND,
+  // Starting again takes a real member long enough.
+  downtime: 100 * MS,
+  scheduling: 150 * MS,
+  awaitedHold: 400 * MS,
+  usual: 2 * SECOND,
+};
+
+/** For scripts in real time whose traffic is not seen. */
+export const BLIND_WAITS = { between: '200ms', last: '1s' };
+
+export function serviceWaitsOf(isRealTime = false): ServiceWaits {
+  return isRealTime ? REAL_TIME : SIMULATED;
+}
+
+/** The waits of one scenario's trials. */
+export interface TrialPace extends ServiceWaits {
   isRealTime: boolean;
   isHurried: boolean;
   /** The wait after each request, and the one that is tried if serial runs do not repeat. */
@@ -18,34 +103,26 @@ export interface TrialPace {
   patience: number;
   /** How long a differing state is watched after a fault, in the request itself and in its background work. */
   watch: { foreground: number; background: number };
-  /** A member may repeat a step whose reply was lost after a back-off, when the state already looks right. */
-  retryTime: number;
 }
-
-/** Many locks and retries last 30 s by default. */
-export const LONG_WAIT = 35e9;
-const RETRY_TIME = 10e9;
-const HURRIED_MARGIN = 2e9;
-
-/** Among the omissions of a run that has skipped a broker's timeout. */
-export const EARLY_REDELIVERY = 'what expires before a redelivery, which trials in real time ask for early';
 
 export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
   const { settle, patience = settle } = scenario.limits;
-  const [isRealTime, isHurried] = [host !== 'sim', isHurriedRun(scenario, host)];
-  const { wait = Math.min(patience, isRealTime ? HURRIED_MARGIN : LONG_WAIT) } = scenario.trials!;
-  const common = { isRealTime, isHurried, wait, patience };
+  const isRealTime = host !== 'sim';
+  const isHurried = isHurriedRun(scenario, host);
+  const waits = serviceWaitsOf(isRealTime);
+  const { wait = Math.min(patience, waits.usual) } = scenario.trials!;
+  const common = { ...waits, isRealTime, isHurried, wait, patience };
   if (!isRealTime) {
     const watch = { foreground: patience, background: patience };
-    return { ...common, watch, slowWait: Math.max(wait, Math.min(patience, LONG_WAIT)), retryTime: RETRY_TIME };
+    return { ...common, watch, slowWait: Math.max(wait, Math.min(patience, waits.long)) };
   }
   // A derived scenario adds the lease of a job to the patience of the system file.
   const stated = (Object(scenario.source).generated && parseDuration(scenario.definition.limits?.patience)) || patience;
-  const brief = 2 * wait + HURRIED_MARGIN;
+  const brief = 2 * wait + waits.hurriedMargin;
   return {
     ...common,
     slowWait: brief,
     watch: isHurried ? { foreground: brief, background: brief } : { foreground: stated, background: patience },
-    retryTime: Math.min(stated, RETRY_TIME),
+    retry: Math.min(stated, waits.retry),
   };
 }

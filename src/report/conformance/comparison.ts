@@ -75,9 +75,10 @@ export function summarizeComparison(
   };
 }
 
-/** Several seeds, or several starting states, may show one finding. */
+/** Several seeds, or several starting states, may show one finding. Only one of them has confirmed it. */
 function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
-  const all = runs.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
+  const confirmedFirst = runs.toSorted((a, b) => Number(!a.report.findingFile) - Number(!b.report.findingFile));
+  const all = confirmedFirst.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
     const found = findComparisonFinding(checks);
     if (found === undefined || interrupted) return [];
     const { test, paths } = found.details;

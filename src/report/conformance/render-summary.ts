@@ -83,6 +83,7 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   workers: 'not run because the workers did not finish the job',
   first: 'not run because of --first',
   only: 'not run because of --only',
+  for: 'not run because of --for',
   'unsupported-fault': 'with a fault that this broker does not support',
   'unsupported-feature': 'not supported by your program',
   'simulation-only': 'that can run only in simulation (--sim)',

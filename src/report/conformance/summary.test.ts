@@ -122,7 +122,7 @@ test('every format lists an optional feature as not supported, and the badge sta
 });
 
 test('the badge is not green if the steps of an operation are unknown', () => {
-  const derived = { scenarios: [], seeds: 1, omissions: [], hasUnknownSteps: true };
+  const derived = { scenarios: [], seeds: 1, omissions: [], whyUnknown: 'a run did not finish' };
   const runs = [passingRun(1), passingRun(2)].map((run) => ({ ...run, report: { ...run.report, file: 'a.yaml' } }));
   const summary = summarizeConformance({ ...PLAN, derived }, runs, 'fail-fast');
   expect(renderBadge(summary)).toContain('#6b6f76');

@@ -12,6 +12,7 @@ import { isNotExercised } from './table.js';
 export type SkipReason =
   | 'first'
   | 'only'
+  | 'for'
   | 'fail-fast'
   | 'interrupted'
   | 'simulation-only'
@@ -42,7 +43,6 @@ export interface ConformancePlan {
     scenarios: readonly { name: string; step?: string }[];
     seeds: number;
     steps?: number;
-    hasUnknownSteps?: boolean | undefined;
     whyUnknown?: string | undefined;
     isDiagnostic?: boolean;
     /** `alone` if the comparison is the only safety check. */
@@ -186,7 +186,7 @@ function listExitNotes(runs: readonly ConformanceRun[]): string[] {
 }
 
 function summarizeDerived(
-  { scenarios, seeds, steps, hasUnknownSteps, omissions }: NonNullable<ConformancePlan['derived']>,
+  { scenarios, seeds, steps, whyUnknown, omissions }: NonNullable<ConformancePlan['derived']>,
   completed: readonly ConformanceRun[],
 ): NonNullable<ConformanceSummary['derived']> {
   const byName = groupByKey(completed, ({ report }) => scenarioNameOf(report.file!));
@@ -204,7 +204,7 @@ function summarizeDerived(
     scenarios: scenarios.map(({ name }) => name),
     seeds,
     ...(steps !== undefined && { steps: { total: steps, tried } }),
-    ...(hasUnknownSteps && { hasUnknownSteps }),
+    ...(whyUnknown !== undefined && { hasUnknownSteps: true }),
     omissions: [...omissions, ...reasons],
   };
 }

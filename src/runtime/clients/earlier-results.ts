@@ -19,6 +19,8 @@ export interface EarlierResults {
   fill(request: OperationRequest, references: readonly string[], age?: number): OperationRequest | MissingValue;
   /** `client` is the one whose step is skipped. */
   recordMissing(missing: MissingValue, client?: string): void;
+  /** Returns a function that forgets all later results. */
+  save(): () => void;
 }
 
 export interface MissingValue extends UnresolvedEvent {
@@ -32,7 +34,7 @@ export function createEarlierResults(
   isAcknowledged: (operation: string, completion: OperationCompletion) => boolean,
 ): EarlierResults {
   /** The latest comes first. */
-  const bySource = new Map<string, OperationCompletion[]>();
+  let bySource = new Map<string, OperationCompletion[]>();
   const recorded = new Set<string>();
   return {
     remember(operation, completion, source = operation) {
@@ -58,6 +60,11 @@ export function createEarlierResults(
       }
       const written = request.arguments;
       return { ...request, arguments: replaceReferences(written, values), filled: { arguments: written, sources } };
+    },
+    save() {
+      const copy = (all: typeof bySource) => new Map([...all].map(([source, results]) => [source, [...results]]));
+      const saved = copy(bySource);
+      return () => void (bySource = copy(saved));
     },
     recordMissing({ why, ...missing }, client) {
       if (client !== undefined || addIfAbsent(recorded, `${missing.from} ${missing.lacksPath}`))

@@ -248,7 +248,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['init', 'setting', '--language --database --template --compose'],
   ['shell', 'setting', '--input'],
   ['list', 'setting', '--diff'],
-  ['conform', 'setting', '--first --only --seeds --badge'],
+  ['conform', 'setting', '--first --only --for --seeds --badge'],
   ['conform', 'setting', '--max-steps --max-pairs'],
   ['conform', 'setting', '--save-failures'],
   ['explore', 'setting', '--without-faults --generate --first-seed --no-fail-fast --shrink --rule --save-failures'],

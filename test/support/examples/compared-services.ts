@@ -15,6 +15,7 @@ export const WALLET = join(TESTDATA, 'compare/wallet/system.yaml');
 export const MEMORY_WALLET = join(TESTDATA, 'compare/wallet/memory.yaml');
 export const BIKES = join(TESTDATA, 'compare/bikes/system.yaml');
 export const BILLING = join(TESTDATA, 'compare/billing/system.yaml');
+export const SHELF = join(TESTDATA, 'compare/shelf/system.yaml');
 export const CONSUMER = join(TESTDATA, 'consumer/system.yaml');
 
 /** Matches a suite that passed with restored stores. If a restore did nothing, fresh members would give the same verdict. */
@@ -25,14 +26,18 @@ export type ConformCase = [system: string, setting: string, only: string, code: 
 export const payFrom = (client: string) => ({ client, at: 'n1', do: 'pay' });
 
 /** Returns what a test file needs to run services on one host, and cleans up after it. */
-export function useServices(host: 'simulated' | 'real time') {
+export function useServices(host: 'simulated' | 'real time', otherMissing?: string) {
   const out = mkdtempSync(join(tmpdir(), 'services-'));
   afterAll(discardPooledProcesses);
   afterAll(() => rmSync(out, { recursive: true, force: true }));
   const isSimulated = host === 'simulated';
 
   const testWith = (system: string) =>
-    testUnlessMissing(isSimulated ? probeNativeLink() : undefined, findMissingServer(openSystemFile(system).cluster!));
+    testUnlessMissing(
+      isSimulated ? probeNativeLink() : undefined,
+      findMissingServer(openSystemFile(system).cluster!),
+      otherMissing,
+    );
 
   /** Returns the exit code, and the output on one line. */
   async function touchstone(...args: string[]): Promise<[number, string]> {

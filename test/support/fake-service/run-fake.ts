@@ -9,10 +9,15 @@ import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import type { RunResult } from '../../../src/engine/run/result.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
-import { runTrials } from '../../../src/engine/service/perform/run-trials.js';
+import { type RowRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/excerpt.js';
+import { runTrials, startTask } from '../../../src/engine/service/perform/run-trials.js';
 import type { TrialPorts } from '../../../src/engine/service/perform/service-state.js';
+import { shareMembers } from '../../../src/engine/service/perform/shared-members.js';
+import type { TrialTask } from '../../../src/engine/service/perform/task.js';
 import type { EventLine } from '../../../src/history/event.js';
+import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import { parseHistory } from '../../../src/history/io/read.js';
 import type { StoreChange } from '../../../src/history/store-changes.js';
 import type { ClientSession, OperationCompletion } from '../../../src/runtime/clients/session.js';
 import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
@@ -29,25 +34,74 @@ type Operation = 'pay' | 'cancel';
 const SYSTEM = openSystemFile(join(PACKAGE_ROOT, 'test/support/fake-service/system.yaml'));
 const CLIENTS = ['c1', 'c2'];
 
-/** Returns a scenario that races two operations, or breaks one. */
-export function createFakeScenario(operations: readonly Operation[], settings: object = {}): Scenario {
+/** Returns a scenario that races two operations, or breaks one. The operations `after` prepare its state. */
+export function createFakeScenario(
+  operations: readonly Operation[],
+  settings: object = {},
+  after: readonly Operation[] = [],
+): Scenario {
   const requests = operations.map((name, i) => ({ client: CLIENTS[i], at: MEMBER, do: name }));
   const tested = requests.length > 1 ? { races: [requests] } : { breaks: requests };
-  const source = { scenario: 'fake', system: SYSTEM.name, trials: { ...tested, wait: '100ms', ...settings } };
+  const steps = after.map((name) => ({ client: CLIENTS[0], at: MEMBER, do: name }));
+  const source = {
+    scenario: 'fake',
+    system: SYSTEM.name,
+    ...(after.length > 0 && { steps }),
+    trials: { ...tested, wait: '100ms', ...settings },
+  };
   return parseScenario(JSON.stringify(source), 'fake.yaml', SCENARIO_CONTEXT, SYSTEM);
 }
 
 /** With the host `nats`, the trials wait as they do in real time. */
 export function runFakeService(service: FakeService, scenario: Scenario, host: RunResult['host'] = 'sim'): RunResult {
+  const { ports, header, events, runUntil } = deployFakeService(service, scenario, host);
+  runUntil((done) => runTrials(ports, done));
+  return checkFakeRun(
+    scenario,
+    historyFromEvents(
+      header,
+      events.map(({ event }) => event as EventLine),
+    ),
+  );
+}
+
+/** Starts the service once. `compare` then runs a scenario on it as `conform` does, and checks its excerpt. */
+export function shareFakeService(service: FakeService, first: Scenario) {
+  const { ports, header, events, runUntil, notices } = deployFakeService(service, first, 'sim');
+  const shared = shareMembers(ports);
+  function compare(scenario: Scenario): RunResult {
+    let rows: RowRange[] = [];
+    function* task(done: () => void): TrialTask {
+      yield* shared.compare(scenario);
+      rows = shared.listRows();
+      yield* shared.checkSuspects();
+      shared.endPart();
+      done();
+    }
+    runUntil((done) => startTask(ports, task(done)));
+    const own = createRunHeader(scenario, scenario.definition, header);
+    return checkFakeRun(scenario, parseHistory(writeExcerpt({ ...own, clients: CLIENTS }, events, rows, true), 'fake'));
+  }
+  return {
+    compare,
+    notices,
+    sleep: (ns: number) => runUntil((done) => ports.context.schedule(ports.context.now() + ns, done)),
+  };
+}
+
+function deployFakeService(service: FakeService, scenario: Scenario, host: RunResult['host']) {
   const queue = createEventQueue();
   const clock: FakeClock = { now: queue.now, schedule: queue.schedule };
   const machines = createFakeMachines(service, clock);
-  const events: EventLine[] = [];
-  const record = (event: EventLine) => events.push(event) - 1;
+  const events: TimedEvent[] = [];
+  const record = (event: EventLine) => events.push({ time: queue.now(), event }) - 1;
   const system = scenario.definition;
-  const header = createRunHeader(scenario, system, { run: 'fake', host, identities: 'enforced' });
+  const header = {
+    ...createRunHeader(scenario, system, { run: 'fake', host, identities: 'enforced' }),
+    clients: CLIENTS,
+  };
   const faults = new Map<number, PlannedFault>();
-  let isDone = false;
+  const notices: string[] = [];
 
   const ports = {
     run: {
@@ -58,13 +112,15 @@ export function runFakeService(service: FakeService, scenario: Scenario, host: R
       scheduleTimeout: clock.schedule,
       firedFaults: machines.firedFaults,
       record,
+      notify: (text: string) => notices.push(text),
       phase: () => 'working',
     },
     context: {
       ...clock,
       nodes: [MEMBER],
+      operations: system.operations,
       clients: new Map(CLIENTS.map((name) => [name, createClient(name, machines, clock, scenario, record)])),
-      results: { fill: (request: object) => request },
+      results: { fill: (request: object) => request, save: () => () => {} },
       eventCount: () => events.length,
       addFault: (fault: PlannedFault) => faults.set(fault.number, fault),
       toggleFault(change: 'begin' | 'end', number: number) {
@@ -75,13 +131,20 @@ export function runFakeService(service: FakeService, scenario: Scenario, host: R
     },
     members: createSupervisor(machines, clock),
   };
-  runTrials(ports as unknown as TrialPorts, () => (isDone = true));
-  while (!isDone) if (!queue.step()) throw new Error('the trials wait for something that never happens');
 
-  const log = historyFromEvents({ ...header, clients: CLIENTS }, events);
+  function runUntil(start: (done: () => void) => void): void {
+    let isDone = false;
+    start(() => (isDone = true));
+    while (!isDone) if (!queue.step()) throw new Error('the trials wait for something that never happens');
+  }
+  return { ports: ports as unknown as TrialPorts, header, events, notices, runUntil };
+}
+
+function checkFakeRun(scenario: Scenario, log: History): RunResult {
   const checks = [runChecker(compare, log)];
   const verdict = concludeRun(checks, [{ name: 'compare', options: {}, named: false }], log);
   const asExpected = verdict.verdict === 'pass';
+  const host = log.header.host as RunResult['host'];
   return { scenario, seed: 1, host, history: 'fake', log, stepRows: [], checks, unmet: [], verdict, asExpected };
 }
 
@@ -99,15 +162,17 @@ function createClient(
   { limits }: Scenario,
   record: (event: EventLine) => number,
 ): Pick<ClientSession, 'perform'> {
+  let op = 0;
   return {
     perform({ name }, done) {
-      const invoke = record({ v: 'client', k: 'invoke', node, body: JSON.stringify({ do: name }) });
+      const who = { node, life: 1, op: ++op };
+      const invoke = record({ v: 'client', k: 'invoke', ...who, body: JSON.stringify({ do: name }) });
       let hasEnded = false;
       function end(ending: Pick<OperationCompletion, 'kind' | 'result' | 'why' | 'timedOut'>): void {
         if (hasEnded) return;
         hasEnded = true;
         // The checker reads the outcome from the event of the trial.
-        done({ ...ending, invoke, row: record({ v: 'client', k: 'ok', node, body: '{}' }), tx: undefined });
+        done({ ...ending, invoke, row: record({ v: 'client', k: 'ok', ...who, body: '{}' }), tx: undefined });
       }
       schedule(now() + limits.timeout, () => end({ kind: 'info', result: {}, why: 'timeout', timedOut: true }));
       machines.send(name as Operation, (status) =>
@@ -125,7 +190,21 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
   const { store } = machines;
   let saved = new Map<string, number>();
   const rowsOf = (value: number | undefined) => (value === undefined ? [] : [{ value }]);
+  const marks: (typeof saved)[] = [];
+  function restore(): void {
+    store.clear();
+    for (const [key, value] of saved) store.set(key, value);
+  }
   const hooks = {
+    'mark-state'() {
+      saved = new Map(store);
+      marks.push(saved);
+    },
+    'rewind-state'({ mark = 0 }) {
+      marks.length = mark + 1;
+      saved = marks[mark];
+      restore();
+    },
     'save-state'() {
       saved = new Map(store);
       return { omissions: [] };
@@ -134,10 +213,7 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
       [...store]
         .filter(([name, value]) => value !== saved.get(name))
         .map(([name, value]) => ({ name, kind: 'key', added: rowsOf(value), removed: rowsOf(saved.get(name)) })),
-    'restore-state'() {
-      store.clear();
-      for (const [key, value] of saved) store.set(key, value);
-    },
+    'restore-state': restore,
   };
   function waitBetweenRequests(then: () => void): void {
     if (machines.isBusy()) schedule(now() + 1e6, () => waitBetweenRequests(then));
@@ -146,9 +222,9 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
   return {
     wire: machines.wire,
     hasExit: machines.hasExit,
-    settling: { waitBetweenRequests, listAbandoned: () => [] },
-    callAdapter: ({ hook }: { hook: keyof typeof hooks }, _timeout: number, then: (reply: object) => void) =>
-      then({ value: hooks[hook]() }),
+    settling: { waitBetweenRequests, listAbandoned: () => [], setPatience() {} },
+    callAdapter: (call: { hook: keyof typeof hooks; mark?: number }, _timeout: number, then: (reply: object) => void) =>
+      then({ value: hooks[call.hook](call) }),
     restartAll(then: () => void) {
       machines.restartWithEmptyStore();
       then();

@@ -120,7 +120,7 @@ export function createBaseline(
   print(
     `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
   );
-  for (const flag of ['first', 'only']) {
+  for (const flag of ['first', 'only', 'for']) {
     const omitted = countSkipped(flag);
     if (omitted > 0)
       print(`The baseline does not cover the ${pluralize(omitted, 'scenario')} that --${flag} left out.\n`);

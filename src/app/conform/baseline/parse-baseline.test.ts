@@ -51,7 +51,7 @@ test('a baseline from before every step counted excuses its problems only in the
   const derived = [
     { name: 'derived-pay' },
     { name: 'derived-crash-first', step: 'first' },
-    { name: 'derived-crash-fourth', step: 'fourth', mayBeNew: true },
+    { name: 'derived-crash-fourth', step: 'fourth', since: 2 },
   ];
   const names = derived.map(({ name }) => name);
   const listExcused = (text: string, rule = 'rules/a') =>
@@ -61,4 +61,20 @@ test('a baseline from before every step counted excuses its problems only in the
   expect(listExcused('derived-crash-renamed: rules/a\n')).toEqual(['derived-crash-first', 'derived-crash-fourth']);
   expect(listExcused(`${DERIVED_FORMAT_LINE}\nderived-crash-renamed: rules/a\n`)).toEqual([]);
   expect(listExcused(`${DERIVED_FORMAT_LINE}\nown: rules/a\n`)).toEqual([]);
+});
+
+test('a baseline of version 2 excuses its problems in the pairs beyond its limit, and in further states of the same pair', () => {
+  const derived = [
+    { name: 'derived-compare-a-b', since: 2 },
+    { name: 'derived-compare-a-b-state-2', since: 2 },
+    { name: 'derived-compare-a-c-state-2', since: 2 },
+    { name: 'derived-compare-y-z', since: 3 },
+  ];
+  const names = derived.map(({ name }) => name);
+  const listExcused = (firstLine: string) => {
+    const baseline = parseBaseline(`${firstLine}\nderived-compare-a-b: unknown\n`, 'shop', names, derived);
+    return names.filter((name) => !isNewGap(`${name}: unknown`, baseline));
+  };
+  expect(listExcused('# derived suite 2')).toEqual([names[0], names[1], names[3]]);
+  expect(listExcused(DERIVED_FORMAT_LINE)).toEqual([names[0]]);
 });

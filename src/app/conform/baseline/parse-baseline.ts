@@ -9,8 +9,8 @@ export interface Baseline {
   inherited: Set<string>;
 }
 
-/** The first line of a baseline for a derived suite. Versions that tried fewer steps and pairs did not write it. */
-export const DERIVED_FORMAT_LINE = '# derived suite 2';
+/** The first line of a baseline for a derived suite. It has the version of the suite. Version 1 did not write it. */
+export const DERIVED_FORMAT_LINE = '# derived suite 3';
 
 /** The line by which a baseline says that it has seen one of a bank's `addedScenarios`. */
 export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;
@@ -21,8 +21,8 @@ export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;
  * Older versions identified scenarios by title. Such lines are translated, so old baselines keep working. They also
  * cover the scenarios added since, because a known bug that shows in one more scenario is not a regression.
  *
- * Likewise, a baseline without DERIVED_FORMAT_LINE covers the derived scenarios that may be new, or all if it names none. A line
- * whose scenario is gone covers every step, because its own may have been renamed. If the comparison has replaced the derived
+ * Likewise, a baseline covers the derived scenarios of later versions of the suite. One of version 1 covers all if it names none, and
+ * a line whose scenario is gone covers every step, because its own may have been renamed. If the comparison has replaced the derived
  * scenarios, their lines cover it.
  */
 export function parseBaseline(
@@ -38,15 +38,19 @@ export function parseBaseline(
   const lines = text.split('\n').map((one) => one.trim());
   const unseen = addedScenarios.filter((name) => !lines.includes(formatSeenLine(name)));
   const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
-  const [isCurrent, namesDerived] = [lines.includes(DERIVED_FORMAT_LINE), lines.some(isDerived)];
+  const version = Number(/^\s*# derived suite (\d+)\s*$/m.exec(text)?.[1] ?? 1);
   const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
   const isReplacedByTrials = scenarios.filter(isDerived).every(isComparison);
   function listUnknownDerived(line: string): string[] {
     if (isReplacedByTrials && isDerived(line) && !isComparison(line)) return scenarios.filter(isDerived);
-    if (isCurrent) return [];
-    if (!namesDerived) return scenarios.filter(isDerived);
-    const isGone = isDerived(line) && !scenarios.includes(line.slice(0, line.indexOf(': ')));
-    return derived.flatMap(({ name, step, mayBeNew }) => (mayBeNew || (isGone && step !== undefined) ? name : []));
+    if (version === 1 && !lines.some(isDerived)) return scenarios.filter(isDerived);
+    const isGone = version === 1 && isDerived(line) && !scenarios.includes(line.slice(0, line.indexOf(': ')));
+    // Since version 3, the states of a pair are found on shared members, which may find one more.
+    const isOtherState = (name: string) =>
+      version < 3 && isComparison(line) && line.startsWith(`${name.replace(/-state-\d$/, '')}: `);
+    return derived.flatMap(({ name, step, since = 1 }) =>
+      since > version || isOtherState(name) || (isGone && step !== undefined) ? name : [],
+    );
   }
   for (const line of lines) {
     // A title can contain ": ", but a rule or outcome cannot.

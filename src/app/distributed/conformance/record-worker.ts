@@ -1,9 +1,11 @@
 import { serveTasks } from '../../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../../engine/run/open-system.js';
 import { simulate } from '../../../engine/run/simulate.js';
+import { createSessionPool } from '../../../engine/service/perform/session-pool.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Requirements } from '../../options/run-request.js';
+import { recordOnSharedMembers } from '../../run/shared-run.js';
 import { userErrorMessage } from '../../user-errors.js';
 import { fileSystemErrorMessage } from '../../write-errors.js';
 import { checkForPass } from './passed-run.js';
@@ -21,17 +23,21 @@ export interface RecordTaskResult {
 }
 
 // Child process of `touchstone worker`: simulates one run at a time, and returns its encoded recording.
-serveTasks((task: RecordTask): RecordTaskResult => {
-  const recording = record(task);
+const sessions = createSessionPool();
+process.on('disconnect', sessions.close);
+serveTasks(async (task: RecordTask): Promise<RecordTaskResult> => {
+  const recording = await record(task);
   return { encoded: encodeRunRecording(recording), hasPassed: 'passed' in recording && recording.passed !== undefined };
 });
 
-function record({ scenario: portable, requirements }: RecordTask): RunRecording {
-  const [sink, startedAt] = [memorySink(), performance.now()];
+async function record({ scenario: portable, requirements }: RecordTask): Promise<RunRecording> {
+  const sink = memorySink();
+  const startedAt = performance.now();
   try {
     const scenario = fromPortableScenario(portable);
-    const outcome = simulate(scenario, sink);
-    const history = sink.bytes();
+    const shared = await recordOnSharedMembers(scenario, sessions, { host: { kind: 'sim' } });
+    const outcome = shared?.outcome ?? simulate(scenario, sink);
+    const history = shared?.history ?? sink.bytes();
     const passed = requirements && checkForPass(scenario, { history, outcome }, requirements);
     return { history, outcome, passed, seconds: (performance.now() - startedAt) / 1000 };
   } catch (error) {

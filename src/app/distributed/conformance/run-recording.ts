@@ -80,7 +80,7 @@ function summarySchema(scenario: Scenario) {
       seconds: { type: 'number', minimum: 0 },
       outcome: closedRecord(
         { stepRows: { type: 'array', items: COUNT } },
-        { broken: TEXT, silent: TEXT, hung: { const: true }, output },
+        { broken: TEXT, silent: TEXT, hung: { const: true }, isExcerpt: { const: true }, output },
       ),
     },
     { passed: {} },

@@ -111,6 +111,7 @@ async function collectRuns(job: QueuedJob, sink: RunSink, context: AppContext): 
         const { coverage, statistics } = ('passed' in recording && recording.passed) || {};
         const { result: ended, run } = await performRunTask(tasks[index]!, quiet, {
           recorded: () => unwrapRecording(recording),
+          confirmedFindings: sink.sharingOf(index).confirmedFindings,
           amendReport: (report) => (statistics === undefined ? report : { ...report, statistics }),
         });
         sink.finish('report' in ended ? { ...ended, coverage, worker } : { ...ended, worker }, run?.log);

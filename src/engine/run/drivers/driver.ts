@@ -6,6 +6,7 @@ import type { NodeAliases } from '../../../runtime/faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
+import type { TrialPorts } from '../../service/perform/service-state.js';
 import type { Patience } from '../patience.js';
 import type { ProbeInterpreter } from './calm-replies.js';
 
@@ -22,6 +23,8 @@ export interface ClientDriver {
   stage?(): string | undefined;
   /** Starts issuing operations. Must call `done` when there will be no more, and may do so before returning. */
   start(context: DriverContext, done: () => void): void;
+  /** Replaces `given` and `start`, for a driver that prepares the members' state itself. The run ends at `done`, without final reads. */
+  takeOver?(ports: TrialPorts, done: () => void): void;
   /**
    * Called if the run is aborted or ends early after `start` and before `done`. From then on, `perform` ignores new
    * operations and never calls back. A driver needs this only to release resources, such as timers or standard input.

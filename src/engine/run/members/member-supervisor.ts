@@ -15,7 +15,7 @@ import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderPolling, type LeaderPollingPorts } from './leader-polling.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberExitHandler } from './member-exits.js';
-import { createExecutableRecorder, recordOutputGaps } from './member-records.js';
+import { createExecutableRecorder, createOutputGapRecorder } from './member-records.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
 import { createMemberReadiness } from './readiness.js';
@@ -76,7 +76,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   let hasStarted = false;
   let isWatching = false;
   let hasExit = false;
-  let hasReviewed = false;
   let hasHadFault = false;
   /** When a fault last began or ended. */
   let changedAt = -Infinity;
@@ -151,6 +150,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 
   const floodLimit = createPacketLimit(run, after);
   const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
+  const recordOutputGaps = createOutputGapRecorder(run, host);
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const revision = revisionOf(run.scenario);
@@ -333,8 +333,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       // The second poll records the receipts that still wait for their sends.
       pollEvents();
       if (hasStarted) recordExecutables();
-      if (hasStarted && !hasReviewed) recordOutputGaps(run, host, hooks);
-      hasReviewed = true;
+      if (hasStarted) recordOutputGaps(hooks);
       pollAdapters();
       const text = adapter.findPersistentError() ?? operator.findPersistentError();
       if (text !== undefined) blameAdapter(text);

@@ -3,6 +3,7 @@ import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
 import { runTrials } from '../../service/perform/run-trials.js';
+import type { TrialPorts } from '../../service/perform/service-state.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
@@ -34,6 +35,10 @@ const working: PhaseHandler = {
     if (skipIfUnsupported(active)) return;
     const { run, components } = active;
     const context = createDriverContext(active);
+    if (active.driver.takeOver) {
+      components.relay.startFaults();
+      return active.driver.takeOver(trialPortsOf(active, context), () => endTrials(active));
+    }
     if (run.scenario.given === undefined) return startDriver(active, context);
     const session = components.clients.sessions.get(GIVEN_CLIENT)!;
     runGiven(run.scenario, session, context, components.members?.settling, (why) => {
@@ -54,19 +59,20 @@ function startDriver(active: ActiveRun, context: DriverContext): void {
   if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();
   active.driver.start(context, () => {
     active.isDriverDone = true;
-    if (active.run.scenario.trials) startTrials(active, context);
+    if (active.run.scenario.trials)
+      active.trialStage = runTrials(trialPortsOf(active, context), () => endTrials(active));
     else awaitPlannedFaults(active, () => active.run.advanceTo('settling'));
   });
 }
 
+function trialPortsOf({ run, components }: ActiveRun, context: DriverContext): TrialPorts {
+  return { run, context, members: components.members!, givenSession: components.clients.sessions.get(GIVEN_CLIENT) };
+}
+
 /** Each trial settles and reads the state by itself. */
-function startTrials(active: ActiveRun, context: DriverContext): void {
-  const { run, components } = active;
-  const givenSession = components.clients.sessions.get(GIVEN_CLIENT);
-  active.trialStage = runTrials({ run, context, members: components.members!, givenSession }, () => {
-    recordSettled(active, true);
-    run.advanceTo('stopping');
-  });
+function endTrials(active: ActiveRun): void {
+  recordSettled(active, true);
+  active.run.advanceTo('stopping');
 }
 
 /** A script may end just before the message that its fault aims at. A workload, in contrast, sets the length of its run. */

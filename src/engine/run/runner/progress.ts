@@ -48,3 +48,10 @@ export function formatRunProgress({ phase, completed, open, planned, stage, awai
       return 'finished';
   }
 }
+
+export function reportProgress(
+  progress: RunProgress,
+  onProgress?: (text: string, progress: RunProgress) => void,
+): void {
+  onProgress?.(formatRunProgress(progress), progress);
+}

@@ -21,6 +21,8 @@ export interface RunContext {
   readonly firedFaults: Set<number>;
   /** Appends an event to the history and returns its index. Once the run has finished, it does nothing and returns -1. */
   record(event: NewEvent): number;
+  /** Shows a sentence to the user at once. It is no part of the history. */
+  notify(text: string): void;
   phase(): RunPhase;
   /** Enters a later phase. It does nothing if the run has already reached or passed that phase. */
   advanceTo(phase: RunPhase): void;

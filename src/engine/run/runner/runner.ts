@@ -56,6 +56,7 @@ export interface RunnerOptions {
   outside?: OutsideFaults | undefined;
   /** Creates the recorder. If it cannot write, it must call `fail` rather than throw. */
   recorder(now: () => number, fail: (error: Error) => void): Recorder;
+  onNotice?: ((text: string) => void) | undefined;
   /** Called once, after the history has been sealed. */
   onFinish?(): void;
 }
@@ -100,6 +101,7 @@ export function createRunner(options: RunnerOptions): Runner {
       phase: () => phase,
       advanceTo,
       abort,
+      notify: (text) => options.onNotice?.(text),
     };
     const components = createRunComponents(run, {
       onAllReady: () => PHASE_HANDLERS[phase].onAllReady?.(active!),

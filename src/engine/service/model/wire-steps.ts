@@ -2,8 +2,10 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
-import { createRealTimeAim } from '../plan/real-time-aim.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { aimWithTrigger, type GroupLookup } from '../plan/aim.js';
 import {
   aimAtRequest,
   type BreakableTrace,
@@ -30,7 +32,7 @@ export interface WireTrace extends BreakableTrace {
  */
 export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
-export interface WireStep extends Pick<CausedExchange, 'wasWoken'> {
+export interface WireStep extends CausedExchange {
   /** The same for this step of this operation at any member of a group, and in any trace. */
   id: string;
   /** Names it in files and baselines. Steps on different paths of an operation may share it. */
@@ -38,7 +40,6 @@ export interface WireStep extends Pick<CausedExchange, 'wasWoken'> {
   operation: string;
   /** Whether the first request of its trace has caused it. */
   isOfFirstRequest: boolean;
-  exchange: TrafficExchange;
   /** The requests to a group with which it reads or writes data: itself, or the writes that it commits. */
   accesses: readonly TrafficExchange[];
   /** The groups of its two ends. */
@@ -71,12 +72,7 @@ const FORMER_MAX_REPEATS = 3;
 /** They took these requests for housekeeping, or gave many of them one label. */
 const NEW_LABEL = /^(?:CALL |notification |message |PUB \$JS\.)/;
 
-/** `groupOf` returns the name of a member's group, or undefined for the members that serve clients. */
-export function findWireSteps(
-  trace: WireTrace,
-  idle: TracedTraffic,
-  groupOf: (member: string) => string | undefined,
-): WireStep[] {
+export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: GroupLookup): WireStep[] {
   const sideOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : (groupOf(machine) ?? 'members'));
   // What the servers of one group send each other is no step of the user's program.
   const isInternal = ({ from, to }: TrafficExchange) => groupOf(from) !== undefined && groupOf(from) === groupOf(to);
@@ -101,7 +97,6 @@ export function findWireSteps(
   const idleKinds = new Set(idleWork.exchanges.map(kindOf));
   // Queued commands used to be steps, which shifted the counts and used up the limit.
   const hasQueued = work.exchanges.some(isQueued);
-  const live = trace.isRealTime ? createRealTimeAim(trace, idle, groupOf) : undefined;
 
   return trace.windows.flatMap(({ operation, from, to }, index) => {
     const own = caused.filter(({ time }) => from <= time && time < to);
@@ -131,12 +126,14 @@ export function findWireSteps(
       const name = `${operation} ${kindOf(exchange)}`;
       const [id, count] = [`${place} ${countPlace(place)}`, countName(name)];
       upcoming.get(exchange.from)!.pop();
-      const breaks = listStepBreaks(step, findNext, trace, groupOf(exchange.to) === undefined);
+      const aim = () => (trace.isRealTime ? aimWithTrigger(step, trace, idle, groupOf) : aimAtRequest(exchange, trace));
+      const breaks = listStepBreaks({ ...step, aim }, findNext, trace, groupOf(exchange.to) === undefined);
       if (breaks.length === 0) return [];
       const isCall = caller !== ALL_CLIENTS && groupOf(exchange.to) !== undefined && !isSentByServer(exchange, trace);
       return {
         ...{ id, name: count > 1 ? `${name} ${count}` : name, operation, route: `${caller} ${server}`, label, ordinal },
         exchange,
+        time,
         wasWoken: step.wasWoken,
         accesses: !isCall || step.wasWoken ? [] : exchange.role === 'transaction' ? writes : [exchange],
         effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
@@ -145,8 +142,8 @@ export function findWireSteps(
         afterReplyMs: (time - replied) / 1e6,
         isOfFirstRequest: index === 0,
         isLeased: leased.has(exchange),
-        breaks: live ? breaks.map((one) => ({ ...one, aim: () => live.aimBreak(step, one) })) : breaks,
-        aim: () => live?.aimAtStep(step) ?? aimAtRequest(exchange, trace),
+        breaks,
+        aim,
         mayBeNew:
           count > FORMER_MAX_REPEATS ||
           step.wasWoken ||
@@ -156,6 +153,11 @@ export function findWireSteps(
       };
     });
   });
+}
+
+export function createGroupLookup({ members }: Pick<Scenario, 'members'>): GroupLookup {
+  const groups = Object.entries(nameMembersByGroup(members!.members));
+  return (member) => groups.find(([, all]) => all.includes(member))?.[0];
 }
 
 export function formatStepLabel(label: string, ordinal: number): string {

@@ -1,15 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { holdersOf } from '../../../history/groups.js';
-import { sourceOfReference } from '../../../history/references.js';
-import { nodesServing } from '../../../runtime/clients/operation.js';
-import { createRunPlacement } from '../../../runtime/clients/placement.js';
-import { keyedRandom } from '../../../runtime/node-api/random.js';
-import { addIfAbsent } from '../../../support/collections.js';
 import type { SearchSetup } from '../../../systems/api/system.js';
-import { createSharedDraw, splitMix } from '../../run/drivers/requests.js';
-import { createRunHeader } from '../../run/header.js';
+import { splitMix } from '../../run/drivers/requests.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
+import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
 
 /** A few steps that exercise some of a system's operations, without faults. */
 export interface OperationScript {
@@ -23,8 +17,8 @@ export interface OperationScript {
   preparingSteps?: number;
   /** The steps without the later requests, if those equal the first. A later one may redo the work that a fault has lost. */
   unrepeated?: object[] | undefined;
-  /** Whether earlier versions lacked it, or ran it in another state. */
-  mayBeNew?: boolean;
+  /** The first version of the suite that had it, and ran it in this state. */
+  since: number;
   /** Further requests to a member, which show that it has recovered. The first may meet a dead connection. */
   probe?(member: string): object[];
 }
@@ -66,17 +60,21 @@ export interface ScriptInputs {
   hasLeader: boolean;
   /** How long a script waits for background work: between two operations, after the last, and after those that prepare a read. */
   waits: { between: string; last: string; prepared?: string };
+  /** The operations whose steps are needed. By default, all. */
+  observed?: readonly string[] | undefined;
+  /** Set if only the comparison uses the traces. It sees in the state itself whether an update has done anything. */
+  isComparedOnly?: boolean;
+  /** Set if the scripts run one after another on the same members. */
+  sharesMembers?: boolean | undefined;
   /** See `FoundPreparations`. Finding them takes the traffic. */
   preparations?: { needed: Preparations; further: Preparations } | undefined;
 }
 
-const MAX_MEMBERS = 3;
-/** In place of a purpose, this changes every draw. The first argument then gets the first of a few values. */
-const ALL_DRAWS = '*';
-
 export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {
   const { updates, reads } = listScriptedOperations(inputs);
-  return [...updates, ...reads].map((name) => scriptAlone(inputs, name, inputs.preparations?.needed.get(name)));
+  return [...updates, ...reads]
+    .filter((name) => isObserved(inputs, name))
+    .map((name) => scriptAlone(inputs, name, inputs.preparations?.needed.get(name)));
 }
 
 /** Returns a script that sends an operation to several members, one request at a time. */
@@ -109,7 +107,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     steps,
     preparingSteps: preparing.length,
     unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
-    mayBeNew: preparation !== undefined,
+    since: preparation === undefined ? 1 : 2,
     probe: (at) => [request(name, at), request(name, at)],
   };
 }
@@ -122,7 +120,7 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
   const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
   const reads = subjects.flatMap(requestEverywhere);
   const steps = [...preparing, ...reads, ...requestEverywhere(name), wait, ...reads];
-  return { name, title: `${name} between reads`, subjects, steps, preparingSteps: preparing.length };
+  return { name, title: `${name} between reads`, subjects, steps, preparingSteps: preparing.length, since: 2 };
 }
 
 /** An update such as `cancel` does its work only after another, and system files tend to list them in that order. */
@@ -140,46 +138,59 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
     ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
-  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, steps, probe }];
+  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, steps, probe, since: 1 }];
 }
 
-/** Returns a script for each pair of operations that could conflict. */
-export function scriptEachPair(inputs: ScriptInputs): PairScript[] {
+/** Returns the pairs of operations that could conflict. */
+export function listOperationPairs(inputs: ScriptInputs): string[][] {
   const { updates, reads } = listScriptedOperations(inputs);
-  const { needed, further } = inputs.preparations ?? {};
   const concurrent = updates.filter((name) => !inputs.setup.serialOperations?.includes(name));
-  const pairs = [
+  return [
     ...concurrent.map((name) => [name, name]),
     ...concurrent.flatMap((name, i) => [...concurrent.slice(i + 1), ...reads].map((other) => [name, other])),
   ];
-  return pairs.map((pair) => {
-    const usual = combinePreparations(pair.flatMap((name) => needed?.get(name) ?? []));
-    const fuller = combinePreparations([usual, ...pair.flatMap((name) => further?.get(name) ?? [])]);
-    // `cancel` must also meet the `book` that it cancels.
-    const own = usual.after.findIndex((name) => pair.includes(name));
-    const early = { ...usual, after: usual.after.slice(0, own) };
-    const variant = (suffix: string, preparation: Preparation, changed?: string) => ({ suffix, preparation, changed });
-    const toScript = ({ suffix, preparation, changed }: ReturnType<typeof variant>): RaceScript => {
-      const script = scriptPair(inputs, pair, preparation, changed);
-      return { ...script, name: `${script.name} ${suffix}`, title: `${script.title}, ${suffix}`, mayBeNew: true };
+}
+
+/** `since` is the first version of the suite that had the pair. */
+export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number): PairScript {
+  const { updates } = listScriptedOperations(inputs);
+  const { needed, further } = inputs.preparations ?? {};
+  const usual = combinePreparations(pair.flatMap((name) => needed?.get(name) ?? []));
+  const fuller = combinePreparations([usual, ...pair.flatMap((name) => further?.get(name) ?? [])]);
+  // `cancel` must also meet the `book` that it cancels.
+  const own = usual.after.findIndex((name) => pair.includes(name));
+  const early = { ...usual, after: usual.after.slice(0, own) };
+  const variant = (suffix: string, preparation: Preparation, changed?: string) => ({ suffix, preparation, changed });
+  const toScript = ({ suffix, preparation, changed }: ReturnType<typeof variant>): RaceScript => {
+    const script = scriptPair(inputs, pair, preparation, changed);
+    return {
+      ...script,
+      name: `${script.name} ${suffix}`,
+      title: `${script.title}, ${suffix}`,
+      since: Math.max(2, since),
     };
-    const mayDiffer = pair.every((name) => updates.includes(name) && isOwnOperation(inputs, name));
-    const changes = mayDiffer ? findChanges(inputs, pair, fuller.choice) : [];
-    const variants = [
-      ...(own >= 0 ? [variant(`with no earlier ${usual.after[own]}`, early)] : []),
-      ...(fuller.after.length > usual.after.length ? [variant(`after ${fuller.after.join(', ')}`, fuller)] : []),
-      ...[...changes].map(([argument, purpose]) => variant(`with another ${argument}`, fuller, purpose)),
-    ];
-    const [first, second] = chooseMembers(inputs);
-    const listMeetings = () => [
-      scriptMeeting(inputs, pair, [first, second], usual),
-      scriptMeeting(inputs, pair, [first, first], usual),
-      ...variants.map(({ preparation, changed }) => scriptMeeting(inputs, pair, [first, second], preparation, changed)),
-      ...(usual.after.length === 0 ? [scriptMeeting(inputs, pair, [first, second], usual, ALL_DRAWS)] : []),
-    ];
-    const mayBeNew = pair.some((name) => needed?.has(name));
-    return { ...scriptPair(inputs, pair, usual), mayBeNew, variants: variants.map(toScript), listMeetings };
-  });
+  };
+  const mayDiffer = pair.every((name) => updates.includes(name) && isOwnOperation(inputs, name));
+  const changes = mayDiffer ? findChanges(inputs, pair, fuller.choice) : [];
+  const variants = [
+    ...(own >= 0 ? [variant(`with no earlier ${usual.after[own]}`, early)] : []),
+    ...(fuller.after.length > usual.after.length ? [variant(`after ${fuller.after.join(', ')}`, fuller)] : []),
+    ...[...changes].map(([argument, purpose]) => variant(`with another ${argument}`, fuller, purpose)),
+  ];
+  const [first, second] = chooseMembers(inputs);
+  const listMeetings = () => [
+    scriptMeeting(inputs, pair, [first, second], usual),
+    scriptMeeting(inputs, pair, [first, first], usual),
+    ...variants.map(({ preparation, changed }) => scriptMeeting(inputs, pair, [first, second], preparation, changed)),
+    ...(usual.after.length === 0 ? [scriptMeeting(inputs, pair, [first, second], usual, ALL_DRAWS)] : []),
+  ];
+  const isPrepared = pair.some((name) => needed?.has(name));
+  return {
+    ...scriptPair(inputs, pair, usual),
+    since: Math.max(since, isPrepared ? 2 : 1),
+    variants: variants.map(toScript),
+    listMeetings,
+  };
 }
 
 /**
@@ -214,7 +225,12 @@ function scriptMeeting(
 }
 
 /** The two meet at two members, and then at one. The second gets another number for the draw with the purpose `changed`. */
-function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparation, changed?: string): RaceScript {
+function scriptPair(
+  inputs: ScriptInputs,
+  pair: string[],
+  preparation: Preparation,
+  changed?: string,
+): Omit<RaceScript, 'since'> {
   const members = chooseMembers(inputs);
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
   const { request, prepare } = createStepWriter(inputs, preparation.choice);
@@ -290,6 +306,10 @@ export function isOwnOperation({ pilot }: ScriptInputs, name: string): boolean {
   return pilot.definition.spec.definedAt?.[`operations.${name}`] !== undefined;
 }
 
+export function isObserved({ observed }: ScriptInputs, name: string): boolean {
+  return observed?.includes(name) ?? true;
+}
+
 export function listScriptedOperations({ pilot: { workload, definition } }: ScriptInputs) {
   const required = Object.entries(workload!.mix).filter(([name]) => definition.operations[name].feature === undefined);
   return splitMix(Object.fromEntries(required), definition.operations);
@@ -300,77 +320,4 @@ function listAllReads(inputs: ScriptInputs): string[] {
   return [
     ...new Set([...listScriptedOperations(inputs).reads, ...(inputs.pilot.definition.finalRead?.operations ?? [])]),
   ];
-}
-
-/** A second request may take another path, so a single member is named twice. */
-function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): string[] {
-  const members = nodes.slice(0, hasLeader ? undefined : MAX_MEMBERS).map(({ id }) => id);
-  return members.length > 1 ? members : [members[0], members[0]];
-}
-
-/** Writes the operation steps of one script. Unique values differ between its steps. */
-function createStepWriter(inputs: ScriptInputs, choice?: number) {
-  const { pilot, setup, hasLeader, waits, preparations } = inputs;
-  const { operations } = pilot.definition;
-  const given = (pilot.given ?? []).map(({ operation }) => operation);
-  const header = createRunHeader(pilot, pilot.definition, { run: '', host: 'sim', identities: 'enforced' });
-  const { nodes, config } = header;
-  const placement = createRunPlacement(holdersOf(header), nodes).latest;
-  const amount = setup.amount ?? pilot.workload!.amount;
-  const shared = { nodes, config, placement, amount, accounts: Object.keys(header.accounts), state: {} };
-  const sent = new Set<string>();
-  let count = given.length;
-  // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
-  const mayMove = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
-
-  function drawArguments(name: string, at: string, client: string, changed?: string) {
-    const [ordinal, drawShared] = [count++, createSharedDraw()];
-    const purposes: string[] = [];
-    const use = (purpose: string, number: number) => {
-      purposes.push(purpose);
-      return changed === purpose || changed === ALL_DRAWS ? (number + 0.5) % 1 : number;
-    };
-    const args = operations[name].draw({
-      ...shared,
-      ...{ at, client, ordinal, clientIndex: Number(client.slice(1)) - 1 },
-      draw: (purpose) => use(purpose, choice ?? drawShared(purpose)),
-      drawDistinct: (purpose) => use(purpose, keyedRandom(1, purpose, client)(ordinal)),
-    });
-    return { args, purposes };
-  }
-
-  function request(name: string, at: string, client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`, changed?: string) {
-    const { args } = drawArguments(name, at, client, changed);
-    const serving = nodesServing(operations[name], args, placement) ?? nodes;
-    sent.add(name);
-    return {
-      client,
-      at: serving.includes(at) ? at : serving[nodes.indexOf(at) % serving.length],
-      do: Object.keys(args).length === 0 ? name : { [name]: args },
-    };
-  }
-
-  /** Sends a request to as many members as it takes for one to serve it. */
-  function requestEverywhere(name: string): object[] {
-    return chooseMembers(inputs)
-      .slice(0, hasLeader ? undefined : 1)
-      .map((at) => request(name, at));
-  }
-
-  /** Sends `after`, and then the operations whose results the subjects need, except those that are `done`. */
-  function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
-    const sourcesOf = (name: string) =>
-      (operations[name].references ?? []).map(sourceOfReference).filter((source) => !given.includes(source));
-    const send = (name: string): object[] =>
-      addIfAbsent(done, name)
-        ? [...sourcesOf(name).flatMap(send), ...requestEverywhere(name), { wait: waits.between }]
-        : [];
-    const sources = subjects.flatMap(sourcesOf);
-    return [
-      ...after,
-      ...sources.flatMap((source) => [...(preparations?.needed.get(source)?.after ?? []), source]),
-    ].flatMap(send);
-  }
-
-  return { drawArguments, request, requestEverywhere, prepare };
 }

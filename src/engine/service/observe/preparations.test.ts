@@ -6,7 +6,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { createPilotScenario } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
-import { type ScriptInputs, scriptEachPair } from './operation-scripts.js';
+import { listOperationPairs, type ScriptInputs, scriptPairOf } from './operation-scripts.js';
 import { findPreparations } from './preparations.js';
 import { classifyExchanges, type TracedRequest } from './request-effects.js';
 import { traceSteps } from './trace-steps.js';
@@ -45,6 +45,8 @@ function prepare(
   });
 }
 
+const scriptEachPair = (inputs: ScriptInputs) =>
+  listOperationPairs(inputs).map((pair) => scriptPairOf(inputs, pair, 1));
 const listTitles = (inputs: ScriptInputs) =>
   scriptEachPair(inputs).flatMap(({ variants }) => variants.map(({ title }) => title));
 
@@ -56,10 +58,10 @@ test('finds a chain of updates in any order, and names the update that nothing h
   );
   expect(preparations.needed.get('refund')).toEqual({ after: ['book', 'pay'] });
   expect([...preparations.ineffective]).toEqual([['ship', 'it was refused (404)']]);
-  const [{ name, steps, mayBeNew }] = scriptEachPair({ ...inputs, preparations });
-  expect([name, mayBeNew, ...steps.slice(0, 5)]).toMatchObject([
+  const [{ name, steps, since }] = scriptEachPair({ ...inputs, preparations });
+  expect([name, since, ...steps.slice(0, 5)]).toMatchObject([
     'refund-and-refund',
-    true,
+    2,
     { do: 'book' },
     {},
     { do: 'pay' },

@@ -1,9 +1,11 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
+import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
 import type { WireStep } from '../model/wire-steps.js';
 import {
+  isObserved,
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
@@ -54,7 +56,15 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
   const { updates, reads } = listScriptedOperations(inputs);
   const attempt = (name: string, preparation?: Preparation) => trace(scriptAlone(inputs, name, preparation));
   const best = new Map<string, ScriptTrace>();
-  for (const name of updates.filter((one) => isOwnOperation(inputs, one))) {
+  const own = updates.filter((one) => isOwnOperation(inputs, one));
+  const sources = (inputs.observed ?? [])
+    .flatMap((name) => inputs.pilot.definition.operations[name].references ?? [])
+    .map(sourceOfReference);
+  const wanted = own.filter((name) => isObserved(inputs, name) || sources.includes(name));
+  // The other updates matter only if one of these needs them.
+  let needsOthers = false;
+  for (const name of wanted) needsOthers ||= rankOf(await attempt(name)) < DONE;
+  for (const name of needsOthers ? own : wanted) {
     const alone = await attempt(name);
     if (alone !== undefined) best.set(name, alone);
   }
@@ -88,7 +98,7 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
   // A built-in check knows when an operation such as `cas` takes effect, and requires that of the workloads.
   const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
   for (const [name, usual] of best) {
-    if (modelled.has(name)) continue;
+    if (modelled.has(name) || !isObserved(inputs, name)) continue;
     const others = othersOf(name);
     for (const after of found.needed.has(name) ? [] : [others.slice(0, 1), others]) {
       const traced = await attempt(name, { after });
@@ -99,12 +109,13 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
       break;
     }
     const states = [found.needed.get(name), found.further.get(name) ?? { after: others }];
-    if (rankOf(usual) < DONE && !usual.isCheckedRefusal && !(await changesReads(inputs, name, states, trace)))
+    const seemsIneffective = rankOf(usual) < DONE && !usual.isCheckedRefusal && !inputs.isComparedOnly;
+    if (seemsIneffective && !(await changesReads(inputs, name, states, trace)))
       found.ineffective.set(name, describeIneffective(usual));
   }
 
   const { cluster, spec } = inputs.pilot.definition;
-  for (const name of reads.filter((one) => cluster?.requests?.[one])) {
+  for (const name of reads.filter((one) => cluster?.requests?.[one] && isObserved(inputs, one))) {
     const alone = await attempt(name);
     if (alone === undefined || alone.requests.length === 0) continue;
     const ownRows = spec.errorClasses?.[name] ?? {};

@@ -10,9 +10,12 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { listConnections } from '../../explore/generate/member-pilot.js';
 import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { ownCheckersOf } from '../../run/open-system.js';
-import type { Recording } from '../../run/simulate.js';
+import type { TracedRun } from '../model/traced-run.js';
 import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../model/wire-steps.js';
+import type { GroupLookup } from '../plan/aim.js';
+import { serviceWaitsOf } from '../waits.js';
 import {
+  isObserved,
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
@@ -23,13 +26,14 @@ import {
 } from './operation-scripts.js';
 import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
+import { omitTimerWork } from './timer-work.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */
 
 type TracedScript = ScriptTrace & { trace: WireTrace };
 
-/** Only a simulated history shows who has connected to whom. */
-export type TracedRun = Pick<Recording, 'log' | 'traffic'> & Partial<Pick<WireTrace, 'connections'>>;
+/** Sends the steps and captures their traffic. Returns undefined if the run did not get to their end. */
+export type ScriptRecorder = (title: string, steps: object[]) => Promise<TracedRun | undefined>;
 
 export interface TracedSteps {
   /** What the scripts have waited. */
@@ -50,14 +54,19 @@ export type TraceProblem = 'unfinished' | 'too-much-traffic';
 /** Returns a problem if even a run without requests has it. */
 export async function traceSteps(
   inputs: ScriptInputs,
-  record: (title: string, steps: object[]) => Promise<TracedRun | undefined>,
-  groupOf: (member: string) => string | undefined,
+  record: ScriptRecorder,
+  groupOf: GroupLookup,
 ): Promise<TracedSteps | TraceProblem> {
   const { between, last } = inputs.waits;
-  /** The runs that have been started ahead. */
+  /** The runs that have been started ahead, or that are read again after a watch of the timers. */
   const started = new Map<string, ReturnType<typeof record>>();
+  /** The age of shared members, in ns. */
+  let age = 0;
+  let timers: WireTrace | undefined;
   async function capture(title: string, steps: object[]): Promise<TracedRun | TraceProblem> {
     const recording = await (started.get(JSON.stringify(steps)) ?? record(title, steps));
+    if (inputs.sharesMembers) started.set(JSON.stringify(steps), Promise.resolve(recording));
+    age = Math.max(age, recording?.window?.end ?? 0);
     return recording?.traffic?.omitted ? 'too-much-traffic' : (recording ?? 'unfinished');
   }
   const captureIdle = (ms: number) => capture('idle members', [{ wait: toDuration(ms) }]);
@@ -65,10 +74,19 @@ export async function traceSteps(
   const spaceBy = (wait: string, end = last) => ({ ...inputs, waits: { between: wait, prepared: wait, last: end } });
 
   async function traceSimulated(spaced: ScriptInputs): Promise<TracedSteps | TraceProblem> {
-    // A timer that the idle run does not outlast would seem to be caused.
-    const longest = await captureIdle(Math.max(toMs(last), ...listLongestScripts(spaced).map(sumWaits)));
+    // A timer that the idle run does not outlast would seem to be caused. On shared members, no idle run outlasts them all.
+    const lengthsMs = inputs.sharesMembers ? [] : listLongestScripts(spaced).map(sumWaits);
+    const longest = await captureIdle(Math.max(toMs(last), ...lengthsMs));
     const idleRun = typeof longest === 'string' ? await captureIdle(toMs(last)) : longest;
-    return typeof idleRun === 'string' ? idleRun : traceAll(spaced, readTrace(idleRun, []));
+    if (typeof idleRun === 'string') return idleRun;
+    const idle = readTrace(idleRun, []);
+    const traced = await traceAll(spaced, idle);
+    if (!inputs.sharesMembers || timers !== undefined || longestLagOf(traced) <= toMs(between)) return traced;
+    // A timer that has fired has a period of at most the members' age.
+    const watch = await captureIdle(Math.ceil(Math.min(age, serviceWaitsOf().timerWatch) / 1e6));
+    if (typeof watch === 'string') return traced;
+    timers = readTrace(watch, []);
+    return traceAll(spaced, idle);
   }
 
   /** Real runs mostly wait, so they overlap. Only one waits long, and shows how long the others must. */
@@ -88,7 +106,7 @@ export async function traceSteps(
     if (typeof idleRun === 'string') return idleRun;
     if (typeof surveyRun === 'string') return surveyRun;
     const idle = readTrace(idleRun, []);
-    const { steps } = readScriptTrace(surveyRun, survey, idle, groupOf);
+    const { steps } = readScriptTrace(surveyRun, survey, { idle, groupOf });
     // A late read, as for a metric, changes nothing.
     const lagMs = estimateLagMs(steps.slice(0, steps.findLastIndex(({ effect }) => effect !== 'none') + 1), idle);
     // Late work may stem from any request of the survey.
@@ -104,7 +122,8 @@ export async function traceSteps(
       getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
         const recording = await capture(script.title, script.steps);
         if (typeof recording === 'string') return recording;
-        return readScriptTrace(recording, script, idle, groupOf, [...ownCheckersOf(inputs.pilot.definition).values()]);
+        const checkers = [...ownCheckersOf(inputs.pilot.definition).values()];
+        return readScriptTrace(recording, script, { idle, timers, groupOf }, checkers);
       });
     const preparations = await findPreparations(spaced, (script) =>
       trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced)),
@@ -114,11 +133,11 @@ export async function traceSteps(
     async function collect(script: OperationScript, idSuffix = ''): Promise<void> {
       const traced = await trace(script);
       if (typeof traced === 'string') return void result.incomplete.push({ title: script.title, problem: traced });
-      const mayBeNew = script.mayBeNew || idle.isRealTime || spaced.waits.between !== between;
+      const mayBeNew = script.since > 1 || idle.isRealTime || spaced.waits.between !== between;
       for (const step of traced.steps)
         result.found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
     }
-    for (const script of [...scriptEachAlone({ ...spaced, preparations }), ...scriptAllInTurn(spaced)])
+    for (const script of [...scriptEachAlone({ ...spaced, preparations }), ...scriptObservedInTurn(spaced)])
       await collect(script);
     for (const [name, further] of preparations.further)
       await collect(scriptAlone(spaced, name, further), further.hasOtherResult ? ' prepared' : '');
@@ -128,7 +147,7 @@ export async function traceSteps(
   if (inputs.pilot.host !== 'sim') return traceInRealTime();
   const first = await traceSimulated(spaceBy(between));
   if (typeof first === 'string') return first;
-  const lagMs = first.found.reduce((most, step) => Math.max(most, step.lagMs), 0);
+  const lagMs = longestLagOf(first);
   const longerMs = Math.min(2000 * Math.ceil(lagMs / 1000), toMs(last));
   if (Math.min(lagMs, longerMs) <= toMs(between)) return first;
   // The work of two requests has overlapped, so that some steps were counted twice, or for the wrong operation.
@@ -136,12 +155,20 @@ export async function traceSteps(
   return typeof second !== 'string' && second.incomplete.length <= first.incomplete.length ? second : first;
 }
 
+function longestLagOf({ found }: TracedSteps): number {
+  return found.reduce((most, step) => Math.max(most, step.lagMs), 0);
+}
+
+function scriptObservedInTurn(inputs: ScriptInputs): OperationScript[] {
+  return inputs.observed === undefined ? scriptAllInTurn(inputs) : [];
+}
+
 function listLongestScripts(inputs: ScriptInputs): OperationScript[] {
   const { updates } = listScriptedOperations(inputs);
   const afterOthers = updates
-    .filter((name) => isOwnOperation(inputs, name))
+    .filter((name) => isOwnOperation(inputs, name) && isObserved(inputs, name))
     .map((name) => scriptAlone(inputs, name, { after: updates.filter((other) => other !== name) }));
-  return [...scriptEachAlone(inputs), ...scriptAllInTurn(inputs), ...afterOthers];
+  return [...scriptEachAlone(inputs), ...scriptObservedInTurn(inputs), ...afterOthers];
 }
 
 function toMs(duration: string): number {
@@ -155,15 +182,15 @@ function sumWaits({ steps }: OperationScript): number {
 function readScriptTrace(
   recording: TracedRun,
   { subjects, preparingSteps = 0 }: OperationScript,
-  idle: WireTrace,
-  groupOf: (member: string) => string | undefined,
+  { idle, timers, groupOf }: { idle: WireTrace; timers?: WireTrace | undefined; groupOf: GroupLookup },
   checkers: readonly Checker[] = [],
 ): TracedScript {
   const { log } = recording;
   const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
     index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
   );
-  const trace = readTrace(recording, tested);
+  const whole = readTrace(recording, tested);
+  const trace = timers ? omitTimerWork(whole, timers) : whole;
   const steps = findWireSteps(trace, idle, groupOf);
   const requests = trace.windows.map(({ from, to }, i) => {
     const caused = steps.flatMap(({ exchange }) => (from <= exchange.start && exchange.start < to ? exchange : []));
@@ -182,10 +209,10 @@ function readScriptTrace(
 
 /** `tested` are the indexes of the operations under test. */
 function readTrace(
-  { log, traffic, connections = listConnections(log) }: TracedRun,
+  { log, traffic, window, connections = listConnections(log) }: TracedRun,
   tested: readonly number[],
 ): WireTrace {
-  const start = workloadStartTime(log);
+  const { start, end } = window ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
   const { invoke, args } = clientOperationsOf(log);
   const windows = tested.map((i) => ({
     operation: String(args(i).do),
@@ -194,10 +221,10 @@ function readTrace(
   }));
   const isOpen = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
-  const exchanges = (traffic?.exchanges ?? []).filter(isOpen);
+  const exchanges = (traffic?.exchanges ?? []).filter((one) => window !== undefined || isOpen(one));
   return {
     start,
-    end: log.time[log.length - 1],
+    end,
     windows,
     exchanges,
     connections,

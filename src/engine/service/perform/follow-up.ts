@@ -3,14 +3,14 @@ import {
   isFailingAnomaly,
   listAllowedOrders,
   listDifferingTables,
+  listNearestRuns,
 } from '../../../../checkers/compare/compare-trial.js';
-import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
+import { isAcknowledged, listChangedPaths } from '../../../../checkers/compare/serial-runs.js';
 import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { TrialPlan } from '../plan/plan-tests.js';
-import { LONG_WAIT } from '../waits.js';
 import type { SeriesLog, SeriesOptions } from './series-log.js';
 import type { TrialTask } from './task.js';
+import type { TrialPlan } from './trial-plans.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 
 /**
@@ -18,50 +18,89 @@ import type { PerformedTrial, TrialRunner } from './trial-runner.js';
  * that neither impatience nor chance accuses the service. After a fault, the service must also work again.
  */
 
-/** By how many ns a race with a hold may outlast a serial run. */
-const RACE_LEAD = 3e9;
 /** A background poll can make a fault miss its step, so a trial is retried. */
 export const TRIAL_ATTEMPTS = 3;
+
+/** A trial that differs from the serial runs. Durations are in ns. */
+interface Inquiry {
+  trial: PerformedTrial;
+  looks: TrialEvent[];
+  plan: TrialPlan;
+  /** How long the state is watched after a fault, and after a race or a serial run. */
+  afterFault: number;
+  longWait: number;
+  /** When the state last changed while it was watched. */
+  changedAfter: number;
+}
 
 const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';
 
 export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: SeriesOptions, isStrict?: boolean) {
-  const { watch, patience } = options.pace;
+  const { pace } = options;
   const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), isStrict);
 
+  /** Each step may clear the trial, and then the others are skipped. */
   function* investigate(trial: PerformedTrial, looks: TrialEvent[], plan: TrialPlan): TrialTask {
-    const steps = plan.requests;
-    const [{ test }] = looks;
-    const afterFault = plan.isInBackground || plan.isLeased ? watch.background : watch.foreground;
-    const longWait = Math.max(options.pace.wait, Math.min(afterFault, LONG_WAIT));
-    const limit = steps.length > 1 ? longWait : afterFault;
-    let [waited, changedAfter] = [0, 0];
-    while (waited < limit && isFailing(looks)) {
-      const wait = Math.min(Math.max(1e9, waited), limit - waited);
+    const afterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
+    const longWait = Math.max(pace.wait, Math.min(afterFault, pace.long));
+    const inquiry = { trial, looks, plan, afterFault, longWait, changedAfter: 0 };
+    for (const step of [watchState, sendAgain, restartAlone, watchTimers, warmUpAgain, sendBackToBack, watchSerialRuns])
+      if (isFailing(looks)) yield* step(inquiry);
+  }
+
+  /** The service may repair the state later. */
+  function* watchState(inquiry: Inquiry): TrialTask {
+    const { trial, looks, plan } = inquiry;
+    const limit = plan.requests.length > 1 ? inquiry.longWait : inquiry.afterFault;
+    for (let waited = 0; waited < limit && isFailing(looks); ) {
+      const wait = Math.min(Math.max(pace.firstRecheck, waited), limit - waited);
       waited += wait;
-      looks.push(yield* log.look({ ...trial, problem: yield* runner.settle(wait) }, 'late', test));
-      if (log.haveOtherStates(looks.at(-1)!, looks.at(-2)!)) changedAfter = waited;
+      looks.push(yield* log.look({ ...trial, problem: yield* runner.settle(wait) }, 'late', looks[0].test));
+      if (log.haveOtherStates(looks.at(-1)!, looks.at(-2)!)) inquiry.changedAfter = waited;
     }
-    if (isFailing(looks) && steps.length === 1 && !isAcknowledged(trial.requests[0])) {
-      yield* runner.send(steps[0]);
-      yield* runner.settle();
-      looks.push(yield* log.look(trial, 'resent', test));
-    }
-    const differsElsewhere = () =>
-      listDifferingTables(looks, log.serial()).some((table) => !log.serial().usedTables.has(table));
-    if (plan.fault?.kind === 'crash' && isFailing(looks) && differsElsewhere())
+  }
+
+  /** A client that got no acknowledgement may complete its request by sending it again. */
+  function* sendAgain({ trial, looks, plan }: Inquiry): TrialTask {
+    if (plan.requests.length > 1 || isAcknowledged(trial.requests[0])) return;
+    yield* runner.send(plan.requests[0]);
+    yield* runner.settle();
+    looks.push(yield* log.look(trial, 'resent', looks[0].test));
+  }
+
+  /** Every start of a member may write something, such as its registration. */
+  function* restartAlone({ looks, plan }: Inquiry): TrialTask {
+    const isUnused = (table: string) => !log.serial().usedTables.has(table);
+    if (plan.fault?.kind === 'crash' && listDifferingTables(looks, log.serial()).some(isUnused))
       yield* log.look(yield* runner.runRestart(), 'restarted');
-    if (isFailing(looks) && !options.restarts) yield* warmUp(steps);
-    // A job can be cancelled only until a worker takes it, and a poll may come between any two requests.
-    const areDistinct = new Set(steps.map(({ operation }) => operation)).size > 1;
+  }
+
+  /** A slow timer may have fired during the trial, or during a serial run. */
+  function watchTimers({ looks }: Inquiry): TrialTask {
+    return log.watchTimers(
+      listChangedPaths(listNearestRuns(looks, log.serial())[0]?.rows ?? []).map(({ path }) => path),
+    );
+  }
+
+  /** The serial runs that follow must not meet a connection that the fault has broken. */
+  function* warmUpAgain({ plan }: Inquiry): TrialTask {
+    if (!options.restarts) yield* warmUp(plan.requests);
+  }
+
+  /** A job can be cancelled only until a worker takes it, and a poll may come between any two requests. */
+  function* sendBackToBack({ looks, plan: { requests } }: Inquiry): TrialTask {
+    const areDistinct = new Set(requests.map(({ operation }) => operation)).size > 1;
     for (let attempt = 0; attempt < TRIAL_ATTEMPTS && areDistinct; attempt++)
-      for (const order of [steps, steps.toReversed()])
+      for (const order of [requests, requests.toReversed()])
         if (findAnomaly(looks, log.serial()) === 'both-succeeded')
           yield* log.look(yield* runner.runBackToBack(order), 'back-to-back');
-    // A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`.
-    const leastWait = steps.length > 1 ? options.wait + RACE_LEAD : longWait;
+  }
+
+  /** A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`. */
+  function* watchSerialRuns({ trial, looks, plan: { requests }, longWait, changedAfter }: Inquiry): TrialTask {
+    const leastWait = requests.length > 1 ? options.wait + pace.raceLead : longWait;
     for (const order of listAllowedOrders(trial.requests)) {
-      const own = order.map((request) => steps[trial.requests.indexOf(request)]);
+      const own = order.map((request) => requests[trial.requests.indexOf(request)]);
       if (isFailing(looks)) yield* log.runPatiently(own, Math.max(leastWait, changedAfter));
     }
   }
@@ -78,8 +117,8 @@ export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: Ser
       if (isAcknowledged(request)) return undefined;
       if (attempt < TRIAL_ATTEMPTS) continue;
       if (!hasFailed(request)) return undefined;
-      if (waited >= patience) return request;
-      const wait = Math.max(1e9, waited);
+      if (waited >= pace.patience) return request;
+      const wait = Math.max(pace.firstRecheck, waited);
       waited += wait;
       yield* runner.settle(wait);
     }

@@ -1,6 +1,10 @@
+import type { Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
+import { describeTrialReply, formatWaiver } from '../../../../checkers/compare/trial-results.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { TrialsEvent } from '../../../history/trials.js';
+import { joinWithAnd } from '../../../support/format-text.js';
 import { chooseTrialPace } from '../waits.js';
+import { createTrialLedger, type TrialLedger } from './ledger.js';
 import { UnsteadyError } from './series-log.js';
 import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
 import { runTask, type TrialTask } from './task.js';
@@ -8,50 +12,73 @@ import { createTrialRunner, type TrialMode } from './trial-runner.js';
 import { runSeries } from './trial-series.js';
 
 /**
- * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Restoring the stores is fastest. If two
- * runs then differ, the wait may have been too short, or a member may remember earlier trials. So the trials begin again with a
- * long wait, and then with fresh members for each.
+ * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Restoring the stores is fastest. If two runs
+ * then differ, the trials begin again in the next of these ways:
+ *
+ * 1. With the state prepared anew, if the members are shared. A token may have expired since an earlier scenario prepared it.
+ * 2. With a long wait, in case the work of a request had not ended.
+ * 3. With fresh members for each trial, in case a member remembers earlier ones.
  */
 
-/** In ns. */
-const MEASURED_MARGIN = 100e6;
-
-/** Returns a function that describes the current stage, for progress reports. */
+/** Runs the trials of a run's own scenario. Returns a function that describes the current stage, for progress reports. */
 export function runTrials(ports: TrialPorts, done: () => void): () => string {
-  const { run } = ports;
-  const { scenario, host } = run;
-  const pace = chooseTrialPace(scenario, host.kind);
+  const { perform, describeStage } = createTrials(ports, createTrialLedger(ports));
+  function* runAll(): TrialTask {
+    yield* perform();
+    done();
+  }
+  startTask(ports, runAll());
+  return describeStage;
+}
+
+export function startTask({ run }: TrialPorts, task: TrialTask): void {
+  runTask(task, (action) => run.host.schedule(run.host.now(), () => run.phase() === 'working' && action()));
+}
+
+const NO_STORED_CHANGE = 'No request changed a store, but the final read may show a change';
+
+type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
+
+export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
+  const { run, prepareAnew } = ports;
+  const { scenario } = run;
+  const pace = chooseTrialPace(scenario, run.host.kind);
   const { wait, slowWait } = pace;
-  const modes: TrialMode[] =
-    hasSavedStore(scenario) && !scenario.trials!.fresh
-      ? [
-          { restarts: false, wait },
-          { restarts: false, wait: slowWait },
-          { restarts: true, wait },
-        ]
-      : [
-          { restarts: true, wait },
-          { restarts: true, wait: slowWait },
-        ];
-  let [mode] = modes;
+  const restarts = !hasSavedStore(scenario) || scenario.trials!.fresh === true;
+  const attempts: Attempt[] = [
+    { name: 'usual', restarts, wait },
+    ...(prepareAnew ? [{ name: 'anew', restarts, wait } as const] : []),
+    { name: 'slow', restarts, wait: slowWait },
+    ...(restarts ? [] : [{ name: 'fresh', restarts: true, wait } as const]),
+  ];
+  let [mode] = attempts;
   let lastTest: string | undefined;
+  const runner = createTrialRunner(ports, ledger, pace, () => mode);
   const onTest = (name: string) => void (lastTest = name);
+
   /** The scenario's wait was measured on members that had just started. */
   function onMeasured(background: number): void {
-    if (mode === modes[0] && !mode.restarts)
-      mode = { ...mode, wait: Math.min(wait, Math.round(background) + MEASURED_MARGIN) };
+    if (mode === attempts[0] && !restarts)
+      mode = { ...mode, wait: Math.min(wait, Math.round(background) + pace.shortest) };
   }
-  const runner = createTrialRunner(ports, pace, () => mode);
 
-  function* tryModes(): TrialTask<string | undefined> {
+  /** Returns why the trials have ended early. */
+  function* tryAttempts(): TrialTask<string | undefined> {
     let mayWaitHelp = slowWait > wait;
-    for (const [i, next] of modes.entries()) {
-      if (i === 1 && !mayWaitHelp) continue;
+    let cause: string | undefined;
+    for (const [i, next] of attempts.entries()) {
+      if ((next.name === 'slow' && !mayWaitHelp) || (next.name === 'anew' && cause === undefined)) continue;
       mode = next;
       try {
+        if (mode.name === 'fresh')
+          run.notify(`Note: each trial gets fresh members, which is slow. ${cause ?? NO_STORED_CHANGE}.`);
         // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
-        if (i > 0 && !mode.restarts && revisionOf(scenario).drainedRetries) yield* runner.settle();
-        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, pace, onTest, onMeasured });
+        if (mode.name === 'slow' && !restarts && revisionOf(scenario).drainedRetries) yield* runner.settle();
+        if (mode.name === 'anew') {
+          yield* prepareAnew!();
+          runner.state.forget();
+        }
+        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, pace, ledger, onTest, onMeasured });
         // The final read may show data that is in none of the stores.
         if (hasEffect || run.system.finalRead === undefined) break;
         mayWaitHelp = false;
@@ -59,23 +86,40 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
         if (error instanceof TrialError) return error.message;
         if (!(error instanceof UnsteadyError || error instanceof RestoreError)) throw error;
         mayWaitHelp &&= error instanceof UnsteadyError && error.unsteadiness.requests === undefined;
+        cause =
+          error instanceof UnsteadyError ? describeUnsteadiness(error.unsteadiness) : `Touchstone ${error.message}`;
+        ledger.saved?.serialRuns.clear();
       }
     }
     return undefined;
   }
 
-  function* runAll(): TrialTask {
-    const problem = yield* tryModes();
+  function* perform(): TrialTask<TrialsEvent> {
+    const firstNumber = ledger.trialCount + 1;
+    const problem = yield* tryAttempts();
+    const borrowedRuns =
+      mode.name === 'usual' ? ledger.used.filter(({ event }) => event.number < firstNumber).length : 0;
     const ending: TrialsEvent = {
       omissions: [...runner.state.omissions],
-      ...(mode.restarts && !modes[0].restarts && { neededFreshMembers: true }),
+      ...(mode.name === 'fresh' && { neededFreshMembers: true }),
+      ...(borrowedRuns > 0 && { borrowedRuns }),
       ...(problem && { problem, lastTest }),
     };
     run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
-    done();
+    return ending;
   }
 
-  runTask(runAll(), (action) => host.schedule(host.now(), () => run.phase() === 'working' && action()));
-  if (pace.isRealTime && !pace.isHurried) return () => 'in trials that wait for all of the patience';
-  return () => (mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs');
+  function describeStage(): string {
+    if (pace.isRealTime && !pace.isHurried) return 'in trials that wait for all of the patience';
+    return mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs';
+  }
+
+  return { perform, describeStage };
+}
+
+function describeUnsteadiness({ paths, requests }: Unsteadiness): string {
+  if (requests === undefined)
+    return `After a restore, the same requests left other data in ${joinWithAnd(paths)}. If that data does not matter, add: ${formatWaiver('ignore', paths)}`;
+  const [first, second] = requests.map(describeTrialReply);
+  return `After a restore, the same "${requests[0].operation}" once ${first} and once ${second}. Turn off a cache or a rate limit in the members' memory, or let the tokens of "given" last longer`;
 }

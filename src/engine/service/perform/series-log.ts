@@ -1,12 +1,14 @@
 import { studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../checkers/compare/states.js';
+import { revisionOf } from '../../../history/revisions.js';
 import type { TrialEvent, TrialTest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { LoneTrace } from '../plan/plan-tests.js';
 import type { TrialPace } from '../waits.js';
+import type { RecordedSerialRun, TrialLedger } from './ledger.js';
 import type { TrialTask } from './task.js';
+import type { LoneTrace } from './trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
 
 export class UnsteadyError extends Error {
@@ -18,13 +20,12 @@ export class UnsteadyError extends Error {
 export interface SeriesOptions extends TrialMode {
   series: number;
   pace: TrialPace;
+  ledger: TrialLedger;
   /** Receives for how many ns the requests were seen to cause work after their replies. */
   onMeasured(background: number): void;
   onTest(name: string): void;
 }
 
-/** Long enough to see a poll a few times, in ns. */
-const MIN_IDLE_TIME = 3e9;
 const ATTEMPTS_AFTER_TIMEOUT = 2;
 
 const hasTimeout = ({ requests }: PerformedTrial) => requests.some(({ outcome }) => outcome === 'timeout');
@@ -32,62 +33,115 @@ const hasTimeout = ({ requests }: PerformedTrial) => requests.some(({ outcome })
 export type SeriesLog = ReturnType<typeof createSeriesLog>;
 
 /** Records the trials of a series, and performs its serial runs. */
-export function createSeriesLog(run: RunContext, runner: TrialRunner, { series, wait, pace }: SeriesOptions) {
+export function createSeriesLog(
+  run: RunContext,
+  runner: TrialRunner,
+  { series, wait, restarts, pace, ledger }: SeriesOptions,
+) {
   const serialEvents: TrialEvent[] = [];
   const traces = new Map<string, LoneTrace[]>();
   /** For how many ns each order has been watched. */
   const watched = new Map<string, number>();
+  const idleTime = Math.max(pace.idle, 2 * wait);
   let serial = studySerialRuns([], run.header);
   /** Retries stop at the first test, which may leave the service stuck, and at the first timeout that persists. */
   let repeatsTimeouts = pace.isRealTime;
+  let lastRow = 0;
   const keyOf = (order: readonly OperationStep[]) => order.map(runner.idOf).join();
   const tracesOf = (order: readonly OperationStep[]) => getOrCreate(traces, keyOf(order), () => []);
   const haveOtherStates = (a: TrialEvent, b: TrialEvent) =>
     subtractStates(serial.stateOf(a), serial.stateOf(b)).length > 0;
 
-  function* look(trial: PerformedTrial, stage: TrialEvent['stage'], test?: TrialTest): TrialTask<TrialEvent> {
-    const event = { ...trial, series, test, stage, changes: yield* runner.state.read() };
-    run.record({ v: 'run', k: 'trial', body: JSON.stringify(event) });
-    if (test !== undefined || hasTimeout(trial)) repeatsTimeouts = false;
-    if (test === undefined) {
-      serialEvents.push(event);
-      serial = studySerialRuns(serialEvents, run.header);
-    }
+  function study(event: TrialEvent): void {
+    serialEvents.push(event);
+    serial = studySerialRuns(serialEvents, run.header);
+  }
+
+  function record(event: TrialEvent): TrialEvent {
+    lastRow = run.record({ v: 'run', k: 'trial', body: JSON.stringify(event) });
+    if (event.test !== undefined || hasTimeout(event)) repeatsTimeouts = false;
+    if (event.test === undefined) study(event);
     return event;
   }
 
+  function* look(trial: PerformedTrial, stage: TrialEvent['stage'], test?: TrialTest): TrialTask<TrialEvent> {
+    return record({ ...trial, series, test, stage, changes: yield* runner.state.read() });
+  }
+
   /** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials. */
-  function* perform(order: readonly OperationStep[]): ReturnType<TrialRunner['runSerially']> {
+  function* perform(order: readonly OperationStep[]): TrialTask<RecordedSerialRun> {
     for (let left = repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; left--) {
-      const trial = yield* runner.runSerially(order, Math.max(MIN_IDLE_TIME, 2 * wait));
-      if (left === 0 || !hasTimeout(trial)) return trial;
+      const { trace, ...trial } = yield* runner.runSerially(order, idleTime);
+      if (left === 0 || !hasTimeout(trial))
+        return { event: yield* look(trial, 'settled'), trace, rows: [trial.since, lastRow + 1] };
       runner.state.omissions.add('serial runs that timed out, and were repeated');
     }
   }
 
+  /** Takes the order's next run from an earlier scenario with the same state, or else performs it for the later ones too. */
+  function* performOnce(order: readonly OperationStep[]): TrialTask<RecordedSerialRun> {
+    const key = order.length > 0 ? keyOf(order) : `idle for ${Math.ceil(idleTime / pace.idle)}`;
+    const listKnown = () =>
+      series === 1 && !restarts && ledger.saved ? getOrCreate(ledger.saved.serialRuns, key, () => []) : [];
+    const place = tracesOf(order).length;
+    const known = listKnown()[place];
+    if (known !== undefined) study(known.event);
+    const one = known ?? (yield* perform(order));
+    if (listKnown().length === place && !hasTimeout(one.event)) listKnown().push(one);
+    ledger.used.push(one);
+    return one;
+  }
+
   /** Returns whether the state has changed during the further wait. */
-  function* runOnce(order: readonly OperationStep[], furtherWait?: number): TrialTask<boolean> {
-    const { trace, ...trial } = yield* perform(order);
+  function* runOnce(order: readonly OperationStep[], furtherWait?: number, obtain = perform): TrialTask<boolean> {
+    const { event: settled, trace } = yield* obtain(order);
     const count = tracesOf(order).push(trace);
-    const settled = yield* look(trial, 'settled');
     if (furtherWait !== undefined) yield* runner.settle(furtherWait);
-    const late = furtherWait === undefined ? settled : yield* look(trial, 'late');
+    const late = furtherWait === undefined ? settled : yield* look(settled, 'late');
     // It takes three runs to distinguish a short random value from a counter.
-    if (serial.unsteady && count === 2) yield* runOnce(order);
+    if (serial.unsteady && count === 2) yield* runOnce(order, undefined, obtain);
+    if (serial.unsteady) yield* watchTimers(serial.unsteady.paths);
     if (serial.unsteady) throw new UnsteadyError(serial.unsteady);
     return haveOtherStates(settled, late);
   }
 
+  /**
+   * Data that the requests do not always change may be the work of a timer that is too slow for the idle run. Such a timer has just
+   * fired, so its period is at most the age of the members, and a watch of that length shows it again.
+   */
+  function* watchTimers(paths: readonly string[]): TrialTask {
+    const isWatchable = !restarts && run.scenario.trials!.first === undefined && revisionOf(run.scenario).watchedTimers;
+    if (!isWatchable || paths.every(serial.isAlwaysChanged)) return;
+    const age = run.host.now();
+    if ((ledger.timers?.span ?? 0) >= Math.min(age, pace.timerWatch)) return;
+    const span = Math.min(2 * age, pace.timerWatch);
+    // The late work of a request must not pass for that of a timer.
+    yield* runner.settle(pace.slowWait);
+    const { trace: _trace, ...trial } = yield* runner.runSerially([], span);
+    ledger.timers = { span, changes: (yield* look(trial, 'idle')).changes };
+  }
+
+  if (ledger.timers !== undefined && !restarts)
+    record({
+      number: ++ledger.trialCount,
+      series,
+      since: 0,
+      requests: [],
+      stage: 'idle',
+      changes: ledger.timers.changes,
+    });
+
   return {
     look,
     runOnce,
+    watchTimers,
     tracesOf,
     haveOtherStates,
     serial: () => serial,
     find: (order: readonly OperationStep[]) => serial.find(order.map((step) => ({ id: runner.idOf(step) }))),
     *ensure(order: readonly OperationStep[], count: number): TrialTask {
       const isQuietIdle = order.length === 0 && serial.find([])[0]?.changes.length === 0;
-      if (tracesOf(order).length < count && !isQuietIdle) yield* runOnce(order);
+      if (tracesOf(order).length < count && !isQuietIdle) yield* runOnce(order, undefined, performOnce);
     },
     /** If something changes late, it takes a second run to learn what varies in it, and an idle one to see whether it is bookkeeping. */
     *runPatiently(order: readonly OperationStep[], furtherWait: number): TrialTask {

@@ -5,6 +5,7 @@ import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import type { TrialRequest } from '../../../history/trials.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import type { StateCall } from '../../../runtime/members/api/adapter-protocol.js';
 import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { DriverContext } from '../../run/drivers/driver.js';
@@ -14,6 +15,7 @@ import type { MemberSupervisor } from '../../run/members/member-supervisor.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
+import type { SavedState, TrialLedger } from './ledger.js';
 import { awaitCallback, type TrialTask } from './task.js';
 
 /** What trials need of a run, on any host. */
@@ -23,6 +25,8 @@ export interface TrialPorts {
   members: MemberSupervisor;
   /** Absent if the scenario has no `given`. */
   givenSession: ClientSession | undefined;
+  /** Present if the members have served other scenarios. It prepares the scenario's state again, beginning with `given`. */
+  prepareAnew?: (() => TrialTask) | undefined;
 }
 
 /** The trials cannot go on. The message is for the user. */
@@ -35,6 +39,8 @@ export class RestoreError extends Error {}
 export interface ServiceState {
   /** With `restarts`, all members start anew with empty disks, and the final read is part of the state. */
   reset(restarts: boolean): TrialTask;
+  /** Call after `prepareAnew`. The next reset then saves the state as it is. */
+  forget(): void;
   read(): TrialTask<StoreChange[]>;
   /** References are filled in from the state that the trial started from, because later results are rolled back. */
   requestOf(step: OperationStep): OperationRequest;
@@ -45,11 +51,33 @@ export function hasSavedStore({ members }: Pick<Scenario, 'members'>): boolean {
   return listMemberGroups(members!.members).some(({ group }) => group.state !== undefined);
 }
 
+export function* callStateHook(
+  { run, members }: TrialPorts,
+  call: StateCall,
+  Failure = TrialError,
+): TrialTask<unknown> {
+  const timeout = memberTimeoutOf(run.scenario.members!.members);
+  const { value, error } = yield* awaitCallback<{ value?: unknown; error?: string }>((then) =>
+    members.callAdapter(call, timeout, then),
+  );
+  if (error !== undefined) throw new Failure(error);
+  return value;
+}
+
+/** Returns the reason if a request has failed. */
+export function sendGiven({ run, context, members, givenSession }: TrialPorts): TrialTask<string | undefined> {
+  return awaitCallback((then) =>
+    givenSession ? runGiven(run.scenario, givenSession, context, members.settling, then) : then(undefined),
+  );
+}
+
 /** `settle` waits for the work that the preparation has caused. */
 export function createServiceState(
-  { run, context, members, givenSession }: TrialPorts,
+  ports: TrialPorts,
+  ledger: TrialLedger,
   settle: () => TrialTask<unknown>,
 ): ServiceState {
+  const { run, context, members } = ports;
   const { scenario, system } = run;
   const steps = listTrialRequests(scenario.trials);
   const omissions = new Set<string>();
@@ -57,20 +85,9 @@ export function createServiceState(
   let finalReads: OperationRequest[] = [];
   let initialRows = new Map<string, StoredRow[]>();
 
-  function* call(hook: 'save-state' | 'read-state' | 'restore-state', Failure = TrialError): TrialTask<unknown> {
-    const timeout = memberTimeoutOf(scenario.members!.members);
-    const { value, error } = yield* awaitCallback<{ value?: unknown; error?: string }>((then) =>
-      members.callAdapter({ hook }, timeout, then),
-    );
-    if (error !== undefined) throw new Failure(error);
-    return value;
-  }
-
   function* startAnew(): TrialTask {
     yield* awaitCallback(members.restartAll);
-    const failure = yield* awaitCallback<string | undefined>((then) =>
-      givenSession ? runGiven(scenario, givenSession, context, members.settling, then) : then(undefined),
-    );
+    const failure = yield* sendGiven(ports);
     if (failure !== undefined) throw new TrialError(failure);
     yield* awaitCallback((then) => createScenarioDriver(scenario).start(context, then));
   }
@@ -82,6 +99,16 @@ export function createServiceState(
     );
     if ('why' in request) throw new TrialError(request.why);
     return request;
+  }
+
+  function fillRequests(): Map<OperationStep, OperationRequest> {
+    return new Map(steps.map((one) => [one, fill(one.operation, one.at, one.arguments, one.references)]));
+  }
+
+  /** An earlier scenario may have saved the state. */
+  function adopt(saved: SavedState): void {
+    requests ??= fillRequests();
+    for (const text of saved.omissions) omissions.add(text);
   }
 
   /** A read whose only argument is `key` gets the keys of the trials' requests. */
@@ -114,18 +141,22 @@ export function createServiceState(
     omissions,
     requestOf: (step) => requests!.get(step)!,
     *reset(restarts) {
-      if (requests !== undefined) {
-        if (!restarts) return void (yield* call('restore-state', RestoreError));
-        yield* startAnew();
+      if (ledger.saved !== undefined && !restarts) {
+        adopt(ledger.saved);
+        return void (yield* callStateHook(ports, { hook: 'restore-state' }, RestoreError));
       }
+      if (requests !== undefined || ledger.saved !== undefined) yield* startAnew();
       yield* settle();
-      requests = new Map(steps.map((one) => [one, fill(one.operation, one.at, one.arguments, one.references)]));
+      requests = fillRequests();
       finalReads = restarts ? planFinalReads() : [];
       initialRows = yield* readFinalRows();
-      for (const text of ((yield* call('save-state')) as { omissions: string[] }).omissions) omissions.add(text);
+      const saved = (yield* callStateHook(ports, { hook: 'save-state' })) as { omissions: string[] };
+      ledger.saved = { ...saved, serialRuns: new Map() };
+      adopt(ledger.saved);
     },
+    forget: () => void (requests = undefined),
     *read() {
-      const stored = (yield* call('read-state')) as StoreChange[];
+      const stored = (yield* callStateHook(ports, { hook: 'read-state' })) as StoreChange[];
       const rows = yield* readFinalRows();
       const names = [...new Set([...initialRows.keys(), ...rows.keys()])];
       const toChange = (name: string) => ({ name, added: rows.get(name) ?? [], removed: initialRows.get(name) ?? [] });

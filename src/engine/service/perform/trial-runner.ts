@@ -1,18 +1,16 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { PendingWorkReport } from '../../../history/pending-work.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
-import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
-import { getOrCreate } from '../../../support/collections.js';
+import { EARLY_REDELIVERY, STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { isAdapterRequest, wereSentInTurn } from '../model/conflicts.js';
-import { type AimedFault, planCrashOf, planFaultAt } from '../plan/aim.js';
-import type { LoneTrace, TrialPlan } from '../plan/plan-tests.js';
-import { EARLY_REDELIVERY, type TrialPace } from '../waits.js';
+import type { TrialPace } from '../waits.js';
+import { copyExchanges, type TrialLedger } from './ledger.js';
 import { createServiceState, TrialError, type TrialPorts, toTrialRequest } from './service-state.js';
 import { awaitCallback, type TrialTask } from './task.js';
+import { type AimedFault, planCrashOf, planFaultAt } from './trial-faults.js';
+import type { LoneTrace, TrialPlan } from './trial-plans.js';
 
 /** Performs single trials: resets the state, sends the requests, injects the fault, and waits until the members have settled. */
 
@@ -26,32 +24,13 @@ export interface TrialMode {
 export type PerformedTrial = Pick<TrialEvent, 'number' | 'since' | 'requests' | 'problem' | 'wasSentInTurn'>;
 export type TrialRunner = ReturnType<typeof createTrialRunner>;
 
-/** A member that watches a store reacts to its restoration. */
-const PAUSE_AFTER_RESET = 20e6;
-/** A hurried trial takes a delivery for abandoned this long after its usual work would be done. */
-const ABANDONED_AFTER = 1e9;
-const HURRY_INTERVAL = 200e6;
-/** Long enough for a busy machine, and too short to make a client time out. */
-const MAX_WAIT_FOR_SECOND_REQUEST = 400e6;
-/** Idle traffic from before a trial shows when the next poll is due. */
-const MAX_EARLIER_EXCHANGES = 500;
-
-export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: () => TrialMode) {
+export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: TrialPace, modeOf: () => TrialMode) {
   const { run, context, members } = ports;
   const { now } = context;
-  const state = createServiceState(ports, settle);
-  const ids = new Map<string, number>();
-  let [trialCount, faultCount] = [0, run.scenario.faults.length];
-  let [earlier, sent]: TrafficExchange[][] = [[], []];
+  const { idOf, traffic } = ledger;
+  const state = createServiceState(ports, ledger, settle);
   let lastVictim: string;
-  let onMessage: ((message: WireMessage) => void) | undefined;
-  members.wire.watch((message) => {
-    if (!message.isReply) sent.push(message.exchange);
-    onMessage?.(message);
-  });
 
-  const idOf = ({ operation, arguments: args }: OperationStep) =>
-    getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1);
   const sleep = (ns: number) => awaitCallback((then) => run.scheduleTimeout(now() + ns, then));
 
   /** Returns why the state may still change. */
@@ -65,19 +44,28 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
   /** Saves the wait for a broker's timeout, while `isWanted`. */
   function keepHurrying(isWanted: () => boolean): void {
     if (!isWanted() || run.phase() !== 'working') return;
-    const next = () => context.schedule(now() + HURRY_INTERVAL, () => keepHurrying(isWanted));
-    const receipts = members.settling.listAbandoned(modeOf().wait + ABANDONED_AFTER);
+    const next = () => context.schedule(now() + pace.redeliveryInterval, () => keepHurrying(isWanted));
+    const receipts = members.settling.listAbandoned(modeOf().wait + pace.abandonedAfter);
     if (receipts.length === 0) return void next();
     state.omissions.add(EARLY_REDELIVERY);
     members.callAdapter({ hook: 'hurry-state', receipts }, pace.patience, next);
+  }
+
+  /**
+   * A request that is sent again keeps its key. The number has eight digits, so that it is masked like a generated ID. The rest must
+   * not name the client, because equal requests of two clients share their serial runs.
+   */
+  function keyOf({ client }: OperationStep): string {
+    if (!revisionOf(run.scenario).anonymousKeys) return `${client}-${1e7 + ledger.trialCount}`;
+    const clients = [...context.clients.keys()];
+    return `tx-${1e7 + ledger.trialCount * clients.length + clients.indexOf(client)}`;
   }
 
   /** Sends a request now, and returns a task that waits for its end. */
   function send(step: OperationStep): TrialTask<TrialRequest> {
     let ended: TrialRequest | undefined;
     let onEnd: ((request: TrialRequest) => void) | undefined;
-    // A request that is sent again keeps its key. The number has eight digits, so that it is masked like a generated ID.
-    const tx = `${step.client}-${1e7 + trialCount}`;
+    const tx = keyOf(step);
     context.clients.get(step.client)!.perform({ ...state.requestOf(step), tx }, (completion) => {
       ended = toTrialRequest(idOf(step), step.operation, completion!, run);
       onEnd?.(ended);
@@ -87,11 +75,9 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
 
   function* begin(): TrialTask<Pick<TrialEvent, 'number' | 'since'>> {
     yield* state.reset(modeOf().restarts);
-    yield* sleep(PAUSE_AFTER_RESET);
-    const all = [...earlier, ...sent].filter(({ from }) => from !== ADAPTER_NAME);
-    earlier = all.filter(({ outcome }, i) => outcome === 'unanswered' || i >= all.length - MAX_EARLIER_EXCHANGES);
-    sent = [];
-    return { number: ++trialCount, since: context.eventCount() };
+    yield* sleep(pace.afterRestore);
+    traffic.beginTrial();
+    return { number: ++ledger.trialCount, since: context.eventCount() };
   }
 
   /** Without requests, it watches the idle members for `idleTime` ns. */
@@ -110,12 +96,12 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     }
     if (problem !== undefined) throw new TrialError(`a serial run did not settle: ${problem}`);
     const windows = order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity }));
-    const before = order.length > 0 ? earlier : earlier.filter(({ outcome }) => outcome === 'unanswered');
-    // The decoders go on changing an exchange, as when a later trial wakes a blocking read.
-    const exchanges = [...before, ...sent].map((one) => ({ ...one }));
+    const exchanges = copyExchanges(traffic.earlier, traffic.sent, order.length > 0);
     const { isRealTime } = pace;
     // The way back from a real adapter takes as long as some background work.
-    const replied = isRealTime ? sent.findLast(({ from, end }) => from === ADAPTER_NAME && end)?.end : undefined;
+    const replied = isRealTime
+      ? traffic.sent.findLast(({ from, end }) => from === ADAPTER_NAME && end)?.end
+      : undefined;
     if (replied !== undefined) latencyMs = Math.min(latencyMs, (replied - start) / 1e6);
     const trace = {
       isRealTime,
@@ -137,27 +123,28 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
 
   /** Repeats the latest crash without a request. */
   function* runRestart(): TrialTask<PerformedTrial> {
-    const [trial, number] = [yield* begin(), ++faultCount];
+    const trial = yield* begin();
+    const number = ++ledger.faultCount;
     context.addFault({ number, ...planCrashOf(lastVictim) });
     for (const change of ['begin', 'end'] as const) {
       context.toggleFault(change, number);
       yield* awaitCallback(context.awaitFaults);
     }
-    yield* settle(modeOf().wait + pace.retryTime);
+    yield* settle(modeOf().wait + pace.retry);
     return { ...trial, requests: [] };
   }
 
   /** Holds the adapter's first request on the wire until it sends another. */
   function holdUntilSecondRequest(): void {
     const isRequest = ({ isReply, exchange }: WireMessage) => !isReply && isAdapterRequest(exchange);
-    onMessage = (first) => {
+    traffic.onMessage = (first) => {
       if (!isRequest(first)) return;
-      const number = ++faultCount;
-      context.addFault({ number, ...planFaultAt({ kind: 'hold', limit: MAX_WAIT_FOR_SECOND_REQUEST }, first) });
+      const number = ++ledger.faultCount;
+      context.addFault({ number, ...planFaultAt({ kind: 'hold', limit: pace.secondRequest }, first) });
       context.toggleFault('begin', number);
-      onMessage = (second) => {
+      traffic.onMessage = (second) => {
         if (!isRequest(second)) return;
-        onMessage = undefined;
+        traffic.onMessage = undefined;
         context.schedule(now(), () => context.toggleFault('end', number));
       };
     };
@@ -171,7 +158,7 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     if (offset > 0 || !pace.isRealTime) yield* sleep(offset);
     const second = send(b);
     const requests = [yield* first, yield* second];
-    onMessage = undefined;
+    traffic.onMessage = undefined;
     return { ...trial, requests, problem: yield* settle() };
   }
 
@@ -180,11 +167,12 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     fault: AimedFault,
   ): TrialTask<PerformedTrial> {
     const trial = yield* begin();
-    const [number, lostBefore] = [++faultCount, members.wire.countLostReplies()];
+    const number = ++ledger.faultCount;
+    const lostBefore = members.wire.countLostReplies();
     let second: TrialTask<TrialRequest> | undefined;
-    onMessage = (message) => {
-      if (!fault.matches(message, sent)) return;
-      onMessage = undefined;
+    traffic.onMessage = (message) => {
+      if (!fault.matches(message, traffic.sent)) return;
+      traffic.onMessage = undefined;
       lastVictim = message.exchange[fault.victim ?? 'from'];
       context.addFault({ number, ...planFaultAt(fault, message) });
       const start = () => context.toggleFault('begin', number);
@@ -197,7 +185,7 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     const hasHit = () =>
       fault.kind === 'lose-reply' ? members.wire.countLostReplies() > lostBefore : run.firedFaults.has(number);
     if (!hasHit()) yield* settle();
-    onMessage = undefined;
+    traffic.onMessage = undefined;
     yield* sleep(fault.kind === 'delay' ? fault.limit! : 1);
     const isReached = hasHit();
     if (b !== undefined) requests.push(yield* second ?? send(b));
@@ -206,7 +194,7 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
     const mayRetry = fault.kind === 'lose-reply' && (isInBackground || requests[0].outcome === 'timeout');
     let isHurrying = pace.isHurried && b === undefined;
     keepHurrying(() => isHurrying);
-    let problem = yield* settle(modeOf().wait + (mayRetry ? pace.retryTime : 0));
+    let problem = yield* settle(modeOf().wait + (mayRetry ? pace.retry : 0));
     // A real worker restarts slowly, and may have found its work only now.
     if (pace.isRealTime && fault.kind === 'crash') problem ??= yield* settle();
     isHurrying = false;
@@ -216,7 +204,7 @@ export function createTrialRunner(ports: TrialPorts, pace: TrialPace, modeOf: ()
   function* runPlan(plan: TrialPlan): TrialTask<PerformedTrial> {
     const trial = yield* plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan);
     const isRecorded = plan.requests.length > 1 && revisionOf(run.scenario).forcedOverlaps;
-    return isRecorded && wereSentInTurn(sent) ? { ...trial, wasSentInTurn: true } : trial;
+    return isRecorded && wereSentInTurn(traffic.sent) ? { ...trial, wasSentInTurn: true } : trial;
   }
 
   return {

@@ -7,11 +7,11 @@ import { groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from '../plan/plan-tests.js';
 import { createFollowUp, TRIAL_ATTEMPTS } from './follow-up.js';
 import { createSeriesLog, type SeriesOptions } from './series-log.js';
 import { TrialError } from './service-state.js';
 import type { TrialTask } from './task.js';
+import { type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './trial-plans.js';
 import type { TrialRunner } from './trial-runner.js';
 
 /**

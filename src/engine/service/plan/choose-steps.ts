@@ -5,7 +5,8 @@ import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-step
 /** Decides which steps get scenarios. A limit never changes the total, and each step that it leaves out is named. */
 
 export const DEFAULT_MAX_STEPS = 150;
-export const DEFAULT_MAX_PAIRS = 100;
+/** Thirty updates have 465 pairs. */
+export const DEFAULT_MAX_PAIRS = 500;
 
 export interface ChosenSteps<Step> {
   total: number;

@@ -4,10 +4,11 @@ import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import type { CausedExchange, TracedTraffic } from '../model/caused-exchanges.js';
+import { serviceWaitsOf } from '../waits.js';
 
 /**
- * Aims faults at a step. A run with one fault is identical to the traced run up to that fault, so a count or a time from the
- * trace hits exactly that exchange.
+ * Lists the ways to break a step, each with its entry for a scenario's `faults`. A simulated run with one fault is identical to the
+ * traced run up to that fault, so a count or a time from the trace hits exactly that exchange. In real time, see aim.ts.
  */
 
 export interface BreakableTrace extends TracedTraffic {
@@ -27,9 +28,9 @@ export interface StepBreak {
   aim(): Readonly<Record<string, unknown>>;
 }
 
-type TitledExchange = CausedExchange & { title: string };
+type TitledExchange = CausedExchange & { title: string; aim(): Readonly<Record<string, unknown>> };
 
-const DOWNTIME = '1s';
+const downtimeOf = ({ isRealTime }: TracedTraffic) => formatScenarioDuration(serviceWaitsOf(isRealTime).downtime);
 
 /** `findNext` returns the title of a member's next step. `isServing` is true if the receiver is a member that serves clients. */
 export function listStepBreaks(
@@ -44,7 +45,30 @@ export function listStepBreaks(
       : isServing
         ? crashAfterReply(step, trace)
         : [];
-  return [...stops, ...loseReply(step, trace)];
+  const breaks = [...stops, ...loseReply(step, trace)];
+  return trace.isRealTime ? breaks.map((one) => ({ ...one, aim: () => aimBreakInRealTime(step, one) })) : breaks;
+}
+
+/** Any member of a group may do the work, so the victim is named by its part in the exchange. */
+export function aimBreakInRealTime(
+  { exchange: { message, from }, wasWoken, aim }: Omit<TitledExchange, 'title'>,
+  { kind, member, moment }: Pick<StepBreak, 'kind' | 'member' | 'moment'>,
+): Record<string, unknown> {
+  if (kind === 'lose-reply') {
+    const when = wasWoken ? { ...aim(), replied: true } : aim();
+    return {
+      when,
+      'lose-reply': 'receiver',
+      to: from === ADAPTER_NAME ? ALL_CLIENTS : 'sender',
+      only: { message },
+      nth: 1,
+    };
+  }
+  return {
+    when: { ...aim(), [moment === 'reply' ? 'replied' : 'arrived']: true },
+    for: formatScenarioDuration(serviceWaitsOf(true).downtime),
+    [kind]: member === from ? 'sender' : 'receiver',
+  };
 }
 
 /**
@@ -70,14 +94,14 @@ function stopCaller(
     member,
     title: `${kind} of ${member} ${place}`,
     moment: wasWoken ? 'reply' : isDelivery ? 'delivery' : 'request',
-    aim: () => ({ ...findTiming(), for: DOWNTIME, [kind]: member }),
+    aim: () => ({ ...findTiming(), for: downtimeOf(trace), [kind]: member }),
   }));
 }
 
 function crashAfterReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
   const { to: member, replied } = exchange;
   if (replied === undefined) return [];
-  const aim = () => ({ at: formatScenarioDuration(replied + 1 - trace.start), for: DOWNTIME, crash: member });
+  const aim = () => ({ at: formatScenarioDuration(replied + 1 - trace.start), for: downtimeOf(trace), crash: member });
   return [{ kind: 'crash', member, moment: 'reply', title: `crash of ${member} after its reply to ${title}`, aim }];
 }
 

@@ -1,7 +1,5 @@
 import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { nameTrialSubject } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
@@ -9,17 +7,20 @@ import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { areInConflict } from '../model/conflicts.js';
-import { estimateLagMs, mayWrite } from '../model/wire-steps.js';
+import { estimateLagMs } from '../model/wire-steps.js';
 import {
+  isObserved,
+  listOperationPairs,
   listScriptedOperations,
   type Meeting,
-  type PairScript,
   type ScriptInputs,
   scriptSingleRequests,
 } from '../observe/operation-scripts.js';
-import type { TracedSteps } from '../observe/trace-steps.js';
+import type { ServiceModel } from '../observe/service-model.js';
 import { hasSavedStore } from '../perform/service-state.js';
+import { serviceWaitsOf } from '../waits.js';
+import { type ChosenPairs, PAIR_KINDS, sharesData } from './choose-pairs.js';
+import { createSuiteScenario, type DerivedScenario, type DerivedSuite, type SuiteInputs } from './suite.js';
 
 /** Writes the scenarios of the comparison: one for each pair of operations, and one for the faults of each update. */
 
@@ -35,97 +36,121 @@ export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): 
   return hasSavedStore(pilot) || finalRead !== undefined ? 'alone' : 'off';
 }
 
-export interface ComparisonScript {
-  title: string;
-  fields: object;
+const titleOf = (subjects: readonly string[], state = 1) =>
+  `compare ${nameTrialSubject(subjects)}${state > 1 ? `, state ${state}` : ''}`;
+
+/** A pair starts from the usual state, an earlier one or a later one. */
+const STATES = [1, 2, 3];
+
+/** Returns the operations of the scenarios that the user may have asked for, or undefined for all. */
+export function listNeededOperations(inputs: ScriptInputs, isWanted: SuiteInputs['isWanted']): string[] | undefined {
+  if (isWanted === undefined) return undefined;
+  const { updates, reads } = listScriptedOperations(inputs);
+  const candidates = [...listOperationPairs(inputs), ...listBrokenUpdates(inputs).map((name) => [name])];
+  const wanted = candidates.filter((subjects) => STATES.some((state) => isWanted(titleOf(subjects, state))));
+  const needed = [...new Set(wanted.flat())];
+  return needed.length > 0 && needed.length < updates.length + reads.length ? needed : undefined;
 }
 
-/** Covers the round trips of work that follows a reply at once. */
-const MIN_WAIT_MS = 100;
-/** Nothing shows when a member changes its own memory or files. */
-const UNSEEN_WORK_MS = 2000;
+function listBrokenUpdates(inputs: ScriptInputs): string[] {
+  const { crashes, loss } = faultModelOf(inputs.pilot);
+  return crashes || loss ? listScriptedOperations(inputs).updates : [];
+}
 
-const titleOf = (subject: string) => `compare ${subject}`;
+/**
+ * The order of the queue. Each pair is tried in its first state before any gets a further one. Faults come last, because a crash
+ * costs a start. Within a rank, scenarios with the same state follow each other, because they share its serial runs.
+ */
+function createPriorities(): (rank: number, steps: object[]) => number {
+  const states: string[] = [];
+  return (rank, steps) => {
+    const key = canonicalJson(steps);
+    const place = states.includes(key) ? states.indexOf(key) + 1 : states.push(key);
+    return rank + place / (place + 1);
+  };
+}
+
+const FURTHER_STATE_RANK = PAIR_KINDS.length;
+const FAULT_RANK = FURTHER_STATE_RANK + 1;
 
 export function scriptComparison(
+  suite: SuiteInputs,
   inputs: ScriptInputs,
-  pairs: readonly PairScript[],
-  traced: TracedSteps,
-  maxSteps: number | undefined,
-): { scripts: ComparisonScript[]; omissions: string[]; unsharedTitles: string[] } {
+  { all: pairs }: ChosenPairs,
+  model: ServiceModel,
+): Pick<DerivedSuite, 'scenarios' | 'omissions' | 'unsharedTitles'> & Required<Pick<DerivedSuite, 'unobserved'>> {
   const { pilot } = inputs;
-  const sharesData = createSharingTest(inputs, traced);
-  const { crashes, loss } = faultModelOf(pilot);
-  const leastWaitMs = hasSavedStore(pilot) ? MIN_WAIT_MS : UNSEEN_WORK_MS;
+  const { shortest, unseenWork } = serviceWaitsOf(model.idle.isRealTime);
+  const leastWaitMs = (hasSavedStore(pilot) ? shortest : unseenWork) / 1e6;
+  const prioritize = createPriorities();
 
   /** The trials of one scenario start from one state. */
-  function script(subjects: string[], meetings: readonly Meeting[]): ComparisonScript[] {
-    const caused = traced.found.filter(({ operation }) => subjects.includes(operation));
-    const wait = toDuration(leastWaitMs + estimateLagMs(caused, traced.idle));
+  function script(subjects: string[], meetings: readonly Meeting[], rank: number, since = 2): DerivedScenario[] {
+    const caused = model.found.filter(({ operation }) => subjects.includes(operation));
+    const wait = toDuration(leastWaitMs + estimateLagMs(caused, model.idle));
     return [...groupByKey(meetings, ({ preparing }) => canonicalJson(preparing)).values()].map((own, i) => {
       const [{ preparing, reads }] = own;
       const requests = [...new Map(own.map(({ together }) => [canonicalJson(together), together])).values()];
       const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
       const steps = [...preparing, ...reads];
+      const trials = { ...tested, ...(reads.length > 0 && { reads }), wait, maxSteps: suite.maxSteps };
+      const title = titleOf(subjects, i + 1);
       return {
-        title: `${titleOf(nameTrialSubject(subjects))}${i > 0 ? `, state ${i + 1}` : ''}`,
-        fields: {
-          ...(steps.length > 0 && { steps }),
-          trials: { ...tested, ...(reads.length > 0 && { reads }), wait, maxSteps },
-        },
+        ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
+        since: Math.max(2, since),
+        priority: prioritize(i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank, steps),
       };
     });
   }
 
-  const skipped = pairs.flatMap(({ subjects }) => (sharesData(subjects) ? [] : nameTrialSubject(subjects)));
-  const { updates } = listScriptedOperations(inputs);
-  const broken = crashes || loss ? updates : [];
-  const dependent = updates.filter((name) => pilot.definition.operations[name]?.references?.length);
+  const unshared = pairs.flatMap(({ subjects, kind }) => (kind === 'unshared' ? [subjects] : []));
+  const broken = listBrokenUpdates(inputs);
+  const unobserved = [
+    ...pairs.flatMap(({ subjects, kind }) => (kind === 'unobserved' ? [subjects] : [])),
+    ...broken.flatMap((name) => (isObserved(inputs, name) ? [] : [[name]])),
+  ];
+  const dependent = listScriptedOperations(inputs).updates.filter(
+    (name) => pilot.definition.operations[name]?.references?.length,
+  );
   return {
-    scripts: [
-      ...pairs.flatMap(({ subjects, listMeetings }) => (sharesData(subjects) ? script(subjects, listMeetings()) : [])),
-      ...broken.flatMap((name) => script([name], scriptSingleRequests(inputs, name))),
+    scenarios: [
+      ...pairs.filter(sharesData).flatMap((pair) => {
+        const { listMeetings, since } = pair.script();
+        return script(pair.subjects, listMeetings(), PAIR_KINDS.indexOf(pair.kind), since);
+      }),
+      ...broken.flatMap((name) =>
+        isObserved(inputs, name) ? script([name], scriptSingleRequests(inputs, name), FAULT_RANK) : [],
+      ),
     ],
-    unsharedTitles: skipped.map(titleOf),
+    unobserved: unobserved.map((subjects) => ({
+      name: titleOf(subjects),
+      title: titleOf(subjects),
+      subject: nameTrialSubject(subjects),
+    })),
+    unsharedTitles: unshared.map((subjects) => titleOf(subjects)),
     omissions: [
-      ...(skipped.length === 0
-        ? []
-        : [
-            `The comparison of ${pluralize(skipped.length, 'pair')} with no table or key in common: ${skipped.join(', ')}.`,
-          ]),
+      ...describeUnshared(unshared.map(nameTrialSubject)),
       ...(dependent.length === 0
         ? []
         : [
             `Races of ${joinWithAnd(dependent)} with any background work of the request that supplies an argument: the comparison lets that work finish first.`,
           ]),
-      ...describeUnseen(pilot, traced),
+      ...describeUnseen(pilot, model),
     ],
   };
 }
 
-/** An operation whose accesses are unknown may share anything. What even the reads write, such as a last login, is no conflict. */
-function createSharingTest(inputs: ScriptInputs, { found }: TracedSteps): (pair: readonly string[]) => boolean {
-  const { updates, reads } = listScriptedOperations(inputs);
-  const accessesOf = (name: string) => found.flatMap(({ operation, accesses }) => (operation === name ? accesses : []));
-  const everyOperation = [...updates, ...reads].map((name) => new Set(accessesOf(name).map(({ message }) => message)));
-  const isUniversal = ({ message }: TrafficExchange) =>
-    message !== undefined && reads.length > 0 && everyOperation.every((messages) => messages.has(message));
-  // Each trace has its own IDs.
-  const dataOf = (name: string) =>
-    accessesOf(name)
-      .filter((one) => !(one.role === 'write' && isUniversal(one)))
-      .map((one) => (one.resources ? { ...one, resources: one.resources.map((key) => generalizeIds(key)) } : one));
-  return ([a, b]) => {
-    const [first, second] = [dataOf(a), dataOf(b)];
-    const isUnknown = [first, second].some((all) => all.every(({ resources }) => resources === undefined));
-    const hasUnseenWrite = [a, b].some((name) => updates.includes(name) && !dataOf(name).some(mayWrite));
-    return (
-      a === b || isUnknown || hasUnseenWrite || first.some((one) => second.some((other) => areInConflict(one, other)))
-    );
-  };
+/** A large API has hundreds of such pairs. They are all those that have no scenario. */
+const MAX_NAMED_PAIRS = 12;
+
+function describeUnshared(pairs: readonly string[]): string[] {
+  const names = pairs.length > MAX_NAMED_PAIRS ? `, such as ${pairs[0]}` : `: ${pairs.join(', ')}`;
+  return pairs.length === 0
+    ? []
+    : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
 }
 
-function describeUnseen({ members }: Scenario, { found }: TracedSteps): string[] {
+function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {
   const called = new Set(found.flatMap(({ route, accesses }) => (accesses.length > 0 ? route.split(' ')[1] : [])));
   const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);
   const undecoded = found.flatMap(({ exchange, route }) => (exchange.message ? [] : route.replace(' ', ' to ')));

@@ -1,10 +1,14 @@
 import { FAULT_KINDS, type FaultKind } from '../../../history/fault-kinds.js';
+import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import type { FaultEntry } from '../../explore/generate/ingredient.js';
+import { restrictSerialOperations, thinkTimeFor } from '../../explore/generate/load.js';
+import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInputs } from './suite.js';
 
 /** The faults that a derived suite applies to one member of each group, under a light load. */
 
 const FAULT_LOAD_MS = 5000;
+const FAULT_LOAD_OPERATIONS = 30;
 const OUTAGE_MS = 2500;
 const DURING = { at: '1s', for: toDuration(OUTAGE_MS) };
 const THROUGHOUT = { at: '0ms', for: '4s' };
@@ -50,7 +54,7 @@ const ROWS: readonly ((member: string, surroundings: Surroundings) => Partial<Re
   (member) => ({ wipe: { ...DURING, wipe: member } }),
 ];
 
-export interface GroupFaults {
+interface GroupFaults {
   /** The first kind. */
   kind: string;
   title: string;
@@ -61,7 +65,7 @@ export interface GroupFaults {
 }
 
 /** `lagMs` is how long members may take to tell each other of an operation. A shorter partition could miss them. */
-export function listGroupFaults(
+function listGroupFaults(
   member: string,
   place: MemberPlace,
   allows: (kind: FaultKind) => boolean,
@@ -86,4 +90,49 @@ export function listGroupFaults(
     faults: [{ at: '1s', action, on: member }],
   }));
   return [...usual, ...byOperator];
+}
+
+/** `gapMs` is the mean time between two requests of any clients. */
+export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: number, hasFaults: boolean, gapMs: number) {
+  const clients = setup.clients ?? Math.max(2, setup.nodes) * clientsPerMember;
+  const load = { clients, think: thinkTimeFor(gapMs * clients), mix: pilot.workload!.mix, calm: 'all' };
+  const route = setup.anyNode ? 'any' : 'own';
+  return restrictSerialOperations({ ...load, route, ...(setup.amount && { amount: setup.amount }) }, setup, hasFaults);
+}
+
+export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: number): DerivedScenario[] {
+  const { pilot, setup, profile } = inputs;
+  const loadFor = (ms: number) => ({
+    ...chooseLoad(inputs, 2, true, ms / FAULT_LOAD_OPERATIONS),
+    duration: toDuration(ms),
+  });
+  const groups = Object.entries(nameMembersByGroup(pilot.members!.members));
+  const placeOf = (member: string) => {
+    const [group, peers = pilot.nodes.map(({ id }) => id)] = groups.find(([, all]) => all.includes(member)) ?? [];
+    return { group, peers };
+  };
+  const { failoverGroups = [] } = profile.operator ?? {};
+  const hasSpare = (profile.operator?.shardSize ?? setup.nodes) > 1;
+  const [shard] = Object.keys(pilot.definition.spec.members!.shards ?? {});
+  const leaders = 'lead' in profile.events && setup.nodes > 1 ? [shard ? `leader of ${shard}` : 'leader'] : [];
+  const first = pilot.nodes[0].id;
+  const suits = (kind: FaultKind, member: string): boolean => {
+    if (kind === 'replace' || kind === 'wipe') return member === first && hasSpare;
+    if (kind === 'failover') return failoverGroups.includes(placeOf(member).group ?? '');
+    if (kind === 'action') return member === first;
+    return !leaders.includes(member) || ['pause', 'partition', 'crash'].includes(kind);
+  };
+  return [first, ...leaders, ...groups.flatMap(([, members]) => members.slice(0, 1))].flatMap((member) => {
+    const allows = (kind: FaultKind) => suits(kind, member) && isToleratedAt(inputs, kind, member);
+    return listGroupFaults(member, placeOf(member), allows, profile.operator?.actions ?? [], lagMs).map(
+      ({ kind, title, faults, durationMs, detectionMs = 0 }) =>
+        createSuiteScenario(
+          inputs,
+          `${kind} ${member}`,
+          title,
+          { workload: loadFor(durationMs), faults },
+          detectionMs + leaseMs,
+        ),
+    );
+  });
 }

@@ -3,29 +3,28 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import type { FaultEntry } from '../../explore/generate/ingredient.js';
-import { type LoneRequest, limitHoldAt, planHolds, SCHEDULING_MARGIN_MS } from '../model/conflicts.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { RaceScript } from '../observe/operation-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
+import { type LoneRequest, planHolds } from '../plan/holds.js';
 import type { BreakableTrace } from '../plan/step-breaks.js';
+import { serviceWaitsOf } from '../waits.js';
 
-/** Writes a scenario for each hold of a race. See conflicts.ts. */
+/** Writes a scenario for each hold of a race. See plan/holds.ts. */
 
 export interface HeldRace {
   name: string;
   title: string;
   steps: object[];
   faults: FaultEntry[];
+  since: number;
 }
-
-/** How long a trace outlasts the last step that its operation is known to have. */
-const TRACE_MARGIN_MS = 1000;
 
 /** The races take turns under the limit. Like steps, the middle turns of loops count only under a limit that the user has set. */
 export async function holdEachRace(
   races: readonly RaceScript[],
-  { found, trace }: TracedSteps,
+  { found, idle, trace }: TracedSteps,
   maxSteps: number | undefined,
 ): Promise<{ chosen: HeldRace[]; omissions: string[] }> {
   const accessing = groupByKey(
@@ -39,8 +38,19 @@ export async function holdEachRace(
   async function traceAlone({ name, title, subjects, firstRound }: RaceScript, i: number) {
     const lagMs = accessing.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
     const { preparing, together } = firstRound;
-    const steps = [...preparing, together[i], { wait: toDuration(2 * lagMs + TRACE_MARGIN_MS) }];
-    const traced = await trace({ name, title, subjects: [subjects[i]], steps, preparingSteps: preparing.length });
+    const steps = [
+      ...preparing,
+      together[i],
+      { wait: toDuration(2 * lagMs + serviceWaitsOf(idle.isRealTime).afterLastStep / 1e6) },
+    ];
+    const traced = await trace({
+      name,
+      title,
+      subjects: [subjects[i]],
+      steps,
+      preparingSteps: preparing.length,
+      since: 2,
+    });
     return typeof traced === 'string' ? [] : traced.requests.map(({ latencyMs }) => ({ ...traced, latencyMs }));
   }
 
@@ -78,6 +88,7 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
       race.steps.at(-1)!,
     ],
     faults: [fault],
+    since: Math.max(2, race.since),
   };
 }
 
@@ -94,19 +105,18 @@ interface HoldPoint {
 
 export function findHoldPoints(held: LoneRequest & { trace: BreakableTrace }, other: LoneRequest): HoldPoint[] {
   const { isRealTime } = held.trace;
-  const { steps, limitMs, fault: kind } = planHolds(held, other, isRealTime);
-  return steps
-    .filter(({ exchange }) => !isRealTime || exchange.message)
-    .map((step) => {
-      const { holdMs, endsEarly } = limitHoldAt(step, limitMs, other, isRealTime);
-      const limit = toDuration(holdMs);
+  const waits = serviceWaitsOf(isRealTime);
+  return planHolds(held, other, waits)
+    .filter(({ step, isOnSharedConnection }) => !isOnSharedConnection && (!isRealTime || step.exchange.message))
+    .map(({ step, kind, limitMs, endsEarly }) => {
+      const limit = toDuration(limitMs);
       const { from, to, message, start } = step.exchange;
       const since = formatScenarioDuration(start - held.trace.start);
       const fault =
         message === undefined
           ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
           : { when: step.aim(), [kind]: limit };
-      const after = toDuration(Math.ceil(step.lagMs) + (isRealTime ? SCHEDULING_MARGIN_MS : 1));
-      return { step, after, limit, endsEarly: endsEarly && kind === 'delay', fault };
+      const after = toDuration(Math.ceil(step.lagMs) + Math.max(1, waits.scheduling / 1e6));
+      return { step, after, limit, endsEarly, fault };
     });
 }

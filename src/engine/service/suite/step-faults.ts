@@ -1,67 +1,29 @@
-import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
-import { CAPTURE_LIMITS } from '../../../runtime/network/capture/traffic-capture.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
 import { truncateText } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
-import { LEASE_MS } from '../../explore/generate/generate.js';
 import { hasFinalRead } from '../../explore/generate/load.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
-import type { ScriptInputs } from '../observe/operation-scripts.js';
-import { type TracedSteps, type TraceProblem, traceSteps } from '../observe/trace-steps.js';
+import { createGroupLookup } from '../model/wire-steps.js';
+import type { ServiceModel } from '../observe/service-model.js';
+import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
 import type { StepBreak } from '../plan/step-breaks.js';
-import { chooseComparisonUse } from './comparison.js';
 import {
   createSuiteScenario,
-  type DerivedSuite,
+  type DerivedScenario,
   isToleratedAt,
   MAX_DERIVED_TITLE,
-  type ScriptTracer,
   type SuiteInputs,
 } from './suite.js';
 
 /** Writes a scenario for each fault at each step of the operations. */
 
-/** Bounds the cost of waiting for a lease, if idle members poll often. */
-const MAX_IDLE_EXCHANGES = 5000;
 const FORMER_MAX_STEPS = 40;
 
-export async function breakEveryStep(
-  inputs: SuiteInputs,
-  scriptInputs: ScriptInputs,
-  trace: ScriptTracer,
-): Promise<DerivedSuite & { traced?: TracedSteps; lagMs?: number; leaseMs?: number }> {
-  const groups = Object.entries(nameMembersByGroup(inputs.pilot.members!.members));
-  const groupOf = (member: string) => groups.find(([, members]) => members.includes(member))?.[0];
-  const isServing = (machine: string) => inputs.pilot.nodes.some(({ id }) => id === machine);
-  const record = (title: string, steps: object[]) =>
-    trace(createSuiteScenario(inputs, title, title, { steps }).scenario);
-  const traced = await traceSteps(scriptInputs, record, groupOf);
-  if (typeof traced === 'string')
-    return {
-      scenarios: [],
-      omissions: [`The steps of all operations: a run without requests ${TRACE_PROBLEMS[traced].what}.`],
-      whyUnknown: TRACE_PROBLEMS[traced].why,
-    };
-  const { found, idle, incomplete, preparations } = traced;
-  // Trials see in the state itself whether an update has done anything.
-  if (chooseComparisonUse(inputs.pilot, inputs.hasAddedCheckers) === 'alone') preparations.ineffective.clear();
-  const waitedMs = parseDuration(scriptInputs.waits.last)! / 1e6;
-  const leaseWaitMs = limitLeaseWait(traced, waitedMs);
-  const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;
-  // More patience costs time only while a job is missing, so every scenario with a fault gets it.
-  const leaseMs = worker === undefined ? 0 : LEASE_MS - waitedMs;
-  const omissions = [
-    `Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience).`,
-    ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs)]),
-    ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
-    ...[...preparations.ineffective].map(
-      ([name, why]) => `The work of "${name}", which never did anything: ${why}. It may need "given" or "from".`,
-    ),
-  ];
-  const whyUnknown = explainUnknownSteps(traced);
+/** Returns the steps with only the breaks that the system tolerates and the host can aim, and sentences on the others. */
+export function selectBreaks(inputs: SuiteInputs, { found, idle }: ServiceModel) {
+  const omissions: string[] = [];
   // A search in real time loses no replies, but a step can.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
   const withLostReplies = idle.isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
@@ -82,7 +44,17 @@ export async function breakEveryStep(
     return false;
   };
   const allowed = found.map((step) => ({ ...step, breaks: canAim(step) ? step.breaks.filter(isAllowed) : [] }));
-  const furtherMs = leaseWaitMs - parseDuration(traced.waits.last)! / 1e6;
+  return { allowed, omissions: [...new Set(omissions)] };
+}
+
+export function breakEveryStep(
+  inputs: SuiteInputs,
+  model: ServiceModel,
+): { scenarios: DerivedScenario[]; steps: number; omissions: string[] } {
+  const { found, idle, leaseMs, leaseWaitMs } = model;
+  const groupOf = createGroupLookup(inputs.pilot);
+  const { allowed, omissions } = selectBreaks(inputs, model);
+  const furtherMs = leaseWaitMs - parseDuration(model.waits.last)! / 1e6;
   const { total, chosen, omissions: leftOut } = chooseSteps(allowed, inputs.maxSteps);
   // The paths of an operation used to share the steps that have one name.
   const byName = groupByKey(found, ({ name }) => name);
@@ -99,30 +71,11 @@ export async function breakEveryStep(
         const steps = [...paced, ...lease, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
         const distinct = makeDistinct(`${operation}: ${title}`);
         const created = createSuiteScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] }, leaseMs);
-        return {
-          ...created,
-          step: id,
-          mayBeNew: mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)?.[0].id !== id,
-        };
+        const isLater = mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)?.[0].id !== id;
+        return { ...created, step: id, since: isLater ? 2 : 1 };
       }),
   );
-  // Periodic messages may carry an operation and still look idle.
-  const periodic = idle.exchanges.find(
-    ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
-  );
-  const lagMs = [...groupByKey(found, ({ id }) => id).values()].reduce(
-    (most, [step]) => Math.max(most, step.lagMs),
-    periodic ? (periodic.start - idle.start) / 1e6 : 0,
-  );
-  return {
-    scenarios,
-    lagMs,
-    leaseMs,
-    steps: total,
-    omissions: [...new Set([...omissions, ...leftOut])],
-    whyUnknown,
-    traced,
-  };
+  return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };
 }
 
 /** A repeated request shows work that is done twice, but hides work that is lost. So a crash is also tried without it. */
@@ -134,30 +87,6 @@ function withoutRepeats(step: TracedSteps['found'][number]): TracedSteps['found'
     .map((one) => ({ ...one, title: `${one.title}, with no second request` }));
   return [{ ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, breaks, mayBeNew: true }];
 }
-
-function describeLongLeases(worker: string, waitMs: number): string {
-  return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them.`;
-}
-
-function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {
-  const [[name, why] = []] = preparations.ineffective;
-  const { unservedRead: read } = preparations;
-  if (name === undefined && read !== undefined)
-    return `"${read.name}" never succeeded, alone or after the updates: ${read.why}. Check its path or subject, list the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}.`;
-  if (name === undefined) return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
-  return `"${name}" never did anything, alone or after the other updates: ${why}. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}. If it is not meant to change anything, set "readOnly: true".`;
-}
-
-const TRACE_PROBLEMS: Record<TraceProblem, { what: string; why: string }> = {
-  unfinished: {
-    what: 'did not complete',
-    why: 'some steps got no faults, because the run that looks for them was too long. Lower limits.patience, or make idle members poll less often.',
-  },
-  'too-much-traffic': {
-    what: 'had more traffic than can be captured',
-    why: `some steps got no faults, because the run that looks for them exceeded the capture limit of ${pluralize(CAPTURE_LIMITS.exchanges, 'exchange')} or ${CAPTURE_LIMITS.jsonBytes / 2 ** 20} MiB of their text. Make the members send less, also while they start, or lower limits.patience.`,
-  },
-};
 
 /** Steps on different paths of an operation may have the same title, and so may two titles that are cut. */
 function createTitleNumbering(): (title: string) => string {
@@ -175,10 +104,3 @@ const UNTOLERATED = {
   crash: 'A crash at each step: that needs "tolerates: {crashes: true}".',
   'lose-reply': 'A lost reply at each step: that needs "tolerates: {loss: true}".',
 };
-
-/** Returns how long a script waits for a job whose worker has lost it, in case it then runs twice. */
-function limitLeaseWait({ idle }: TracedSteps, waitedMs: number): number {
-  if (idle.isRealTime) return waitedMs;
-  const affordableMs = (MAX_IDLE_EXCHANGES * (idle.end - idle.start)) / 1e6 / idle.exchanges.length;
-  return Math.max(waitedMs, Math.min(LEASE_MS, affordableMs));
-}

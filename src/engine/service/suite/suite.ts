@@ -7,20 +7,20 @@ import type { SystemProfile } from '../../explore/generate/profile.js';
 import { deriveScenario } from '../../explore/generate/setups.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { TracedRun } from '../observe/trace-steps.js';
+import type { TracedRun } from '../model/traced-run.js';
 import type { ComparisonUse } from './comparison.js';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {
-  /** The smallest come first, so that the first failure is easy to read. */
+  /** In the order in which they are named. For rules, the smallest come first, so that the first failure is easy to read. */
   scenarios: DerivedScenario[];
+  /** The comparisons whose operations were not observed, because the user did not ask for them. */
+  unobserved?: { name: string; title: string; subject: string }[];
   /** The number of steps that the operations cause. Absent if no traffic is captured. */
   steps?: number;
   /** Sentences on what the suite leaves out. */
   omissions: string[];
-  /** True if the steps of some operation are unknown, or cannot race, so that the suite cannot pass. */
-  hasUnknownSteps?: boolean | undefined;
-  /** Why they are, and the remedy. */
+  /** Set if the steps of some operation are unknown, or cannot race, so that the suite cannot pass. It includes the remedy. */
   whyUnknown?: string | undefined;
   comparison?: ComparisonUse;
   /** Whether runs have shown the members' traffic. */
@@ -37,8 +37,10 @@ export interface DerivedScenario {
   scenario: Scenario;
   /** The ID of the step that it breaks. */
   step?: string;
-  /** Whether a version that tried fewer steps and pairs may have lacked it. */
-  mayBeNew?: boolean;
+  /** The first version of the suite that certainly had it, by default 1. An older baseline cannot know it. */
+  since?: number;
+  /** Scenarios run in the order of this number, by default 0. */
+  priority?: number;
 }
 
 export interface SuiteInputs {
@@ -47,6 +49,10 @@ export interface SuiteInputs {
   profile: SystemProfile;
   /** Whether the caller adds checkers to those of the system file. */
   hasAddedCheckers?: boolean;
+  /** Whether the user has asked for the scenario with this title. */
+  isWanted?: ((title: string) => boolean) | undefined;
+  /** Whether the traces share their members. */
+  sharesMembers?: boolean;
   /** The limits that the user has set. */
   maxSteps?: number | undefined;
   maxPairs?: number | undefined;

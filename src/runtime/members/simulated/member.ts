@@ -204,8 +204,9 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     readLogs() {
       const log = createStampedLog();
       for (let life = 1; life <= incarnation; life++) {
-        const output = simulator().output.find((one) => one.node === name && one.incarnation === life);
-        if (output !== undefined) log.append(`${output.text.trimEnd()}\n`, undefined);
+        const ended = simulator().output.find((one) => one.node === name && one.incarnation === life);
+        const text = ended?.text ?? (life === incarnation && isRunning ? machine().latestCode?.outputText?.() : '');
+        if (text) log.append(`${text.trimEnd()}\n`, undefined);
         if (killTimes.has(life)) log.append(`${KILL_MARKER}\n`, killTimes.get(life));
       }
       const files = readSimulatedLogFiles(machine().disk).map(({ path, text }) => ({

@@ -7,6 +7,8 @@ import { createPacketStore } from './packet-store.js';
 
 export interface TrafficCapture {
   tap: NetworkTap;
+  /** Returns the traffic so far. Later packets may still change its exchanges. */
+  peek(): CapturedTraffic;
   /** Call once, when the run is over. */
   decode(): CapturedTraffic;
 }
@@ -45,6 +47,11 @@ export function createTrafficCapture(limits = CAPTURE_LIMITS): TrafficCapture {
     tap(packet) {
       store.add(packet);
       if (store.size() > limits.storedBytes) decodeStored();
+    },
+    peek() {
+      decodeStored();
+      keepLatest(limits.exchanges);
+      return { exchanges, omitted };
     },
     decode() {
       decodeStored();

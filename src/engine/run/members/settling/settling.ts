@@ -20,6 +20,8 @@ export interface Settling {
   hasNewMessage(): boolean;
   /** Returns the receipts of the deliveries that have gone unacknowledged for `ns`, once their consumers are back. */
   listAbandoned(ns: number): string[];
+  /** Shared members serve scenarios with limits of their own. */
+  setPatience(ns: number): void;
   /** Returns what has outlasted the wait. */
   findUnfinished(): PendingWorkReport | undefined;
 }
@@ -45,7 +47,8 @@ const FAIR_ATTEMPTS = 2;
 const MAX_ATTEMPTS = 100;
 
 export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Settling {
-  const { now, after, isRestarting, quiet, patience } = ports;
+  const { now, after, isRestarting, quiet } = ports;
+  let { patience } = ports;
   let begunAt = 0;
   let waitedUntil: number | undefined;
 
@@ -109,6 +112,7 @@ export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Sett
       (isRestarting() ? [] : tracker.list()).flatMap(({ receipt, changedAt, attempts = 0 }) =>
         receipt !== undefined && now() - changedAt >= ns && attempts < FAIR_ATTEMPTS ? receipt : [],
       ),
+    setPatience: (ns) => void (patience = ns),
     findUnfinished,
   };
 }

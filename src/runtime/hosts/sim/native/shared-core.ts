@@ -10,6 +10,7 @@ import { readFileSync } from 'node:fs';
 const PROCESSOR_FIELD = 36;
 
 let sharedCore: number | undefined;
+let boundThread: ReturnType<typeof readThread>;
 
 /** Returns the core to which this thread is bound, if it is. */
 export function findSharedCore(): number | undefined {
@@ -24,10 +25,22 @@ export function bindToCurrentCore(): () => void {
   const thread = sharedCore === undefined ? readThread() : undefined;
   if (thread === undefined || !setAffinity(thread.id, thread.core)) return () => {};
   sharedCore = Number(thread.core);
+  boundThread = thread;
   return () => {
-    sharedCore = undefined;
+    sharedCore = boundThread = undefined;
     setAffinity(thread.id, thread.allowed);
   };
+}
+
+/** Lifts the binding during `action`. A child would inherit it, and it hides the other cores from `availableParallelism`. */
+export function withAllCores<Result>(action: () => Result): Result {
+  const thread = boundThread;
+  if (thread !== undefined) setAffinity(thread.id, thread.allowed);
+  try {
+    return action();
+  } finally {
+    if (thread !== undefined) setAffinity(thread.id, thread.core);
+  }
 }
 
 /** Binds the main thread of a process that has no native link to do that. Returns the core, if there is a shared one. */

@@ -1,7 +1,8 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { createRealTimeAim } from './real-time-aim.js';
-import type { StepBreak } from './step-breaks.js';
+import type { CausedExchange } from '../model/caused-exchanges.js';
+import { aimWithTrigger } from './aim.js';
+import { aimBreakInRealTime, type StepBreak } from './step-breaks.js';
 
 let time = 0;
 function send(from: string, connection: number, message: string, to = 'db1'): TrafficExchange {
@@ -33,11 +34,11 @@ const [wait, request, push, , increment, , commit] = exchanges.map((exchange) =>
   time: exchange.start,
   wasWoken: false,
 }));
-const { aimAtStep, aimBreak } = createRealTimeAim(
-  { exchanges, start: 0, end: time },
-  { exchanges: idle, start: 0, end: time },
-  (member) => member.slice(0, -1),
-);
+const trafficOf = (all: TrafficExchange[]) => ({ exchanges: all, start: 0, end: time });
+const aimAtStep = (step: CausedExchange) =>
+  aimWithTrigger(step, trafficOf(exchanges), trafficOf(idle), (member) => member.slice(0, -1));
+const aimBreak = (step: CausedExchange, how: StepBreak) =>
+  aimBreakInRealTime({ ...step, aim: () => aimAtStep(step) }, how);
 const SECOND_INCREMENT = { message: 'INCR total', from: 'worker', to: 'db', nth: 2 };
 
 test('counts a request among those of its whole group', () => {

@@ -1,9 +1,7 @@
-import { ADAPTER_NAME } from '../../../history/event.js';
-import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../scenario/scenario.js';
-import { type LoneRequest, limitHoldAt, planHolds } from '../model/conflicts.js';
 import {
+  createGroupLookup,
   estimateLagMs,
   findWireSteps,
   formatStepLabel,
@@ -11,11 +9,14 @@ import {
   type WireStep,
   type WireTrace,
 } from '../model/wire-steps.js';
-import { type AimContext, type AimedFault, createStepMatcher } from './aim.js';
-import { chooseSteps } from './choose-steps.js';
-import type { StepBreak } from './step-breaks.js';
+import { aimWithMatcher, type GroupLookup } from '../plan/aim.js';
+import { chooseSteps } from '../plan/choose-steps.js';
+import { type LoneRequest, planHolds } from '../plan/holds.js';
+import type { StepBreak } from '../plan/step-breaks.js';
+import { serviceWaitsOf } from '../waits.js';
+import type { AimedFault } from './trial-faults.js';
 
-/** Derives the tests of some requests from the traffic of their serial runs, so that a scenario outlasts a change of the code. */
+/** Turns holds and breaks into named trials. Their steps come from the serial runs, so that a scenario outlasts a change of the code. */
 
 /** One way to run a test. */
 export interface TrialPlan {
@@ -35,15 +36,15 @@ export interface PlannedTest {
   plans: TrialPlan[];
 }
 
-export type StudiedRequest = LoneRequest &
-  AimContext &
-  Pick<WireTrace, 'isRealTime'> & {
-    request: OperationStep;
-    /** The labels of the writes that only some of its serial runs had. */
-    irregular: string[];
-    /** How long its work may go on after its reply. */
-    backgroundMs: number;
-  };
+export interface StudiedRequest extends LoneRequest {
+  request: OperationStep;
+  idle: WireTrace;
+  groupOf: GroupLookup;
+  /** The labels of the writes that only some of its serial runs had. */
+  irregular: string[];
+  /** How long its work may go on after its reply. */
+  backgroundMs: number;
+}
 
 export interface LoneTrace extends WireTrace {
   latencyMs: number;
@@ -54,10 +55,9 @@ export function studyRequest(
   request: OperationStep,
   traces: readonly LoneTrace[],
   idle: WireTrace,
-  { members }: Scenario,
+  scenario: Scenario,
 ): StudiedRequest {
-  const groups = Object.entries(nameMembersByGroup(members!.members));
-  const groupOf = (member: string) => groups.find(([, all]) => all.includes(member))?.[0];
+  const groupOf = createGroupLookup(scenario);
   const found = traces.map((trace) => findWireSteps(trace, idle, groupOf));
   const names = found.map((steps) => new Set(steps.map(({ name }) => name)));
   const isRegular = ({ name }: WireStep) => names.every((all) => all.has(name));
@@ -68,19 +68,15 @@ export function studyRequest(
       Math.min(...found.map((steps) => estimateLagMs(steps, idle))),
       ...found.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
     ),
-    isRealTime: idle.isRealTime,
     irregular: [
       ...new Set(found.flat().flatMap((step) => (step.effect === 'lasting' && !isRegular(step) ? labelOf(step) : []))),
     ],
     steps: fewest.filter((step) => step.exchange.message && isRegular(step)),
     latencyMs: traces.at(-1)!.latencyMs,
-    idle: idle.exchanges,
-    sideOf: (machine) => (machine === ADAPTER_NAME ? machine : (groupOf(machine) ?? '')),
+    idle,
+    groupOf,
   };
 }
-
-/** A longer hold would be a pause, which lets leases and locks expire, and no longer a race. */
-const MAX_BACKGROUND_HOLD_MS = 2000;
 
 const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
@@ -100,15 +96,16 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
           [b, a],
         ];
   const holds = orders.flatMap(([held, other]) => {
-    const { steps, shared, limitMs, fault: kind } = planHolds(held, other, held.isRealTime);
-    const longestMs = Math.min(limitMs, 2 * other.latencyMs + MAX_BACKGROUND_HOLD_MS);
-    return limitSteps([...shared, ...steps], scenario, omit).map((step): PlannedTest => {
-      const { holdMs, endsEarly } = limitHoldAt(step, longestMs, other, held.isRealTime);
-      if (kind === 'delay' && endsEarly)
+    const waits = serviceWaitsOf(held.idle.isRealTime);
+    const planned = planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6);
+    const steps = planned.map(({ step }) => step);
+    return limitSteps(steps, scenario, omit).map((step): PlannedTest => {
+      const { kind, limitMs, endsEarly } = planned[steps.indexOf(step)];
+      if (endsEarly)
         omit(
           `races of ${step.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
         );
-      const fault = { kind, limit: Math.round(1e6 * holdMs), matches: createStepMatcher(step, false, held) };
+      const fault = { kind, limit: Math.round(1e6 * limitMs), matches: aimWithMatcher(step, false, held) };
       const name = `${step.operation} held at ${labelOf(step)}`;
       return { name, plans: [{ requests: [held.request, other.request], fault }] };
     });
@@ -129,7 +126,7 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
       .filter((one) => one.kind === kind && !listSparedMembers(scenario.definition, kind).includes(one.member))
       .map(({ member, moment }) => {
         const victim = member === step.exchange.from ? 'from' : 'to';
-        const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
+        const fault = { kind, victim, matches: aimWithMatcher(step, moment === 'reply', studied) } as const;
         const name = `${kind === 'crash' ? CRASH_NAMES[moment] : 'lost reply to'} ${labelOf(step)}`;
         return {
           name,

@@ -1,0 +1,121 @@
+import { rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { findProxyBypass } from '../../../checkers/core/member-output.js';
+import { allowSnapshots } from '../../engine/explore/snapshot-runs.js';
+import { createScenarioDriver, type ScenarioDriver } from '../../engine/run/drivers/scenario-driver.js';
+import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { type RecordingOptions, recordInterruptibly } from '../../engine/run/simulate.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { TracedRun } from '../../engine/service/model/traced-run.js';
+import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suite.js';
+import { maskReportText } from '../../history/output-masking.js';
+import type { NetworkTap } from '../../runtime/network/streams/tap.js';
+import { truncateText } from '../../support/format-text.js';
+
+/** The ways to run a script and see its traffic. */
+
+/** Returns the reason if the script did not finish. */
+export type TraceAttempt = (scenario: Scenario) => Promise<TracedRun | string>;
+
+type TraceOptions = Pick<ScenarioRunOptions, 'host' | 'out'> & { signal: AbortSignal };
+
+const MAX_PROBLEM_LENGTH = 700;
+/** The steps of the simulator after which a trace is cut. */
+const MAX_TRACE_STEPS = 200_000;
+
+/** Gives each script a run of its own. */
+export function traceInOwnRuns(options: TraceOptions, onInterrupted: RecordingOptions['onInterrupted']): TraceAttempt {
+  if (options.host.kind !== 'sim') return (scenario) => traceRealRun(scenario, options);
+  return async (scenario) => {
+    const recording = await recordInterruptibly(options.signal, scenario, Infinity, {
+      capturesTraffic: true,
+      skipsSettling: true,
+      cutAt: { steps: MAX_TRACE_STEPS },
+      snapshots: allowSnapshots(scenario, 'dated'),
+      onInterrupted,
+    });
+    return recording?.stepRows?.length === scenario.steps!.length ? recording : 'it ended early';
+  };
+}
+
+async function traceRealRun(scenario: Scenario, options: TraceOptions): ReturnType<TraceAttempt> {
+  const connections = new Map<string, [string, string]>();
+  const tap: NetworkTap = ({ content, from, to }) =>
+    content.kind === 'connect' && connections.set(`${from} ${to}`, [from, to]);
+  const over = new AbortController();
+  const steps = createScenarioDriver(scenario);
+  // The final reads of a faulty service would use up the patience.
+  const driver: ScenarioDriver = { ...steps, start: (context) => steps.start(context, () => over.abort()) };
+  const signal = AbortSignal.any([options.signal, over.signal]);
+  const { log, traffic, history, broken, verdict } = await runScenario(
+    scenario,
+    { ...options, signal, tap, keepsTraffic: true },
+    { driver },
+  );
+  if (!over.signal.aborted || log === undefined) return broken ?? verdict.because;
+  if (findProxyBypass(log) === undefined) rmSync(dirname(history!), { recursive: true });
+  return { log, traffic, connections: [...connections.values()] };
+}
+
+/** Runs up to `jobs` scripts at a time on real members. `explain` adds to a suite why that has failed, if it has. */
+export function createRealTimeTracer(
+  attempt: TraceAttempt,
+  jobs: number,
+  signal: AbortSignal,
+  onNotice: (text: string) => void,
+): { trace: ScriptTracer; explain(suite: DerivedSuite): DerivedSuite } {
+  const waiting: (() => void)[] = [];
+  let running = 0;
+  let limit = jobs;
+  let problem: string | undefined;
+  let hasBypass = false;
+
+  async function traceOne(scenario: Scenario): Promise<TracedRun | string | undefined> {
+    if (problem !== undefined || signal.aborted) return undefined;
+    const traced = await attempt(scenario);
+    const bypass = typeof traced === 'string' ? undefined : findProxyBypass(traced.log);
+    if (bypass === undefined) return traced;
+    // Connections are only sampled, so another try could miss the bypass.
+    problem = bypass;
+    hasBypass = true;
+    return undefined;
+  }
+
+  async function trace(scenario: Scenario, earlierProblem?: string): ReturnType<ScriptTracer> {
+    while (running >= limit) await new Promise<void>((resolve) => waiting.push(resolve));
+    const isAlone = limit === 1;
+    running++;
+    const traced = await traceOne(scenario).finally(() => running--);
+    if (typeof traced === 'string') {
+      // Members that start at once on a busy machine may run into their own timeouts, so they get another try alone.
+      limit = 1;
+      if (isAlone) problem ??= earlierProblem ?? traced;
+    }
+    for (const resume of waiting.splice(0)) resume();
+    return typeof traced === 'string' ? trace(scenario, traced) : traced;
+  }
+
+  return {
+    async trace(scenario, { isOptional } = { isOptional: false }) {
+      const traced = await (isOptional ? traceOne(scenario) : trace(scenario));
+      return typeof traced === 'string' ? undefined : traced;
+    },
+    explain(suite) {
+      if (problem === undefined) return suite;
+      if (!signal.aborted)
+        onNotice(
+          `Note: a run that looks for the steps did not finish: ${truncateText(maskReportText(problem).replace(/\s+/g, ' '), MAX_PROBLEM_LENGTH)}`,
+        );
+      const why =
+        'a run through proxies did not finish, as noted above. There, only placeholders and exported variables lead to a member (docs/real-time.md).';
+      // Rules can still check a system that runs only in namespaces.
+      if (hasBypass || suite.isTraced || suite.comparison === 'alone' || suite.comparison === 'added')
+        return { ...suite, whyUnknown: why };
+      return {
+        ...suite,
+        whyUnknown: undefined,
+        omissions: [...suite.omissions, `The traffic: ${why}`],
+      };
+    },
+  };
+}

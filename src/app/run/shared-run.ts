@@ -1,0 +1,40 @@
+import { availableParallelism } from 'node:os';
+import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
+import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
+import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js';
+
+/** Runs a scenario on members that other scenarios use too. */
+
+function canOverlap({ members }: Scenario): boolean {
+  return members?.parallel === true && listFixedLoopbackPorts(members).length === 0;
+}
+
+/** Returns how many runs of a service overlap in real time by default. They mostly wait, but each has its own servers. */
+export function countRealTimeJobs(scenario: Scenario): number {
+  return canOverlap(scenario) ? Math.min(8, 2 * availableParallelism()) : 1;
+}
+
+/** Returns undefined if the scenario needs a run of its own. That one also explains a program that cannot be simulated. */
+export async function recordOnSharedMembers(
+  scenario: Scenario,
+  sessions: SessionPool | undefined,
+  options: Pick<ScenarioRunOptions, 'host' | 'signal' | 'onProgress' | 'onNotice'>,
+): Promise<RecordedSimulation | undefined> {
+  try {
+    return canShareMembers(scenario) ? await sessions?.compare(scenario, options) : undefined;
+  } catch (error) {
+    if (error instanceof NotSimulableError) return undefined;
+    throw error;
+  }
+}
+
+/** Stops shared members if a run of its own could not start beside them. */
+export async function makeRoomFor(
+  scenario: Scenario,
+  sessions: SessionPool | undefined,
+  { host }: Pick<ScenarioRunOptions, 'host'>,
+): Promise<void> {
+  if (host.kind !== 'sim' && !canOverlap(scenario)) await sessions?.close();
+}

@@ -1,0 +1,195 @@
+import { findGivenFailure } from '../../../../checkers/analysis/operations.js';
+import { parseHistory } from '../../../history/io/read.js';
+import { revisionOf } from '../../../history/revisions.js';
+import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
+import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool.js';
+import type { RecordedSimulation } from '../../run/run.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { TracedRun } from '../model/traced-run.js';
+import type { RowRange } from './excerpt.js';
+import { copyExchanges, keepRecentExchanges } from './ledger.js';
+import { hasSavedStore } from './service-state.js';
+import { openSession, type Session, type SessionOptions } from './session.js';
+import { type SharedMembers, type SharedPart, WornError } from './shared-members.js';
+import type { TrialTask } from './task.js';
+
+/**
+ * The running members of one command in one process. A scenario gets members that are free, and new ones start only if there are
+ * none. If used members turn out to be worn, the scenario is repeated on new ones.
+ */
+
+export type SessionPool = ReturnType<typeof createSessionPool>;
+
+/** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
+export function canShareMembers(scenario: Scenario): boolean {
+  const { trials, source } = scenario;
+  const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh;
+  return (
+    isScreening && Object(source).generated === true && revisionOf(scenario).watchedTimers && hasSavedStore(scenario)
+  );
+}
+
+/** So many traces are repeated to test determinism: an idle one, and those of the first operations. */
+const REPEATED_TRACES = 3;
+
+export function createSessionPool() {
+  const free: Session[] = [];
+  const used = new WeakSet<Session>();
+  let isSharing = true;
+  /** How the first members began. */
+  let beginning: { session: Session; scenarios: Scenario[]; history: Uint8Array } | undefined;
+
+  async function close(): Promise<void> {
+    await Promise.all(free.splice(0).map((session) => session.close()));
+  }
+
+  /** Calls `use` with a session, and repeats that with new members if they were worn. Throws WornError if even new ones are. */
+  async function withSession<Result>(
+    scenario: Scenario,
+    options: SessionOptions,
+    use: (session: Session) => Promise<Result>,
+  ): Promise<Result> {
+    const session = free.pop() ?? openSession(scenario, options.host);
+    try {
+      const result = await use(session);
+      used.add(session);
+      if (session.isOpen() && isSharing) free.push(session);
+      else await session.close();
+      return result;
+    } catch (error) {
+      await session.close();
+      if (beginning?.session === session && !(error instanceof WornError)) beginning = undefined;
+      if (!(error instanceof WornError) || !used.has(session)) throw error;
+      options.onNotice?.(`Note: the members start again, because ${error.message}.`);
+      return withSession(scenario, options, use);
+    }
+  }
+
+  async function stopSharing(): Promise<void> {
+    isSharing = false;
+    beginning = undefined;
+    await close();
+  }
+
+  /** Runs a task, and stops the members if it was their last. Returns the events of its scenario. */
+  async function runPart(
+    session: Session,
+    options: SessionOptions,
+    task: (shared: SharedMembers) => TrialTask<SharedPart>,
+    checksSuspects: boolean,
+  ) {
+    let part: SharedPart | undefined;
+    const ranges = await session.perform(function* (shared, { members }) {
+      part = yield* task(shared);
+      members.reviewAdapter();
+      if (part.isLast) return undefined;
+      const rows = shared.listRows();
+      if (!used.has(session)) shared.clearSuspects();
+      if (checksSuspects) yield* shared.checkSuspects();
+      shared.endPart();
+      return rows;
+    }, options);
+    // Such a scenario also gets the events with which the run ends.
+    if (ranges === undefined || !session.isOpen()) await session.close();
+    return { ranges: session.isOpen() ? ranges! : session.listRows(), window: part?.window };
+  }
+
+  async function traceOn(session: Session, scenario: Scenario, options: SessionOptions): Promise<TracedRun | string> {
+    const { ranges, window } = await runPart(session, options, (shared) => shared.trace(scenario), false);
+    const { broken, silent } = session.stopped();
+    if (!session.hasStarted()) return broken!;
+    const log = parseHistory(session.excerpt(scenario, ranges), scenario.name);
+    if (window === undefined) return findGivenFailure(log) ?? broken ?? silent ?? 'a member has exited';
+    const { exchanges, omitted } = session.readTraffic();
+    const earlier = keepRecentExchanges(exchanges.filter(({ start }) => start < window.start));
+    const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
+    const hasRequests = scenario.steps!.some((step) => !('wait' in step));
+    return {
+      log,
+      traffic: {
+        exchanges: copyExchanges(earlier, sent, hasRequests),
+        omitted: exchanges[0]?.start > window.start ? omitted : 0,
+      },
+      connections: session.listConnections(),
+      window,
+    };
+  }
+
+  return {
+    close,
+    stopSharing,
+
+    /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
+    trace: (scenario: Scenario, options: SessionOptions) =>
+      withSession(scenario, options, async (session) => {
+        const traced = await traceOn(session, scenario, options);
+        const scenarios = [...(beginning?.scenarios ?? []), scenario];
+        if (
+          options.host.kind === 'sim' &&
+          session.isOpen() &&
+          (beginning?.session ?? session) === session &&
+          scenarios.length <= REPEATED_TRACES
+        )
+          beginning = { session, scenarios, history: readWhole(session, scenario) };
+        return traced;
+      }),
+
+    /** Throws WornError if the traces so far cannot be trusted. */
+    async checkTraces(options: SessionOptions): Promise<void> {
+      for (const session of free)
+        await session.perform(function* (shared) {
+          yield* shared.checkSuspects();
+          shared.endPart();
+        }, options);
+    },
+
+    /** Runs the trials of a scenario. Returns undefined if it needs a run of its own, which shows best why members do not start. */
+    async compare(scenario: Scenario, options: SessionOptions): Promise<RecordedSimulation | undefined> {
+      if (!isSharing) return undefined;
+      return withSession(scenario, options, async (session): Promise<RecordedSimulation | undefined> => {
+        const { ranges } = await runPart(session, options, (shared) => shared.compare(scenario), true);
+        if (!session.hasStarted()) return undefined;
+        return {
+          history: session.excerpt(scenario, ranges),
+          outcome: { ...session.stopped(), stepRows: [], output: session.takeOutput(), isExcerpt: true },
+          seconds: 0,
+          readTraffic: () => selectTraffic(session, ranges),
+        };
+      }).catch((error) => (error instanceof WornError ? stopSharing().then(() => undefined) : Promise.reject(error)));
+    },
+
+    /** Repeats the first traces on new members. Returns both histories, or undefined if there were none. */
+    async repeatBeginning(
+      options: SessionOptions,
+    ): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
+      if (beginning === undefined) return undefined;
+      const { scenarios, history } = beginning;
+      beginning = undefined;
+      // New processes also show a dependence on what an earlier run has left in the adapter's.
+      discardPooledProcesses();
+      const twin = openSession(scenarios[0], options.host);
+      try {
+        for (const scenario of scenarios) await runPart(twin, options, (shared) => shared.trace(scenario), false);
+        const histories: [Uint8Array, Uint8Array] = [history, readWhole(twin, scenarios.at(-1)!)];
+        return options.signal?.aborted ? undefined : { scenario: scenarios[0], histories };
+      } finally {
+        await twin.close();
+      }
+    },
+  };
+}
+
+function readWhole(session: Session, scenario: Scenario): Uint8Array {
+  return session.excerpt(scenario, [[0, session.countEvents()]]);
+}
+
+function selectTraffic(session: Session, ranges: readonly RowRange[]): CapturedTraffic {
+  const spans = ranges.map(([start, end]) => [session.timeOf(Math.max(0, start - 1)), session.timeOf(end)]);
+  const { exchanges, omitted } = session.readTraffic();
+  return {
+    exchanges: exchanges.filter(({ start, replied = start }) =>
+      spans.some(([from, to]) => replied >= from && start <= to),
+    ),
+    omitted: exchanges[0]?.start > spans.at(-1)![0] ? omitted : 0,
+  };
+}

@@ -1,0 +1,38 @@
+import { SERIAL_ADAPTER_ADVICE } from '../../../../checkers/compare/obligations.js';
+import { workloadStartTime } from '../../explore/shrink/timeline.js';
+import { wereSentInTurn } from '../model/conflicts.js';
+import type { RaceScript } from '../observe/operation-scripts.js';
+import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
+
+/**
+ * An adapter with a lock or a blocking call sends one request at a time, so every race passes without having happened. Trials
+ * record that themselves. A history with rules does not show it, so one run sends many requests at once, and its traffic is examined.
+ */
+
+/** With so many requests, at least two overlap even if the service is fast. */
+const BURST_SIZE = 8;
+
+export async function reviewOverlap(
+  inputs: SuiteInputs,
+  race: RaceScript,
+  trace: ScriptTracer,
+): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
+  // Declared requests are always sent concurrently.
+  if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
+  const { preparing, together } = race.firstRound;
+  const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));
+  const title = 'many requests at once';
+  const { scenario } = createSuiteScenario(inputs, title, title, { steps: [...preparing, { together: burst }] });
+  const run = await trace(scenario, { isOptional: true });
+  if (run?.traffic === undefined)
+    return {
+      omissions: ['Whether the adapter lets the requests of a race overlap: the run that tests that did not complete.'],
+    };
+  const start = workloadStartTime(run.log);
+  const sent = run.traffic.exchanges.filter((one) => one.start >= start);
+  if (!wereSentInTurn(sent, BURST_SIZE)) return { omissions: [] };
+  return {
+    omissions: [`Races: the adapter sent the requests of "${race.title}" one at a time.`],
+    whyUnknown: `the requests of "${race.title}" never overlapped. ${SERIAL_ADAPTER_ADVICE}.`,
+  };
+}
