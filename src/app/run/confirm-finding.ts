@@ -15,7 +15,7 @@ import { maskSecrets } from '../../support/redact.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
 import type { RepetitionPolicy } from './confirm-run.js';
-import { makeRoomFor } from './shared-run.js';
+import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
 
 /**
  * A trial that shares its members with others only screens, because restoring the stores spares the members' memory. So a
@@ -45,11 +45,11 @@ export async function confirmFinding(
   if (finding !== undefined && confirmedFindings.includes(identifyFinding(finding))) return undefined;
   // A failed assertion would be held against every later scenario of these members.
   if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
-  let isAnnounced = false;
+  let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
-    if (finding !== undefined && !isAnnounced)
-      options.onNotice?.(`Unconfirmed: ${findingIdOf('compare', finding)}: ${finding.summary}`);
-    isAnnounced = true;
+    const test = isFirstRerun ? finding?.details.test : undefined;
+    isFirstRerun = false;
+    if (test !== undefined) options.onNotice?.(`Unconfirmed: ${findingIdOf('compare', finding!)}: ${finding!.summary}`);
     const folder = join(options.out, basename(dirname(resolve(screened.scenario.file))), 'findings');
     const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
     createOutputDirectory(folder);
@@ -57,7 +57,10 @@ export async function confirmFinding(
     await makeRoomFor(saved, sessions, options);
     const onProgress = (text: string) => options.onProgress?.(`confirming a finding in a run of its own: ${text}`);
     onProgress('starting');
-    return runScenario(saved, { ...options, onProgress });
+    const hasLongWaits = options.host.kind !== 'sim' && test?.list === 'breaks';
+    return hasLongWaits && sessions && screened.isExcerpt && canOverlap(saved)
+      ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
+      : runScenario(saved, { ...options, onProgress });
   };
   const confirmed = await confirmByReruns(screened, rerun, options.signal);
   if (confirmed?.broken !== undefined && confirmed.verdict.verdict !== 'fail')

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
-import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run.js';
+import type { RunResult } from '../../engine/run/result.js';
+import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
@@ -7,7 +8,7 @@ import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js'
 
 /** Runs a scenario on members that other scenarios use too. */
 
-function canOverlap({ members }: Scenario): boolean {
+export function canOverlap({ members }: Scenario): boolean {
   return members?.parallel === true && listFixedLoopbackPorts(members).length === 0;
 }
 
@@ -37,4 +38,24 @@ export async function makeRoomFor(
   { host }: Pick<ScenarioRunOptions, 'host'>,
 ): Promise<void> {
   if (host.kind !== 'sim' && !canOverlap(scenario)) await sessions?.close();
+}
+
+/**
+ * Confirms the finding of a fault in real time, where both the trial and its serial runs must be watched for a long time. The shared
+ * members are idle meanwhile, so they watch the serial runs, which `watched` has first. Only if those change late, the run must do
+ * both in turn.
+ */
+export async function confirmBesideWatch(
+  scenario: Scenario,
+  watched: Scenario,
+  sessions: SessionPool,
+  options: ScenarioRunOptions,
+): Promise<RunResult> {
+  const unneeded = new AbortController();
+  const signal = AbortSignal.any([unneeded.signal, ...(options.signal ? [options.signal] : [])]);
+  const watching = sessions.watchSerialRuns(watched, { host: options.host, signal });
+  const running = runScenario({ ...scenario, trials: { ...scenario.trials!, isWatchedElsewhere: true } }, options);
+  const stopUnlessFailed = (result: RunResult) => result.verdict.verdict === 'fail' || unneeded.abort();
+  const [result, isSteady] = await Promise.all([running, watching, running.then(stopUnlessFailed)]);
+  return isSteady || result.verdict.verdict !== 'fail' ? { ...result, scenario } : runScenario(scenario, options);
 }

@@ -91,6 +91,8 @@ export interface ScenarioTrials {
   fresh?: boolean;
   /** For a run that gets its requests later. No file has this key. */
   clients?: string[];
+  /** Set if other members watch the serial runs for late changes meanwhile. No file has this key either. */
+  isWatchedElsewhere?: boolean;
   maxSteps?: number;
 }
 

@@ -98,7 +98,7 @@ export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: Ser
 
   /** A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`. */
   function* watchSerialRuns({ trial, looks, plan: { requests }, longWait, changedAfter }: Inquiry): TrialTask {
-    const leastWait = requests.length > 1 ? options.wait + pace.raceLead : longWait;
+    const leastWait = requests.length > 1 || options.isWatchedElsewhere ? options.wait + pace.raceLead : longWait;
     for (const order of listAllowedOrders(trial.requests)) {
       const own = order.map((request) => requests[trial.requests.indexOf(request)]);
       if (isFailing(looks)) yield* log.runPatiently(own, Math.max(leastWait, changedAfter));

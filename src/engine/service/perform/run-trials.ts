@@ -5,7 +5,7 @@ import type { TrialsEvent } from '../../../history/trials.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { chooseTrialPace } from '../waits.js';
 import { createTrialLedger, type TrialLedger } from './ledger.js';
-import { UnsteadyError } from './series-log.js';
+import { createSeriesLog, UnsteadyError } from './series-log.js';
 import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
 import { runTask, type TrialTask } from './task.js';
 import { createTrialRunner, type TrialMode } from './trial-runner.js';
@@ -62,6 +62,8 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
       mode = { ...mode, wait: Math.min(wait, Math.round(background) + pace.shortest) };
   }
 
+  const common = { pace, ledger, onTest, onMeasured, isWatchedElsewhere: scenario.trials!.isWatchedElsewhere };
+
   /** Returns why the trials have ended early. */
   function* tryAttempts(): TrialTask<string | undefined> {
     let mayWaitHelp = slowWait > wait;
@@ -78,7 +80,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
           yield* prepareAnew!();
           runner.state.forget();
         }
-        const hasEffect = yield* runSeries(run, runner, { ...mode, series: i + 1, pace, ledger, onTest, onMeasured });
+        const hasEffect = yield* runSeries(run, runner, { ...mode, ...common, series: i + 1 });
         // The final read may show data that is in none of the stores.
         if (hasEffect || run.system.finalRead === undefined) break;
         mayWaitHelp = false;
@@ -109,12 +111,27 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
     return ending;
   }
 
+  /** Watches the serial runs of the first broken request as a confirmation would. Returns whether their state stays as it is. */
+  function* watchSerialRuns(): TrialTask<boolean> {
+    const log = createSeriesLog(run, runner, { ...mode, ...common, series: 1 });
+    const orders = [[], scenario.trials!.breaks.slice(0, 1)];
+    const longWait = Math.max(wait, Math.min(pace.patience, pace.long));
+    try {
+      for (const count of [1, 2]) for (const order of orders) yield* log.ensure(order, count);
+      for (const order of orders) if (yield* log.runOnce(order, longWait)) return false;
+      return true;
+    } catch (error) {
+      if ([TrialError, UnsteadyError, RestoreError].some((kind) => error instanceof kind)) return false;
+      throw error;
+    }
+  }
+
   function describeStage(): string {
     if (pace.isRealTime && !pace.isHurried) return 'in trials that wait for all of the patience';
     return mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs';
   }
 
-  return { perform, describeStage };
+  return { perform, watchSerialRuns, describeStage };
 }
 
 function describeUnsteadiness({ paths, requests }: Unsteadiness): string {

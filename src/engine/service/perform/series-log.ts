@@ -21,6 +21,7 @@ export interface SeriesOptions extends TrialMode {
   series: number;
   pace: TrialPace;
   ledger: TrialLedger;
+  isWatchedElsewhere?: boolean | undefined;
   /** Receives for how many ns the requests were seen to cause work after their replies. */
   onMeasured(background: number): void;
   onTest(name: string): void;

@@ -155,7 +155,19 @@ export function createSessionPool() {
           seconds: 0,
           readTraffic: () => selectTraffic(session, ranges),
         };
-      }).catch((error) => (error instanceof WornError ? stopSharing().then(() => undefined) : Promise.reject(error)));
+      }).catch((error) => stopSharing().then(() => ignoreWorn(error)));
+    },
+
+    /** Returns whether the state after the serial runs of a broken request certainly stays as it is for a long time. */
+    async watchSerialRuns(scenario: Scenario, options: SessionOptions): Promise<boolean> {
+      const watch = (session: Session) =>
+        session.perform(function* (shared) {
+          const trials = yield* shared.prepareTrials(scenario);
+          const isSteady = trials !== undefined && (yield* trials.watchSerialRuns());
+          shared.endPart();
+          return isSteady;
+        }, options);
+      return (await withSession(scenario, options, watch).catch(ignoreWorn)) === true;
     },
 
     /** Repeats the first traces on new members. Returns both histories, or undefined if there were none. */
@@ -177,6 +189,11 @@ export function createSessionPool() {
       }
     },
   };
+}
+
+function ignoreWorn(error: unknown): undefined {
+  if (error instanceof WornError) return undefined;
+  throw error;
 }
 
 function readWhole(session: Session, scenario: Scenario): Uint8Array {

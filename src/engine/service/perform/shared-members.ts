@@ -130,9 +130,9 @@ export function shareMembers(ports: TrialPorts) {
     return { window };
   }
 
-  /** Runs the trials of a scenario. */
-  function* compare(scenario: Scenario): TrialTask<SharedPart> {
-    const { steps = [], trials, limits } = scenario;
+  /** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
+  function* prepareTrials(scenario: Scenario): TrialTask<ReturnType<typeof createTrials> | undefined> {
+    const { steps = [], limits } = scenario;
     const key = canonicalJson(Object(scenario.source).steps ?? []);
     const isUsed = given !== undefined;
     function* prepare(mustRenew = false): TrialTask<boolean> {
@@ -148,11 +148,15 @@ export function shareMembers(ports: TrialPorts) {
 
     members.settling.setPatience(limits.patience ?? limits.settle);
     if (prepared?.key === key && !isAged()) prepared.forgetLaterResults();
-    else if (!(yield* prepare())) return { isLast: true };
-    const own = createTrials(
-      { ...ports, run: { ...run, scenario }, prepareAnew: isUsed ? prepareAnew : undefined },
-      ledger,
-    );
+    else if (!(yield* prepare())) return undefined;
+    return createTrials({ ...ports, run: { ...run, scenario }, prepareAnew: isUsed ? prepareAnew : undefined }, ledger);
+  }
+
+  /** Runs the trials of a scenario. */
+  function* compare(scenario: Scenario): TrialTask<SharedPart> {
+    const { steps = [], trials } = scenario;
+    const own = yield* prepareTrials(scenario);
+    if (own === undefined) return { isLast: true };
     describeStage = own.describeStage;
     const { problem, neededFreshMembers } = yield* own.perform();
     const updates = [...trials!.races.flat(), ...trials!.breaks];
@@ -191,6 +195,7 @@ export function shareMembers(ports: TrialPorts) {
     endPart,
     trace,
     compare,
+    prepareTrials,
     checkSuspects,
     /** Forgets the suspects of the members' first scenario, which cannot be the victim of an earlier one. */
     clearSuspects: () => suspects.clear(),
