@@ -16,8 +16,10 @@ const RUNS = [
   'src/runtime/program',
   'src/engine/scenario',
   'src/engine/run',
+  'src/engine/service',
 ];
-const APP = [...RUNS, 'src/history/import', 'src/report', 'src/engine/explore', 'src/app'];
+const SEARCH = [...RUNS, 'src/engine/explore', 'src/engine/service/observe'];
+const APP = [...SEARCH, 'src/history/import', 'src/report', 'src/engine/service/suite', 'src/app'];
 const PRODUCT = [...APP, 'src/verify', 'src/engine/selftest'];
 
 /**
@@ -50,7 +52,11 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/runtime/outside': [...HOSTS, 'src/runtime/faults', 'src/runtime/members'],
   'src/runtime/program': [...HOSTS, 'src/runtime/members'],
   'src/engine/run': [...RUNS, 'src/history/import'],
-  'src/engine/explore': RUNS,
+  // A run performs the trials of its scenario, and shared members are a run, so these two import each other.
+  'src/engine/service': RUNS,
+  'src/engine/service/observe': SEARCH,
+  'src/engine/service/suite': SEARCH,
+  'src/engine/explore': SEARCH,
   'src/engine/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
