@@ -53,9 +53,8 @@ export const compare: Checker = {
       if (settings[key]?.length) findings.qualify(`the system file has the waiver ${formatWaiver(key, settings[key])}`);
     const done = findings.done({
       trials: tests.filter((one) => one.problem === undefined).length,
-      serialRuns:
-        [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length -
-        (results.borrowedRuns ?? 0),
+      serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
+      ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
     const omissions = [...results.omissions, ...listHiddenUpdates(results)];

@@ -39,6 +39,7 @@ export function splitIdentifier(name: string): string {
 
 /** Labels for the counters whose JSON keys do not explain themselves. A label that is a noun is in the plural. */
 const COUNTER_LABELS = new Map([
+  ['borrowedRuns', 'of those shared with an earlier scenario'],
   ['claims', 'reported clocks'],
   ['crossed', 'in flight across a cut'],
   ['crossing', 'nonempty channels'],

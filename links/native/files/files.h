@@ -58,10 +58,10 @@ bool resolve_parent(char path[PATH_MAX]);
 const char *path_within(const char *path, const char *folder);
 // Formats a resolved path for a frame. Returns false if it is outside the data folder.
 bool format_stored_name(const char *path, char name[MAX_NAME]);
-
-// scratch.c
 // Reports a path outside the data folder before the program uses it, if the settings ask for that. `use` is "open" or "stat".
 void report_lookup(const Thread *thread, long folder, long address, const char *use);
+
+// scratch.c
 // Notes that the program writes to a resolved path outside its data folder.
 void report_scratch_file(const char *path);
 // Refuses a program that looks for a file which it would still have on a real machine.

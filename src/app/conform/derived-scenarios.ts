@@ -74,11 +74,11 @@ export async function saveDerivedSuite(
   /** Rules need a run for each trace, because their faults are aimed by its counts and times. */
   async function deriveOnFewestStarts(): Promise<DerivedSuite> {
     if (isComparedOnly && hasSavedStore(pilot)) {
-      const options = { host, signal, onNotice };
       try {
-        const suite = await derive((scenario) => sessions.trace(scenario, options), { ...inputs, sharesMembers: true });
-        await sessions.checkTraces(options);
-        return suite;
+        return await derive((scenario) => sessions.trace(scenario, { host, signal, onNotice }), {
+          ...inputs,
+          sharesMembers: true,
+        });
       } catch (error) {
         if (!(error instanceof WornError)) throw error;
         onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);

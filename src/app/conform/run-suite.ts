@@ -86,7 +86,7 @@ export async function runSuite(
 
   const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
   const { isCutShort } = await executeRuns(planned, jobs, request, estimate.context, {
-    ...(selected.some(({ scenario }) => canShareMembers(scenario)) && { sessions, afterSharedRun: testDeterminism }),
+    ...(selected.some(({ scenario }) => canShareMembers(scenario)) && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
     review: guard.review,
     repetitionOf: (index) => ({ ...guard.repetitionOf(index), confirmedFindings }),

@@ -179,7 +179,11 @@ export async function testConformance(
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
   else if (request.baseline !== undefined) {
-    const tested = { system: system.inheritsScenariosOf ?? system.name, notRun: summary.notRun };
+    const tested = {
+      system: system.inheritsScenariosOf ?? system.name,
+      notRun: summary.notRun,
+      hasStopped: guard.stopReason() === 'nondeterministic',
+    };
     code = createBaseline(request.baseline, runs, tested, interrupted, addNote);
   }
   // A baseline speaks only of runs, so it would hide members that do not repeat.

@@ -200,7 +200,11 @@ export const RUN_OPTIONS = {
     help: 'search past the failures that are kept in this directory, and fail only on new ones',
     value: VALUES.text,
   },
-  first: { flag: '--first <n>', help: 'run only the n easiest scenarios', value: VALUES.positive },
+  first: {
+    flag: '--first <n>',
+    help: 'run only the first n scenarios, which are the easiest or the likeliest to fail',
+    value: VALUES.positive,
+  },
   only: {
     flag: '--only <text>',
     help: 'run only the scenarios whose title contains this text, in any case (repeatable)',

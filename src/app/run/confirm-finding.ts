@@ -22,6 +22,9 @@ import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
  * finding gets a scenario that begins with that trial, and the run of that scenario takes the place of the first. An exit
  * or a failed assertion may even be the member's reaction to a restored store, so it is confirmed with fresh members for each trial.
  *
+ * If a finding on shared members does not repeat, an earlier scenario may have caused it, as with a timer that it has set. The whole
+ * scenario then runs on members of its own, and that decides.
+ *
  * In real time, the first run is also hurried, and ends at its finding. If that came from a fault, the second run has all remaining trials, so
  * that it can clear a service which only needed time.
  */
@@ -57,7 +60,10 @@ export async function confirmFinding(
     await makeRoomFor(saved, sessions, options);
     const onProgress = (text: string) => options.onProgress?.(`confirming a finding in a run of its own: ${text}`);
     onProgress('starting');
-    const hasLongWaits = options.host.kind !== 'sim' && test?.list === 'breaks';
+    const hasLongWaits =
+      options.host.kind !== 'sim' &&
+      test?.list === 'breaks' &&
+      (test.index === 0 || scenario.trials!.breaks.length === 1);
     return hasLongWaits && sessions && screened.isExcerpt && canOverlap(saved)
       ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
       : runScenario(saved, { ...options, onProgress });
@@ -95,9 +101,12 @@ export function confirmByReruns(
     // The second run may have failed in another way, which needs its own confirmation.
     const last = (await confirm(second, mayClear)) ?? second;
     if (last.verdict.verdict === 'fail' || last.broken !== undefined) return last;
-    return mayClear && canHurryExplain(run, second)
-      ? clearFinding(last, finding)
-      : leaveFindingOpen(last, finding, run);
+    if (mayClear && canHurryExplain(run, second)) return clearFinding(last, finding);
+    if (!run.isExcerpt) return leaveFindingOpen(last, finding, run);
+    const whole = await rerun(run.scenario);
+    const why = `${nameTrial(finding)} differed on members that other scenarios had used, but not on new ones. See ${run.history}`;
+    const result = (await confirm(whole, false)) ?? whole;
+    return result.verdict.verdict === 'pass' ? withObligation(result, FINDING_REPEATS.note(why)) : result;
   }
 
   return confirm(screened, false);

@@ -50,8 +50,8 @@ export interface RunObserver {
   isOver?(): boolean;
   /** Lets scenarios with trials share members. These are the ones of this process, and each worker gets its own. */
   sessions?: SessionPool;
-  /** Called after each run on those members. */
-  afterSharedRun?(): Promise<void>;
+  /** Called after each run in this process. */
+  afterLocalRun?(): Promise<void>;
   /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
   shouldStop?(run: FinishedRun): boolean;
   /** Says which native runs are repeated. It is called when one is about to start. */
@@ -160,7 +160,7 @@ function needsWorkers(planned: readonly PlannedRun[], jobs: number, { checkers }
 async function runInThisProcess(
   sink: RunSink,
   context: AppContext,
-  { hooks, sessions, afterSharedRun }: RunObserver,
+  { hooks, sessions, afterLocalRun }: RunObserver,
 ): Promise<void> {
   // All runs share one signal, so that an interrupt between two runs is not lost.
   const shared = withSignal(context, sink.signal);
@@ -169,7 +169,7 @@ async function runInThisProcess(
     sink.finish(result, run?.log);
     // A simulation never returns to the event loop, where an interrupt is handled.
     await setImmediate();
-    await afterSharedRun?.();
+    await afterLocalRun?.();
   }
 }
 

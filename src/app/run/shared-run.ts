@@ -53,9 +53,14 @@ export async function confirmBesideWatch(
 ): Promise<RunResult> {
   const unneeded = new AbortController();
   const signal = AbortSignal.any([unneeded.signal, ...(options.signal ? [options.signal] : [])]);
-  const watching = sessions.watchSerialRuns(watched, { host: options.host, signal });
-  const running = runScenario({ ...scenario, trials: { ...scenario.trials!, isWatchedElsewhere: true } }, options);
-  const stopUnlessFailed = (result: RunResult) => result.verdict.verdict === 'fail' || unneeded.abort();
-  const [result, isSteady] = await Promise.all([running, watching, running.then(stopUnlessFailed)]);
+  const watching = sessions.watchSerialRuns(watched, { host: options.host, signal }).catch(() => false);
+  let result: RunResult | undefined;
+  let isSteady: boolean;
+  try {
+    result = await runScenario({ ...scenario, trials: { ...scenario.trials!, isWatchedElsewhere: true } }, options);
+  } finally {
+    if (result?.verdict.verdict !== 'fail') unneeded.abort();
+    isSteady = await watching;
+  }
   return isSteady || result.verdict.verdict !== 'fail' ? { ...result, scenario } : runScenario(scenario, options);
 }

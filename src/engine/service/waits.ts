@@ -1,6 +1,7 @@
 import { isHurriedRun } from '../../history/trials.js';
 import { parseDuration } from '../../runtime/node-api/duration.js';
 import type { Scenario } from '../scenario/scenario.js';
+import type { TracedTraffic } from './model/caused-exchanges.js';
 
 /**
  * Every wait of the service path, in ns. Simulated time is cheap, so there every run has all of the patience. In real time, a run
@@ -90,6 +91,16 @@ export const BLIND_WAITS = { between: '200ms', last: '1s' };
 
 export function serviceWaitsOf(isRealTime = false): ServiceWaits {
   return isRealTime ? REAL_TIME : SIMULATED;
+}
+
+/** Bounds the cost of a watch, if idle members poll often. */
+const MAX_WATCHED_EXCHANGES = 20_000;
+
+/** Returns for how long idle members may be watched, given a shorter trace of them. */
+export function limitTimerWatch({ exchanges, start, end, isRealTime }: TracedTraffic): number {
+  const affordable =
+    exchanges.length === 0 ? Infinity : Math.ceil((MAX_WATCHED_EXCHANGES * (end - start)) / exchanges.length);
+  return Math.min(serviceWaitsOf(isRealTime).timerWatch, affordable);
 }
 
 /** The waits of one scenario's trials. */

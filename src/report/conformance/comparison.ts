@@ -59,7 +59,7 @@ export function summarizeComparison(
   return {
     isWholeSuite,
     trials: sum(coverages.map(({ counts }) => counts.trials ?? 0)),
-    serialRuns: sum(coverages.map(({ counts }) => counts.serialRuns ?? 0)),
+    serialRuns: sum(coverages.map(({ counts }) => (counts.serialRuns ?? 0) - (counts.borrowedRuns ?? 0))),
     findings: listSuiteFindings(runs),
     waivers: (['ignore', 'allow'] as const).flatMap((key) =>
       (settings[key] ?? []).map((entry) => {

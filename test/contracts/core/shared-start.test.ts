@@ -96,3 +96,15 @@ testWith(SHELF)('a rate limiter in memory is noticed, and does not make a reques
     expect.stringMatching(/"rate" worked at first, but not after the stores were restored/),
   ]);
 });
+
+testWith(SHELF)('tokens that expire early are renewed, without another start', async () => {
+  const { code, verdicts, starts } = await conform([
+    '--only',
+    'lend + lend',
+    '--config',
+    'mode=short-tokens',
+    '--jobs',
+    '1',
+  ]);
+  expect([code, verdicts, starts]).toEqual([0, ['pass compare lend + lend'], 2]);
+});

@@ -72,10 +72,7 @@ export function shareFakeService(service: FakeService, first: Scenario) {
   function compare(scenario: Scenario): RunResult {
     let rows: RowRange[] = [];
     function* task(done: () => void): TrialTask {
-      yield* shared.compare(scenario);
-      rows = shared.listRows();
-      yield* shared.checkSuspects();
-      shared.endPart();
+      rows = (yield* shared.compare(scenario)).rows ?? shared.listRows();
       done();
     }
     runUntil((done) => startTask(ports, task(done)));
@@ -222,6 +219,7 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
   return {
     wire: machines.wire,
     hasExit: machines.hasExit,
+    reviewAdapter() {},
     settling: { waitBetweenRequests, listAbandoned: () => [], setPatience() {} },
     callAdapter: (call: { hook: keyof typeof hooks; mark?: number }, _timeout: number, then: (reply: object) => void) =>
       then({ value: hooks[call.hook](call) }),

@@ -95,7 +95,7 @@ export function compareWithBaseline(
 export function createBaseline(
   file: string,
   runs: readonly ConformanceRun[],
-  { system, notRun }: Pick<ConformanceSummary, 'system' | 'notRun'>,
+  { system, notRun, hasStopped }: Pick<ConformanceSummary, 'system' | 'notRun'> & { hasStopped?: boolean },
   interrupted: boolean,
   print: (text: string) => void,
 ): number {
@@ -112,7 +112,7 @@ export function createBaseline(
   if (comparesNothing(runs)) return refuse('the trials compared nothing', EXIT.undecided);
   if (countSkipped('fail-fast') > 0)
     return refuse('--fail-fast skipped some runs. Run once without it', EXIT.notAsExpected);
-  if (['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
+  if (hasStopped || ['not-started', 'hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
     return refuse('the test stopped early', EXIT.broken);
   const gaps = listGaps(runs);
   const lines = gaps.length > 0 ? [...describeSuite(system, runs), ...gaps] : [];

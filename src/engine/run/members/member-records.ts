@@ -18,18 +18,13 @@ export function createExecutableRecorder(run: RunContext, host: MemberHost, isUp
   };
 }
 
-/** Records what the members' output and the adapter's exports lack or get wrong. Later calls record that again only if it has changed. */
-export function createOutputGapRecorder(run: RunContext, host: MemberHost): (hooks: AdapterFeatures) => void {
+/** Records what the members' output and the adapter's exports lack or get wrong. */
+export function recordOutputGaps(run: RunContext, host: MemberHost, hooks: AdapterFeatures): void {
   const revision = revisionOf(run.scenario);
-  let recorded: string | undefined;
-  return ({ misspellings }) => {
-    const gaps = host.findOutputGaps();
-    if (!revision.printedAssertions) delete gaps?.falseAssertions;
-    if (!revision.outputHints || revision.errorsOnlyInLogs) delete gaps?.repeatedErrors;
-    if (revision.outputHints && gaps && misspellings) gaps.misspelledExports = misspellings;
-    const body = JSON.stringify(gaps);
-    if (body !== recorded && gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
-      run.record({ v: 'run', k: 'member-output', body });
-    recorded = body;
-  };
+  const gaps = host.findOutputGaps();
+  if (!revision.printedAssertions) delete gaps?.falseAssertions;
+  if (!revision.outputHints || revision.errorsOnlyInLogs) delete gaps?.repeatedErrors;
+  if (revision.outputHints && gaps && hooks.misspellings) gaps.misspelledExports = hooks.misspellings;
+  if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
+    run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
 }

@@ -15,7 +15,7 @@ import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createLeaderPolling, type LeaderPollingPorts } from './leader-polling.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberExitHandler } from './member-exits.js';
-import { createExecutableRecorder, createOutputGapRecorder } from './member-records.js';
+import { createExecutableRecorder, recordOutputGaps } from './member-records.js';
 import { createMemberStates, type MemberStates } from './member-states.js';
 import { createOperator, type Operator } from './operator.js';
 import { createMemberReadiness } from './readiness.js';
@@ -55,8 +55,8 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   stalled: EventTiming['stalled'];
   /** Called before an adapter's reply is recorded. As with a node, the events that led to it must come first. */
   beforeReply(): void;
-  /** Reads the members' last events, records those that are missing, and aborts the run if its requests have shown a mistake in the adapter. */
-  reviewAdapter(): void;
+  /** Reads the members' last events, records those that are missing, and aborts the run if its requests have shown a mistake in the adapter. Shared members are reviewed `again` for each scenario. */
+  reviewAdapter(again?: boolean): void;
 }
 
 interface SupervisorPorts extends Pick<LeaderPollingPorts, 'report' | 'clients'> {
@@ -76,6 +76,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   let hasStarted = false;
   let isWatching = false;
   let hasExit = false;
+  let hasReviewed = false;
   let hasHadFault = false;
   /** When a fault last began or ended. */
   let changedAt = -Infinity;
@@ -150,7 +151,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 
   const floodLimit = createPacketLimit(run, after);
   const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
-  const recordOutputGaps = createOutputGapRecorder(run, host);
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const revision = revisionOf(run.scenario);
@@ -328,12 +328,13 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     beforeReply() {
       if (isRealTime && reportsLocalEvents && !isOver()) pollEvents();
     },
-    reviewAdapter() {
+    reviewAdapter(again = false) {
       pollEvents();
       // The second poll records the receipts that still wait for their sends.
       pollEvents();
       if (hasStarted) recordExecutables();
-      if (hasStarted) recordOutputGaps(hooks);
+      if (hasStarted && (again || !hasReviewed)) recordOutputGaps(run, host, hooks);
+      hasReviewed = true;
       pollAdapters();
       const text = adapter.findPersistentError() ?? operator.findPersistentError();
       if (text !== undefined) blameAdapter(text);

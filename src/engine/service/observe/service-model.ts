@@ -17,7 +17,7 @@ export interface ServiceModel extends TracedSteps {
   leaseWaitMs: number;
 }
 
-export interface Observation {
+export interface ServiceObservation {
   /** Absent if even a run without requests did not finish. */
   model?: ServiceModel;
   /** Sentences on what was not seen. */
@@ -29,7 +29,7 @@ export interface Observation {
 /** Bounds the cost of waiting for a lease, if idle members poll often. */
 const MAX_IDLE_EXCHANGES = 5000;
 
-export async function observeService(inputs: ScriptInputs, record: ScriptRecorder): Promise<Observation> {
+export async function observeService(inputs: ScriptInputs, record: ScriptRecorder): Promise<ServiceObservation> {
   const traced = await traceSteps(inputs, record, createGroupLookup(inputs.pilot));
   if (typeof traced === 'string') {
     const { what, why } = TRACE_PROBLEMS[traced];

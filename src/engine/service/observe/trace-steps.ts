@@ -13,7 +13,7 @@ import { ownCheckersOf } from '../../run/open-system.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import type { GroupLookup } from '../plan/aim.js';
-import { serviceWaitsOf } from '../waits.js';
+import { limitTimerWatch } from '../waits.js';
 import {
   isObserved,
   isOwnOperation,
@@ -83,7 +83,7 @@ export async function traceSteps(
     const traced = await traceAll(spaced, idle);
     if (!inputs.sharesMembers || timers !== undefined || longestLagOf(traced) <= toMs(between)) return traced;
     // A timer that has fired has a period of at most the members' age.
-    const watch = await captureIdle(Math.ceil(Math.min(age, serviceWaitsOf().timerWatch) / 1e6));
+    const watch = await captureIdle(Math.ceil(Math.min(age, limitTimerWatch(idle)) / 1e6));
     if (typeof watch === 'string') return traced;
     timers = readTrace(watch, []);
     return traceAll(spaced, idle);

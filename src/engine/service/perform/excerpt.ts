@@ -20,12 +20,12 @@ export interface TimedEvent {
   event: NewEvent;
 }
 
-/** `isSettled` adds the events with which a run ends, for members that go on running. */
+/** `goesOn` adds the events with which a run ends, for members that go on running. */
 export function writeExcerpt(
   header: Header,
   events: readonly TimedEvent[],
   ranges: readonly RowRange[],
-  isSettled: boolean,
+  goesOn: boolean,
 ): Uint8Array {
   const sink = memorySink();
   let time = 0;
@@ -41,8 +41,8 @@ export function writeExcerpt(
       time = events[row].time;
       if (copy !== undefined) recorder.record(copy);
     }
-  for (const k of isSettled ? ['settled', 'done'] : []) recorder.record({ v: 'run', k });
-  recorder.seal({ settled: isSettled });
+  for (const k of goesOn ? ['settled', 'done'] : []) recorder.record({ v: 'run', k });
+  recorder.seal({ settled: goesOn || events.some(({ event }) => event.k === 'settled') });
   return sink.bytes();
 }
 

@@ -21,7 +21,7 @@ export interface TrialLedger {
   saved?: SavedState | undefined;
   /** What the idle members have changed in their longest watch, and how many ns that lasted. */
   timers?: { changes: StoreChange[]; span: number };
-  /** The first serial runs of each order in the current scenario, whichever scenario has performed them. */
+  /** The serial runs from `saved` that the current scenario has used, which its excerpt must include. */
   used: RecordedSerialRun[];
 }
 

@@ -5,7 +5,7 @@ import type { TrialEvent, TrialTest } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { TrialPace } from '../waits.js';
+import { limitTimerWatch, type TrialPace } from '../waits.js';
 import type { RecordedSerialRun, TrialLedger } from './ledger.js';
 import type { TrialTask } from './task.js';
 import type { LoneTrace } from './trial-plans.js';
@@ -114,8 +114,10 @@ export function createSeriesLog(
     const isWatchable = !restarts && run.scenario.trials!.first === undefined && revisionOf(run.scenario).watchedTimers;
     if (!isWatchable || paths.every(serial.isAlwaysChanged)) return;
     const age = run.host.now();
-    if ((ledger.timers?.span ?? 0) >= Math.min(age, pace.timerWatch)) return;
-    const span = Math.min(2 * age, pace.timerWatch);
+    const limit = limitTimerWatch(tracesOf([])[0]);
+    // The limit varies with the idle run, which must not cause one watch after another.
+    if ((ledger.timers?.span ?? 0) >= Math.min(age, 0.9 * limit)) return;
+    const span = Math.min(2 * age, limit);
     // The late work of a request must not pass for that of a timer.
     yield* runner.settle(pace.slowWait);
     const { trace: _trace, ...trial } = yield* runner.runSerially([], span);

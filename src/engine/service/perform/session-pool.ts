@@ -1,5 +1,7 @@
 import { findGivenFailure } from '../../../../checkers/analysis/operations.js';
+import { runCheckers, withInvariantsCheck } from '../../../../checkers/core/run-checkers.js';
 import { parseHistory } from '../../../history/io/read.js';
+import { canonicalJson } from '../../../history/json/exact-json.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool.js';
@@ -9,7 +11,7 @@ import type { TracedRun } from '../model/traced-run.js';
 import type { RowRange } from './excerpt.js';
 import { copyExchanges, keepRecentExchanges } from './ledger.js';
 import { hasSavedStore } from './service-state.js';
-import { openSession, type Session, type SessionOptions } from './session.js';
+import { type MemberSessionOptions, openSession, type Session } from './session.js';
 import { type SharedMembers, type SharedPart, WornError } from './shared-members.js';
 import type { TrialTask } from './task.js';
 
@@ -22,11 +24,31 @@ export type SessionPool = ReturnType<typeof createSessionPool>;
 
 /** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
 export function canShareMembers(scenario: Scenario): boolean {
-  const { trials, source } = scenario;
+  const { trials } = scenario;
   const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh;
+  // The parser leaves a digest only in a file that was edited.
+  const { generated, digest } = Object(scenario.source);
   return (
-    isScreening && Object(source).generated === true && revisionOf(scenario).watchedTimers && hasSavedStore(scenario)
+    isScreening &&
+    generated === true &&
+    digest === undefined &&
+    revisionOf(scenario).watchedTimers &&
+    hasSavedStore(scenario)
   );
+}
+
+/** Scenarios with the same key can have the same members. Each sets its own patience. */
+function keyOfMembers({ source, definition, config, limits }: Scenario): string {
+  const {
+    scenario: _title,
+    system: _path,
+    seed: _seed,
+    steps: _steps,
+    trials: _trials,
+    limits: _limits,
+    ...rest
+  } = Object(source);
+  return JSON.stringify([definition.file, config, limits.timeout, canonicalJson(rest)]);
 }
 
 /** So many traces are repeated to test determinism: an idle one, and those of the first operations. */
@@ -34,7 +56,8 @@ const REPEATED_TRACES = 3;
 
 export function createSessionPool() {
   const free: Session[] = [];
-  const used = new WeakSet<Session>();
+  /** The keys of the members that have served a scenario. */
+  const used = new WeakMap<Session, string>();
   let isSharing = true;
   /** How the first members began. */
   let beginning: { session: Session; scenarios: Scenario[]; history: Uint8Array } | undefined;
@@ -46,13 +69,15 @@ export function createSessionPool() {
   /** Calls `use` with a session, and repeats that with new members if they were worn. Throws WornError if even new ones are. */
   async function withSession<Result>(
     scenario: Scenario,
-    options: SessionOptions,
+    options: MemberSessionOptions,
     use: (session: Session) => Promise<Result>,
   ): Promise<Result> {
+    const key = keyOfMembers(scenario);
+    if (free.some((one) => used.get(one) !== key)) await close();
     const session = free.pop() ?? openSession(scenario, options.host);
     try {
       const result = await use(session);
-      used.add(session);
+      used.set(session, key);
       if (session.isOpen() && isSharing) free.push(session);
       else await session.close();
       return result;
@@ -71,57 +96,14 @@ export function createSessionPool() {
     await close();
   }
 
-  /** Runs a task, and stops the members if it was their last. Returns the events of its scenario. */
-  async function runPart(
-    session: Session,
-    options: SessionOptions,
-    task: (shared: SharedMembers) => TrialTask<SharedPart>,
-    checksSuspects: boolean,
-  ) {
-    let part: SharedPart | undefined;
-    const ranges = await session.perform(function* (shared, { members }) {
-      part = yield* task(shared);
-      members.reviewAdapter();
-      if (part.isLast) return undefined;
-      const rows = shared.listRows();
-      if (!used.has(session)) shared.clearSuspects();
-      if (checksSuspects) yield* shared.checkSuspects();
-      shared.endPart();
-      return rows;
-    }, options);
-    // Such a scenario also gets the events with which the run ends.
-    if (ranges === undefined || !session.isOpen()) await session.close();
-    return { ranges: session.isOpen() ? ranges! : session.listRows(), window: part?.window };
-  }
-
-  async function traceOn(session: Session, scenario: Scenario, options: SessionOptions): Promise<TracedRun | string> {
-    const { ranges, window } = await runPart(session, options, (shared) => shared.trace(scenario), false);
-    const { broken, silent } = session.stopped();
-    if (!session.hasStarted()) return broken!;
-    const log = parseHistory(session.excerpt(scenario, ranges), scenario.name);
-    if (window === undefined) return findGivenFailure(log) ?? broken ?? silent ?? 'a member has exited';
-    const { exchanges, omitted } = session.readTraffic();
-    const earlier = keepRecentExchanges(exchanges.filter(({ start }) => start < window.start));
-    const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
-    const hasRequests = scenario.steps!.some((step) => !('wait' in step));
-    return {
-      log,
-      traffic: {
-        exchanges: copyExchanges(earlier, sent, hasRequests),
-        omitted: exchanges[0]?.start > window.start ? omitted : 0,
-      },
-      connections: session.listConnections(),
-      window,
-    };
-  }
-
   return {
     close,
     stopSharing,
 
     /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
-    trace: (scenario: Scenario, options: SessionOptions) =>
-      withSession(scenario, options, async (session) => {
+    async trace(scenario: Scenario, options: MemberSessionOptions): Promise<TracedRun | string> {
+      if (options.signal?.aborted) return 'interrupted';
+      return withSession(scenario, options, async (session) => {
         const traced = await traceOn(session, scenario, options);
         const scenarios = [...(beginning?.scenarios ?? []), scenario];
         if (
@@ -132,47 +114,37 @@ export function createSessionPool() {
         )
           beginning = { session, scenarios, history: readWhole(session, scenario) };
         return traced;
-      }),
-
-    /** Throws WornError if the traces so far cannot be trusted. */
-    async checkTraces(options: SessionOptions): Promise<void> {
-      for (const session of free)
-        await session.perform(function* (shared) {
-          yield* shared.checkSuspects();
-          shared.endPart();
-        }, options);
+      });
     },
 
     /** Runs the trials of a scenario. Returns undefined if it needs a run of its own, which shows best why members do not start. */
-    async compare(scenario: Scenario, options: SessionOptions): Promise<RecordedSimulation | undefined> {
+    async compare(scenario: Scenario, options: MemberSessionOptions): Promise<RecordedSimulation | undefined> {
       if (!isSharing) return undefined;
       return withSession(scenario, options, async (session): Promise<RecordedSimulation | undefined> => {
-        const { ranges } = await runPart(session, options, (shared) => shared.compare(scenario), true);
+        const { rows } = await runPart(session, options, (shared) => shared.compare(scenario));
         if (!session.hasStarted()) return undefined;
         return {
-          history: session.excerpt(scenario, ranges),
+          history: session.excerpt(scenario, rows),
           outcome: { ...session.stopped(), stepRows: [], output: session.takeOutput(), isExcerpt: true },
           seconds: 0,
-          readTraffic: () => selectTraffic(session, ranges),
+          readTraffic: () => selectTraffic(session, rows),
         };
-      }).catch((error) => stopSharing().then(() => ignoreWorn(error)));
+      }).catch(async (error) => {
+        await stopSharing();
+        if (error instanceof WornError) return undefined;
+        throw error;
+      });
     },
 
     /** Returns whether the state after the serial runs of a broken request certainly stays as it is for a long time. */
-    async watchSerialRuns(scenario: Scenario, options: SessionOptions): Promise<boolean> {
-      const watch = (session: Session) =>
-        session.perform(function* (shared) {
-          const trials = yield* shared.prepareTrials(scenario);
-          const isSteady = trials !== undefined && (yield* trials.watchSerialRuns());
-          shared.endPart();
-          return isSteady;
-        }, options);
-      return (await withSession(scenario, options, watch).catch(ignoreWorn)) === true;
+    async watchSerialRuns(scenario: Scenario, options: MemberSessionOptions): Promise<boolean> {
+      const watch = (session: Session) => session.perform((shared) => shared.watchSerialRuns(scenario), options);
+      return (await withSession(scenario, options, watch)) === true;
     },
 
     /** Repeats the first traces on new members. Returns both histories, or undefined if there were none. */
     async repeatBeginning(
-      options: SessionOptions,
+      options: MemberSessionOptions,
     ): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
       if (beginning === undefined) return undefined;
       const { scenarios, history } = beginning;
@@ -181,7 +153,7 @@ export function createSessionPool() {
       discardPooledProcesses();
       const twin = openSession(scenarios[0], options.host);
       try {
-        for (const scenario of scenarios) await runPart(twin, options, (shared) => shared.trace(scenario), false);
+        for (const scenario of scenarios) await runPart(twin, options, (shared) => shared.trace(scenario));
         const histories: [Uint8Array, Uint8Array] = [history, readWhole(twin, scenarios.at(-1)!)];
         return options.signal?.aborted ? undefined : { scenario: scenarios[0], histories };
       } finally {
@@ -191,9 +163,43 @@ export function createSessionPool() {
   };
 }
 
-function ignoreWorn(error: unknown): undefined {
-  if (error instanceof WornError) return undefined;
-  throw error;
+/** Runs a task, and stops the members if it was their last. */
+async function runPart(
+  session: Session,
+  options: MemberSessionOptions,
+  task: (shared: SharedMembers) => TrialTask<SharedPart>,
+) {
+  const { rows, window } = (await session.perform(task, options)) ?? {};
+  if (rows !== undefined && session.isOpen()) return { rows, window };
+  await session.close();
+  return { rows: session.listRows(), window };
+}
+
+async function traceOn(
+  session: Session,
+  scenario: Scenario,
+  options: MemberSessionOptions,
+): Promise<TracedRun | string> {
+  const { rows, window } = await runPart(session, options, (shared) => shared.trace(scenario));
+  const { broken, silent } = session.stopped();
+  if (!session.hasStarted()) return broken ?? silent ?? 'the members did not start';
+  const log = parseHistory(session.excerpt(scenario, rows), scenario.name);
+  if (window === undefined) return findGivenFailure(log) ?? broken ?? silent ?? 'the members stopped';
+  // No verdict comes from a trace, and a member may report only the first failure of an assertion.
+  if (runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail')) await session.close();
+  const { exchanges, omitted } = session.readTraffic();
+  const earlier = keepRecentExchanges(exchanges.filter(({ start }) => start < window.start));
+  const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
+  const hasRequests = scenario.steps!.some((step) => !('wait' in step));
+  return {
+    log,
+    traffic: {
+      exchanges: copyExchanges(earlier, sent, hasRequests),
+      omitted: exchanges[0]?.start > window.start ? omitted : 0,
+    },
+    connections: session.listConnections(),
+    window,
+  };
 }
 
 function readWhole(session: Session, scenario: Scenario): Uint8Array {

@@ -31,7 +31,7 @@ import type { TrialTask } from './task.js';
  * tasks always give the same history. shared-members.ts has what the tasks do.
  */
 
-export type SessionOptions = Pick<ScenarioRunOptions, 'host' | 'signal' | 'onProgress' | 'onNotice'>;
+export type MemberSessionOptions = Pick<ScenarioRunOptions, 'host' | 'signal' | 'onProgress' | 'onNotice'>;
 
 export type Session = ReturnType<typeof openSession>;
 
@@ -49,7 +49,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   const stop = new AbortController();
   const ready = createDeferred();
   const shownLogs = new Map<string, string>();
-  let options: SessionOptions = { host };
+  let options: MemberSessionOptions = { host };
   let started: StartedRun | undefined;
   let running: { ports: TrialPorts; shared: SharedMembers; finish(): void } | undefined;
   let idle: Deferred | undefined;
@@ -113,16 +113,16 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
 
   /** Returns undefined if the run ends first. Rethrows the errors of the task and of the run. */
   async function perform<Result>(
-    task: (shared: SharedMembers, ports: TrialPorts) => TrialTask<Result>,
-    given: SessionOptions,
+    task: (shared: SharedMembers) => TrialTask<Result>,
+    given: MemberSessionOptions,
   ): Promise<Result | undefined> {
     options = given;
     if (given.signal?.aborted) interrupt();
     given.signal?.addEventListener('abort', interrupt);
     const done = createDeferred<Result>();
-    function* runAndPause({ shared, ports }: NonNullable<typeof running>): TrialTask {
+    function* runAndPause(shared: SharedMembers): TrialTask {
       try {
-        done.resolve(yield* task(shared, ports));
+        done.resolve(yield* task(shared));
       } catch (error) {
         done.reject(error);
       }
@@ -131,10 +131,10 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     try {
       await Promise.race([ready.promise, ended]);
       if (running?.ports.run.phase() === 'working' && outcome === undefined && !stop.signal.aborted) {
-        const { ports } = running;
-        ports.context.schedule(ports.context.now(), () => startTask(ports, runAndPause(running!)));
-        resume();
-      } else resume();
+        const { ports, shared } = running;
+        ports.context.schedule(ports.context.now(), () => startTask(ports, runAndPause(shared)));
+      }
+      resume();
       return await Promise.race([done.promise, ended.then(() => undefined)]);
     } finally {
       given.signal?.removeEventListener('abort', interrupt);

@@ -27,7 +27,10 @@ function* subtract(): FakeTask {
   yield* add('total', -1);
 }
 
-const countSerialRuns = ({ checks }: RunResult) => checks[0].coverage.counts.serialRuns;
+function countSerialRuns({ checks }: RunResult): number {
+  const { serialRuns, borrowedRuns = 0 } = checks[0].coverage.counts;
+  return serialRuns - borrowedRuns;
+}
 
 test('a finding belongs to its own scenario only', () => {
   const { compare } = shareFakeService({ ...LOST_UPDATE, cancel: subtract }, PAY_TWICE);
@@ -82,6 +85,22 @@ describe('members that refuse a request', () => {
     expect(() => compare(CANCEL_TWICE)).toThrow(
       new WornError('"pay" worked at first, but not after the stores were restored'),
     );
+  });
+
+  test('are worn too if they acknowledge what they remember, and no longer write it', () => {
+    const forgetful: FakeService = {
+      *pay({ memory }) {
+        if (!memory.isDone) yield* add('total', 5);
+      },
+      *cancel({ memory }) {
+        memory.isDone = 1;
+        yield* subtract();
+      },
+    };
+    const { compare } = shareFakeService(forgetful, PAY_TWICE);
+    compare(PAY_TWICE);
+    compare(CANCEL_TWICE);
+    expect(() => compare(PAY_TWICE)).toThrow(WornError);
   });
 
   test('are not worn if the state explains it', () => {

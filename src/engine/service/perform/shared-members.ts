@@ -17,7 +17,8 @@ import { awaitCallback, type TrialTask } from './task.js';
  *
  * No mark restores a member's memory. A rate limiter or a cache may therefore refuse a request that new members would serve, every
  * time, so that no serial run shows it. When an operation has done nothing, a witness is sent again: steps that have worked on these
- * members before. If they no longer do, the members are worn, and the scenario needs new ones.
+ * members before. If they work only after a new `given`, its tokens are short-lived, and the scenario is repeated. If they do not
+ * work even then, the members are worn, and the scenario needs new ones.
  */
 
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
@@ -27,6 +28,8 @@ export class WornError extends Error {}
 export interface SharedPart {
   /** When its steps began and ended, in ns. */
   window?: { start: number; end: number };
+  /** The events for its excerpt. Absent with `isLast`, because those with which the run ends belong to it too. */
+  rows?: RowRange[];
   /** Set if the members must not serve another scenario. */
   isLast?: boolean;
 }
@@ -48,22 +51,24 @@ export function shareMembers(ports: TrialPorts) {
   const startRows: RowRange = [0, context.eventCount()];
   const forgetAllResults = context.results!.save();
   const witnesses = new Map<string, Witness>();
-  /** The operations that have done nothing since the last check. */
-  const suspects = new Set<string>();
+  /** The operations that have done nothing in the current scenario. */
+  const suspects = new Map<string, 'refused' | 'unchanged'>();
   let given: { rows: RowRange; time: number; forgetLaterResults(): void } | undefined;
   /** The steps after which `ledger.saved` was taken. */
   let prepared: { key: string; rows: RowRange; forgetLaterResults(): void } | undefined;
+  /** The first event that belongs to no earlier scenario. */
   let nextRow = startRows[1];
+  let maxAge = waits.renewal;
   let describeStage = () => 'preparing the state';
 
   const sleep = (ns: number) => awaitCallback((then) => run.scheduleTimeout(context.now() + ns, then));
-  const isAged = () => context.now() - given!.time > waits.renewal;
+  const isAged = () => context.now() - given!.time > maxAge;
 
-  /** Returns false if `given` has failed on new members, which the history then shows. */
-  function* rewind(mustRenew = false): TrialTask<boolean> {
+  /** Returns false if `given` has failed on new members, which the history then shows. By default, its age decides whether it is repeated. */
+  function* rewind(mustRenew?: boolean): TrialTask<boolean> {
     prepared = ledger.saved = undefined;
     const isFirst = given === undefined;
-    const renews = isFirst || mustRenew || isAged();
+    const renews = isFirst || (mustRenew ?? isAged());
     const mark = renews ? MARKS.beforeGiven : MARKS.afterGiven;
     yield* callStateHook(ports, isFirst ? { hook: 'mark-state' } : { hook: 'rewind-state', mark }, WornError);
     (renews ? forgetAllResults : given!.forgetLaterResults)();
@@ -99,11 +104,13 @@ export function shareMembers(ports: TrialPorts) {
     return ((yield* callStateHook(ports, { hook: 'read-state' }, WornError)) as StoreChange[]).length > 0;
   }
 
+  /** The first witness tends to be the shortest. */
   function addWitness(operation: string, witness: Witness): void {
-    if (!witnesses.get(operation)?.hasChangedState) witnesses.set(operation, witness);
+    const known = witnesses.get(operation);
+    if (known === undefined || (witness.hasChangedState && !known.hasChangedState)) witnesses.set(operation, witness);
   }
 
-  /** Returns the events that the latest scenario relies on, and all since the scenario before it. */
+  /** Returns the events for the current scenario's excerpt: the start, the earlier work that it builds on, and its own. */
   function listRows(): RowRange[] {
     const inherited = [given, prepared, ...ledger.used].flatMap((one) => (one ? [one.rows] : []));
     return [startRows, ...inherited, [nextRow, context.eventCount()]];
@@ -125,7 +132,7 @@ export function shareMembers(ports: TrialPorts) {
     const witness = { steps, hasChangedState: yield* hasChangedState() };
     for (const [operation, isAcknowledged] of outcomes)
       if (isAcknowledged) addWitness(operation, witness);
-      else suspects.add(operation);
+      else suspects.set(operation, 'refused');
     ledger.traffic.beginTrial();
     return { window };
   }
@@ -135,7 +142,7 @@ export function shareMembers(ports: TrialPorts) {
     const { steps = [], limits } = scenario;
     const key = canonicalJson(Object(scenario.source).steps ?? []);
     const isUsed = given !== undefined;
-    function* prepare(mustRenew = false): TrialTask<boolean> {
+    function* prepare(mustRenew?: boolean): TrialTask<boolean> {
       if (!(yield* rewind(mustRenew))) return false;
       const firstRow = context.eventCount();
       yield* sendSteps(steps);
@@ -170,35 +177,65 @@ export function shareMembers(ports: TrialPorts) {
     );
     if (alone === undefined) return;
     const { requests, changes } = alone.event;
-    if (requests[0].outcome === 'acknowledged')
-      addWitness(step.operation, { steps, hasChangedState: changes.length > 0 });
-    if (requests[0].outcome !== 'acknowledged' || (changes.length === 0 && isUpdateRequest(run.header, requests[0])))
-      suspects.add(step.operation);
+    if (requests[0].outcome !== 'acknowledged')
+      return void suspects.set(step.operation, suspects.get(step.operation) ?? 'refused');
+    addWitness(step.operation, { steps, hasChangedState: changes.length > 0 });
+    if (changes.length === 0 && isUpdateRequest(run.header, requests[0])) suspects.set(step.operation, 'unchanged');
   }
 
-  /** Throws WornError unless the witnesses of the suspects still work. An operation without one borrows the first of any. */
-  function* checkSuspects(): TrialTask {
-    const [first] = witnesses.keys();
-    const operations = new Set([...suspects].flatMap((one) => (witnesses.has(one) ? one : (first ?? []))));
-    suspects.clear();
+  /** Returns the first operation whose witness no longer works. */
+  function* findFailingWitness(operations: readonly string[], renewsGiven: boolean): TrialTask<string | undefined> {
     for (const operation of operations) {
       const witness = witnesses.get(operation)!;
-      yield* rewind();
-      const outcomes = yield* sendSteps(witness.steps);
-      if (!outcomes.get(operation) || (witness.hasChangedState && !(yield* hasChangedState())))
-        throw new WornError(`"${operation}" worked at first, but not after the stores were restored`);
+      const mustChange = witness.hasChangedState && suspects.get(operation) === 'unchanged';
+      // A long wait is for background work, which has no bearing on a refusal.
+      const shorten = (step: ScenarioStep) =>
+        'wait' in step ? { wait: Math.min(step.wait, waits.betweenRequests) } : step;
+      yield* rewind(renewsGiven);
+      const outcomes = yield* sendSteps(mustChange ? witness.steps : witness.steps.map(shorten));
+      if (!outcomes.get(operation) || (mustChange && !(yield* hasChangedState()))) return operation;
     }
+    return undefined;
+  }
+
+  /** Runs `trace` or `compare`, and makes sure that no earlier scenario has spoiled it. Throws WornError. */
+  function* serve(task: () => TrialTask<SharedPart>, mayRepeat = true): TrialTask<SharedPart> {
+    const isFirst = given === undefined;
+    suspects.clear();
+    const part = yield* task();
+    members.reviewAdapter(true);
+    if (part.isLast) return part;
+    const rows = listRows();
+    const age = context.now() - given!.time;
+    // An operation without a witness borrows the first of any.
+    const [first] = witnesses.keys();
+    const operations = isFirst
+      ? []
+      : [...new Set([...suspects.keys()].flatMap((one) => (witnesses.has(one) ? one : (first ?? []))))];
+    const failing = yield* findFailingWitness(operations, false);
+    const hasExpired =
+      failing !== undefined &&
+      mayRepeat &&
+      run.scenario.given !== undefined &&
+      !(yield* findFailingWitness([failing], true));
+    endPart();
+    if (failing === undefined) return { ...part, rows };
+    if (!hasExpired) throw new WornError(`"${failing}" worked at first, but not after the stores were restored`);
+    maxAge = Math.min(maxAge, age) / 2;
+    return yield* serve(task, false);
   }
 
   return {
+    trace: (scenario: Scenario) => serve(() => trace(scenario)),
+    compare: (scenario: Scenario) => serve(() => compare(scenario)),
+    /** See `createTrials`. */
+    *watchSerialRuns(scenario: Scenario): TrialTask<boolean> {
+      const trials = yield* prepareTrials(scenario);
+      const isSteady = trials !== undefined && (yield* trials.watchSerialRuns());
+      endPart();
+      return isSteady;
+    },
     listRows,
-    endPart,
-    trace,
-    compare,
-    prepareTrials,
-    checkSuspects,
-    /** Forgets the suspects of the members' first scenario, which cannot be the victim of an earlier one. */
-    clearSuspects: () => suspects.clear(),
     describeStage: () => describeStage(),
   };
 }

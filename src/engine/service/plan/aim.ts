@@ -28,6 +28,8 @@ interface Recognition {
   isAlike(model: TrafficExchange, other: TrafficExchange): boolean;
   /** Whether idle members never send it. */
   isDistinct(exchange: TrafficExchange): boolean;
+  /** A `when` expects the end of a transaction on the connection of its anchor, if the two have the same server. */
+  bindsConnection: boolean;
 }
 
 /** `sent` are the exchanges that count, in order. */
@@ -39,7 +41,7 @@ function locateStep(
 ): StepAddress {
   const { exchange: model, wasWoken } = step;
   const needsAnchor = wasWoken || idle.exchanges.some((one) => how.isAlike(model, one));
-  const found = needsAnchor ? findAnchor(step, sent.filter(how.isDistinct)) : undefined;
+  const found = needsAnchor ? findAnchor(step, sent, how) : undefined;
   const anchor = found && { model: found, nth: listAnchors(found, sent, how).indexOf(found) + 1 };
   // A blocking read was sent before the request.
   const nth = wasWoken ? 1 : listCandidates({ model, anchor }, sent, how).indexOf(model) + 1;
@@ -47,8 +49,8 @@ function locateStep(
 }
 
 /** Only one member's own requests have a certain order. */
-function findAnchor({ exchange, time, wasWoken }: CausedExchange, distinct: readonly TrafficExchange[]) {
-  const earlier = distinct.filter(({ start, role }) => start < time && role !== 'housekeeping');
+function findAnchor({ exchange, time, wasWoken }: CausedExchange, sent: readonly TrafficExchange[], how: Recognition) {
+  const earlier = sent.filter((one) => one.start < time && one.role !== 'housekeeping' && how.isDistinct(one));
   const ofRequest = earlier.slice(
     Math.max(
       0,
@@ -58,7 +60,9 @@ function findAnchor({ exchange, time, wasWoken }: CausedExchange, distinct: read
   const endsTransaction = exchange.transaction === 'end';
   const isOwn = (one: TrafficExchange) =>
     endsTransaction ? one.connection === exchange.connection : one.from === exchange.from;
-  return (wasWoken ? undefined : ofRequest.findLast(isOwn)) ?? ofRequest.at(endsTransaction ? 0 : -1);
+  return (
+    (wasWoken ? undefined : ofRequest.findLast(isOwn)) ?? ofRequest.at(endsTransaction && how.bindsConnection ? 0 : -1)
+  );
 }
 
 function listAnchors(model: TrafficExchange, sent: readonly TrafficExchange[], how: Recognition): TrafficExchange[] {
@@ -91,7 +95,7 @@ export function aimWithTrigger(step: CausedExchange, trace: TracedTraffic, idle:
     matchesExchange(model.message!, other);
   const isDistinct = (model: TrafficExchange) => !idle.exchanges.some((one) => isAlike(model, one));
   const sent = trace.exchanges.filter(({ start, message }) => start >= trace.start && message !== undefined);
-  const address = locateStep(step, sent, idle, { isAlike, isDistinct });
+  const address = locateStep(step, sent, idle, { isAlike, isDistinct, bindsConnection: true });
   const format = ({ model: { message, from, to }, nth }: CountedExchange) => ({
     message,
     from: nameOf(from),
@@ -115,6 +119,7 @@ export function aimWithMatcher(
   const idleKinds = new Set(idle.exchanges.map(kindOf));
   const idleOutlines = new Set(idle.exchanges.map(outlineExchange));
   const how: Recognition = {
+    bindsConnection: false,
     isAlike: (model, other) => kindOf(model) === kindOf(other),
     // A poll that has found work differs only in its reply.
     isDistinct: (one) => !idleKinds.has(kindOf(one)) || !idleOutlines.has(outlineExchange(one)),

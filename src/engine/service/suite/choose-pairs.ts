@@ -30,7 +30,7 @@ export interface ChosenPairs {
   /** In the order of the system file, without those beyond the limit. */
   all: OperationPair[];
   omissions: string[];
-  /** A rule may also see what two operations share in a member's memory, so it gets other pairs as well while they are few. */
+  /** A rule may also see what two operations share in a member's memory, so it also gets the other pairs among the first. */
   forRules: OperationPair[];
   omissionsForRules: string[];
 }
@@ -54,10 +54,10 @@ export function choosePairs(
   const beyond = sharing.slice(limit);
   const all = pairs.filter((pair) => !beyond.includes(pair));
   const limitForRules = maxPairs ?? MAX_PAIRS_WITH_UNSHARED;
-  const surplus = all.filter((pair) => !sharesData(pair)).slice(Math.max(0, limitForRules - sharing.length));
+  const surplus = pairs.slice(limitForRules).filter((pair) => !sharesData(pair));
   return {
     all,
-    omissions: describeOmitted(beyond, `beyond the limit of ${limit} (--max-pairs ${sharing.length} tries all)`),
+    omissions: describeOmitted(beyond, `beyond the limit of ${limit} (--max-pairs ${pairs.length} tries all)`),
     forRules: all.filter((pair) => !surplus.includes(pair)),
     omissionsForRules: describeOmitted(
       surplus,

@@ -2,7 +2,7 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { hasServerGroup, whyNoProxies } from '../../run/proxy-use.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type ScriptInputs, scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
-import { type Observation, observeService, type ServiceModel } from '../observe/service-model.js';
+import { observeService, type ServiceModel, type ServiceObservation } from '../observe/service-model.js';
 import { BLIND_WAITS, serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, choosePairs } from './choose-pairs.js';
 import { chooseComparisonUse, listNeededOperations, scriptComparison } from './comparison.js';
@@ -60,7 +60,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   }
   // Nothing could check the other scenarios, and one shows why the members do not work.
   if (comparison === 'alone' && obstacle === undefined && model === undefined) {
-    const [{ name, title, steps }] = scriptEachAlone(whole);
+    const [{ name, title, steps }] = scriptEachAlone({ ...whole, waits });
     const scenarios = [createSuiteScenario(inputs, name, title, { steps })];
     return { ...common, scenarios, omissions: seen.omissions, isDiagnostic: true };
   }
@@ -132,7 +132,7 @@ function whyNoTraces(pilot: Scenario, isCompared: boolean): string | undefined {
   return isCompared || hasServerGroup(pilot) ? whyNoProxies(pilot) : 'no group has "use" or "url"';
 }
 
-function skipObservation(obstacle: string, isCompared: boolean): Observation {
+function skipObservation(obstacle: string, isCompared: boolean): ServiceObservation {
   return {
     omissions: [`A crash and a lost reply at each step of an operation: that needs --sim, because ${obstacle}.`],
     whyUnknown: isCompared ? `the comparison needs --sim, because ${obstacle}.` : undefined,

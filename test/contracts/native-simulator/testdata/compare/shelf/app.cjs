@@ -7,7 +7,7 @@ const { json } = require('node:stream/consumers');
 const { MODE, PORT, REDIS_URL, STARTS_FILE } = process.env;
 const options = { autoResendUnfulfilledCommands: false, maxRetriesPerRequest: 0 };
 const redis = new (require('ioredis'))(REDIS_URL, options).on('error', () => {});
-const TOKEN_MS = 300_000;
+const TOKEN_MS = MODE === 'short-tokens' ? 45_000 : 300_000;
 const LEND = "return tonumber(redis.call('GET', KEYS[1]) or 0) > 0 and redis.call('DECR', KEYS[1]) or -1";
 const tokens = new Map();
 let ratings = 0;
