@@ -162,13 +162,18 @@ export function shareMembers(ports: TrialPorts) {
   /** Runs the trials of a scenario. */
   function* compare(scenario: Scenario): TrialTask<SharedPart> {
     const { steps = [], trials } = scenario;
+    const isUsed = given !== undefined;
     const own = yield* prepareTrials(scenario);
     if (own === undefined) return { isLast: true };
     describeStage = own.describeStage;
     const { problem, neededFreshMembers } = yield* own.perform();
     const updates = [...trials!.races.flat(), ...trials!.breaks];
     for (const step of updates) reviewRequest(step, [...steps, step, { wait: trials!.wait ?? waits.shortest }]);
-    return { isLast: problem !== undefined || neededFreshMembers === true || members.hasExit() };
+    if (neededFreshMembers || members.hasExit()) return { isLast: true };
+    if (isUsed && problem !== undefined) throw new WornError(`an earlier scenario may be why ${problem}`);
+    // Only the very first request may have shown the cause, such as a wrong password.
+    if (isUsed && witnesses.size === 0 && suspects.size > 0) throw new WornError('no request has worked on them');
+    return { isLast: problem !== undefined };
   }
 
   function reviewRequest(step: OperationStep, steps: ScenarioStep[]): void {
@@ -219,6 +224,7 @@ export function shareMembers(ports: TrialPorts) {
       run.scenario.given !== undefined &&
       !(yield* findFailingWitness([failing], true));
     endPart();
+    if (members.hasExit()) throw new WornError('a member has exited between two scenarios');
     if (failing === undefined) return { ...part, rows };
     if (!hasExpired) throw new WornError(`"${failing}" worked at first, but not after the stores were restored`);
     maxAge = Math.min(maxAge, age) / 2;
