@@ -19,18 +19,11 @@ testWith(SHELF)('workers divide the trials of a suite, and give the verdicts of 
     await startCliProcess(['worker', servers.url, '--jobs', '2', '--system', system]).waitFor(/Waiting for jobs/);
     async function listVerdicts(...flags: string[]) {
       const [code, text] = await touchstone('conform', system, ...flags);
-      return [
-        code,
-        text.match(/\d+ (?:pass|fail|unknown|broken) compare \S+ \+ [^\s,]+/g)?.sort(),
-        text.match(/\d+ findings? in \S+/g),
-      ];
+      expect([code, text]).toEqual([1, expect.stringContaining('1 finding in stars.value')]);
+      return text.match(/\d+ (?:pass|fail|unknown|broken) compare \S+ \+ [^\s,]+/g)?.sort();
     }
     const local = await listVerdicts('--jobs', '1');
-    expect(local).toEqual([
-      1,
-      expect.arrayContaining([expect.stringContaining('fail compare rate + rate')]),
-      ['1 finding in stars.value:'],
-    ]);
+    expect(local).toContain('1 fail compare rate + rate');
     expect(await listVerdicts('--workers', servers.url)).toEqual(local);
   } finally {
     await servers.stop();

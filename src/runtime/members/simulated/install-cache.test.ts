@@ -6,6 +6,7 @@ import { testUnlessMissing } from '../../../../test/support/external-programs.js
 import { probeNativeLink } from '../../../../test/support/native-link.js';
 import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { whyNativeLinkUnavailable } from '../../hosts/sim/native/build.js';
 import type { MemberGroupSection } from '../api/members.js';
 import { keepInstallation } from './install-cache.js';
 import type { MemberSetup } from './programs.js';
@@ -18,6 +19,8 @@ const { env } = process;
 let folder: string;
 let root: string;
 
+// The process remembers where it has built the link, which must not be in a cache that a test removes.
+beforeAll(() => void whyNativeLinkUnavailable(), 120_000);
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'install-cache-'));
   root = join(folder, 'touchstone', 'installations');
