@@ -18,10 +18,10 @@ import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { planSeeds } from '../run/plan-runs.js';
 import { failsConformance } from './conclusion.js';
+import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
-import type { ConformanceResults, ConformHooks } from './test-conformance.js';
 import { createTimeEstimate } from './time-estimate.js';
 
 /** Runs the selected scenarios of a suite, and reports each verdict as soon as it is known. */

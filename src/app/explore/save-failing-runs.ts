@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { generatesScenarios, type ScenarioSource, scenarioOfSeed } from '../../engine/explore/scenario-source.js';
 import type { SeedTally } from '../../engine/explore/tally.js';
 import { type SeedBatchResult, withoutHungSeed } from '../../engine/explore/try-seeds.js';
-import type { RecordedSimulation } from '../../engine/run/run.js';
+import type { RecordedSimulation } from '../../engine/run/run-options.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, withMinorProgress, withSignal } from '../context.js';

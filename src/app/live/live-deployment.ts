@@ -1,6 +1,6 @@
 import { type LiveRun, openLiveRun } from '../../engine/run/live/live-run.js';
 import type { StepDocument } from '../../engine/run/live/live-scenario.js';
-import type { ScenarioRunOptions } from '../../engine/run/run.js';
+import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';

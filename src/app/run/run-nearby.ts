@@ -22,7 +22,8 @@ import type { ScenarioFields } from '../../engine/explore/shrink/candidate.js';
 import { isDeath } from '../../engine/explore/tally.js';
 import { hasStallableNodes } from '../../engine/explore/user-programs.js';
 import type { RunResult } from '../../engine/run/result.js';
-import { runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { runScenario } from '../../engine/run/run.js';
+import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { listUnreachedStalls } from '../../engine/run/stall-plan.js';
 import { pluralize } from '../../support/pluralize.js';
 

@@ -6,7 +6,8 @@ import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../engine/
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import type { RunResult } from '../../engine/run/result.js';
-import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { runScenario } from '../../engine/run/run.js';
+import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';

@@ -4,7 +4,8 @@ import { type KnownRun, performHosted } from '../../engine/explore/hosted-work.j
 import { sendInterimResult, serveTasks } from '../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../engine/run/open-system.js';
 import type { RunResult } from '../../engine/run/result.js';
-import { observeHistoryPaths, type RecordedSimulation } from '../../engine/run/run.js';
+import { observeHistoryPaths } from '../../engine/run/run.js';
+import type { RecordedSimulation } from '../../engine/run/run-options.js';
 import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { createSessionPool } from '../../engine/service/perform/session-pool.js';

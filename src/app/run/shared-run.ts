@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { RunResult } from '../../engine/run/result.js';
-import { type RecordedSimulation, runScenario, type ScenarioRunOptions } from '../../engine/run/run.js';
+import { runScenario } from '../../engine/run/run.js';
+import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';

@@ -54,10 +54,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('config', "set a key of the system's configuration in the derived scenarios (repeatable)"),
     'first',
     'only',
-    declareOption(
-      'for',
-      'start no further scenario after this time, such as 10m, and list the rest as not tested',
-    ),
+    declareOption('for', 'start no further scenario after this time, such as 10m, and list the rest as not tested'),
     declareOption(
       'seeds',
       `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived)`,

@@ -8,7 +8,7 @@ import { rerunArguments } from '../../app/run/run-one.js';
 import type { LiveRun } from '../../engine/run/live/live-run.js';
 import type { StepDocument } from '../../engine/run/live/live-scenario.js';
 import { systemReference } from '../../engine/run/open-system.js';
-import type { ScenarioRunOptions } from '../../engine/run/run.js';
+import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { EventLine } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import type { Group } from '../../history/header.js';

@@ -6,7 +6,7 @@ import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js
 import type { TraceDifference } from '../../runtime/hosts/sim/native/call-trace.js';
 import { withActivity } from '../../support/activity.js';
 import { chooseAdapterSimulator, hasNativeNodes } from '../run/native-nodes.js';
-import type { RecordedSimulation } from '../run/run.js';
+import type { RecordedSimulation } from '../run/run-options.js';
 import { type CaptureOption, recordInSimulation, simulate } from '../run/simulate.js';
 import { withSimulator } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';

@@ -1,5 +1,5 @@
 import type { CheckOverrides } from '../run/check-run.js';
-import type { RecordedSimulation } from '../run/run.js';
+import type { RecordedSimulation } from '../run/run-options.js';
 import type { InterruptedRun } from '../run/simulation-watch.js';
 import { type BehaviourSample, listBehaviours } from './behaviours.js';
 import type { OrderSample } from './order-sample.js';

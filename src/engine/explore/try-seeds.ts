@@ -4,7 +4,7 @@ import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
-import type { RecordedSimulation } from '../run/run.js';
+import type { RecordedSimulation } from '../run/run-options.js';
 import { type CheckedRecording, checkInSimulation, runInSimulation } from '../run/simulate.js';
 import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';

@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { enableHosting, HostingError } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario, toPortableScenario } from '../run/open-system.js';
-import type { RecordedSimulation } from '../run/run.js';
+import type { RecordedSimulation } from '../run/run-options.js';
 import { type InterruptedRun, RunInterruptedError } from '../run/simulation-watch.js';
 import { digestRun } from './determinism.js';
 import type { FaultChoice } from './generate/fault-model.js';

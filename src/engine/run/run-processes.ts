@@ -12,7 +12,7 @@ import { createRunHeader, needsBroker, scenarioProcesses, wholeProgramOf } from 
 import { RunNotStartedError } from './not-started-error.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
-import type { RunControl, ScenarioRunOptions } from './run.js';
+import type { RunControl, ScenarioRunOptions } from './run-options.js';
 import { reportProgress } from './runner/progress.js';
 import { createRunner, type Runner } from './runner/runner.js';
 

@@ -2,11 +2,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
-import type { Header } from '../../history/header.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { fileSink } from '../../history/io/recorder/sinks.js';
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
-import type { ExternalNodes, JoinEvent } from '../../runtime/hosts/process/join/external-nodes.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import { joinTaps, type NetworkTap } from '../../runtime/network/streams/tap.js';
@@ -16,84 +13,21 @@ import { slugify } from '../../support/slug.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
-import { type CheckOverrides, checkRun } from './check-run.js';
-import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
+import { checkRun } from './check-run.js';
+import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { withOutsideSystem } from './outside.js';
 import { openPcapFile } from './pcap-file.js';
 import { chooseProxyUse } from './proxy-use.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
+import type { RunControl, ScenarioRunOptions } from './run-options.js';
 import { runProcesses, withBroker } from './run-processes.js';
-import { type RunProgress, reportProgress } from './runner/progress.js';
-import type { RunnerOptions } from './runner/runner.js';
-import {
-  advanceInSlices,
-  type Simulation,
-  type SimulationOutcome,
-  type SnapshotOption,
-  startSimulation,
-} from './simulate.js';
+import { reportProgress } from './runner/progress.js';
+import { advanceInSlices, type SimulationOutcome, startSimulation } from './simulate.js';
 import type { InterruptedRun } from './simulation-watch.js';
 import { omitStateTraffic, startTrafficCapture, writeTraffic } from './traffic.js';
 import { findFaultUnsupportedBy } from './unsupported-faults.js';
-
-export interface ScenarioRunOptions extends SnapshotOption {
-  host: { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
-  /** The folder in which the run's own folder is created. */
-  out: string;
-  /** Checking options that apply in addition to the scenario's. */
-  checkOverrides?: CheckOverrides;
-  /** Receives one-line status updates. While nodes run, `progress` has the figures behind the text. */
-  onProgress?(text: string, progress?: RunProgress): void;
-  /** Receives a sentence that the user should see at once. It is not escaped. */
-  onNotice?(text: string): void;
-  /** Receives the tickets of external nodes, and the news of their joining. */
-  onJoin?(event: JoinEvent): void;
-  /** Aborts the run. Its history is sealed as unsettled. */
-  signal?: AbortSignal;
-  /** This run as a worker or shared members have performed it. It is saved, and not performed again. */
-  recorded?: RecordedSimulation | undefined;
-  /** Decodes and saves the members' traffic even if it passes. */
-  keepsTraffic?: boolean | undefined;
-  /** The file for the packets of a simulation. */
-  pcap?: string | undefined;
-  /** Watches the traffic of real members, which therefore get proxies. */
-  tap?: NetworkTap;
-}
-
-/** A finished run. */
-export interface RecordedSimulation {
-  history: Uint8Array;
-  outcome: SimulationOutcome;
-  /** How long it took in real time. */
-  seconds: number;
-  /** Decoding is costly, so it is left until the traffic is needed. */
-  readTraffic?(): CapturedTraffic;
-  /** Present if it has been checked too. The history is then not parsed again. */
-  checked?: Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected' | 'log'> | undefined;
-}
-
-/** Supplies the steps of a run and watches it. By default, the scenario has all steps and nothing watches. */
-export interface RunControl {
-  driver: ScenarioDriver;
-  /** Returns the recorder to use in place of this one. */
-  wrapRecorder?(recorder: RunnerOptions['recorder']): RunnerOptions['recorder'];
-  /** Called when the nodes have been launched. */
-  onStart?(run: StartedRun): void;
-  /** Returns a promise while the driver is waiting for a step. A simulation stands still until it resolves. */
-  whileIdle?(): Promise<void> | undefined;
-  /** Called when the history is sealed and all processes have stopped. Returns the scenario to check it against. */
-  onSealed?(): Scenario;
-}
-
-export interface StartedRun {
-  path: string;
-  header: Header;
-  runner: Simulation['runner'];
-  /** Returns what simulated programs have printed so far. */
-  readOutput?(): readonly NodeOutput[];
-}
 
 const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
 const HISTORY_FILE = 'history.jsonl';

@@ -2,7 +2,7 @@ import { type MaelstromStatistics, reportedStatisticsOf } from '../../../../chec
 import { OBLIGATION_SCHEMA } from '../../../../checkers/core/obligations/merge.js';
 import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../../checkers/core/verdict.js';
 import { checkRun } from '../../../engine/run/check-run.js';
-import type { RecordedSimulation } from '../../../engine/run/run.js';
+import type { RecordedSimulation } from '../../../engine/run/run-options.js';
 import { findUnsupportedFeature } from '../../../engine/run/unsupported-features.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { parseHistory } from '../../../history/io/read.js';

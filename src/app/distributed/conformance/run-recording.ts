@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { scenarioProcesses } from '../../../engine/run/header.js';
 import { recordedScenarioSource } from '../../../engine/run/outside.js';
-import type { RecordedSimulation } from '../../../engine/run/run.js';
+import type { RecordedSimulation } from '../../../engine/run/run-options.js';
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { closedRecord } from '../../../support/closed-record.js';

@@ -1,10 +1,10 @@
 import { runFirstSeed } from '../../../engine/explore/try-seeds.js';
 import { userCommandsOf } from '../../../engine/explore/user-programs.js';
-import type { RecordedSimulation } from '../../../engine/run/run.js';
+import type { RecordedSimulation } from '../../../engine/run/run-options.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
+import type { ConformHooks } from '../../conform/conform-hooks.js';
 import type { MachineCheck } from '../../conform/simulation-guard.js';
-import type { ConformHooks } from '../../conform/test-conformance.js';
 import { type AppContext, withMinorProgress, withSignal } from '../../context.js';
 import type { RunRequest } from '../../options/run-request.js';
 import type { RunExecutor } from '../../run/execute-runs.js';

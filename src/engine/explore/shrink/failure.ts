@@ -3,7 +3,7 @@ import { weighRun } from '../../../../checkers/core/obligations/many-runs.js';
 import { parseHistory } from '../../../history/io/read.js';
 import { checkRun } from '../../run/check-run.js';
 import type { RunResult } from '../../run/result.js';
-import type { RecordedSimulation } from '../../run/run.js';
+import type { RecordedSimulation } from '../../run/run-options.js';
 import { checkInSimulation, checkInterruptibly } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';

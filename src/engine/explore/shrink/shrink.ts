@@ -6,7 +6,7 @@ import { FAULTS } from '../../../runtime/faults/registry.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { searchHostOf } from '../../run/host-traits.js';
 import type { RunResult } from '../../run/result.js';
-import type { RecordedSimulation } from '../../run/run.js';
+import type { RecordedSimulation } from '../../run/run-options.js';
 import { checkInterruptibly } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { isDeath } from '../tally.js';

@@ -6,8 +6,9 @@ import type { NodeAliases } from '../../../runtime/faults/aliases.js';
 import type { Episode, PlannedFault, WaitCondition } from '../../../runtime/faults/fault.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
-import type { TrialPorts } from '../../service/perform/service-state.js';
+import type { MemberSupervisor } from '../members/member-supervisor.js';
 import type { Patience } from '../patience.js';
+import type { RunContext } from '../runner/run-context.js';
 import type { ProbeInterpreter } from './calm-replies.js';
 
 /**
@@ -24,12 +25,21 @@ export interface ClientDriver {
   /** Starts issuing operations. Must call `done` when there will be no more, and may do so before returning. */
   start(context: DriverContext, done: () => void): void;
   /** Replaces `given` and `start`, for a driver that prepares the members' state itself. The run ends at `done`, without final reads. */
-  takeOver?(ports: TrialPorts, done: () => void): void;
+  takeOver?(ports: MemberRunPorts, done: () => void): void;
   /**
    * Called if the run is aborted or ends early after `start` and before `done`. From then on, `perform` ignores new
    * operations and never calls back. A driver needs this only to release resources, such as timers or standard input.
    */
   cancel?(): void;
+}
+
+/** What it takes to prepare the state of a run's members, and to watch their traffic. */
+export interface MemberRunPorts {
+  run: RunContext;
+  context: DriverContext;
+  members: MemberSupervisor;
+  /** Absent if the scenario has no `given`. */
+  givenSession: ClientSession | undefined;
 }
 
 /** What a driver needs in order to generate and time operations. */

@@ -4,7 +4,7 @@ import type { OperationStep, Scenario, ScenarioStep } from '../../scenario/scena
 import type { DriverContext } from '../drivers/driver.js';
 import type { ScenarioDriver } from '../drivers/scenario-driver.js';
 import { createStepExecutor, type StepExecutor, stepExecutorPortsOf, type UntilOutcome } from '../drivers/steps.js';
-import type { ScenarioRunOptions } from '../run.js';
+import type { ScenarioRunOptions } from '../run-options.js';
 import { findFaultUnsupportedBy } from '../unsupported-faults.js';
 import { StepError } from './errors.js';
 import { createStepResolver, type ResolvedStep, type StepDocument } from './live-scenario.js';

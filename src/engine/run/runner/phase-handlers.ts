@@ -3,9 +3,8 @@ import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
 import { runTrials } from '../../service/perform/run-trials.js';
-import type { TrialPorts } from '../../service/perform/service-state.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
-import type { DriverContext } from '../drivers/driver.js';
+import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
 import { runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
@@ -65,7 +64,7 @@ function startDriver(active: ActiveRun, context: DriverContext): void {
   });
 }
 
-function trialPortsOf({ run, components }: ActiveRun, context: DriverContext): TrialPorts {
+function trialPortsOf({ run, components }: ActiveRun, context: DriverContext): MemberRunPorts {
   return { run, context, members: components.members!, givenSession: components.clients.sessions.get(GIVEN_CLIENT) };
 }
 

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { SearchSetup } from '../../../systems/api/system.js';
 import { splitMix } from '../../run/drivers/requests.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
+import type { Preparation, ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
 
 /** A few steps that exercise some of a system's operations, without faults. */
@@ -40,34 +39,6 @@ export interface Meeting {
   preparing: object[];
   together: object[];
   reads: object[];
-}
-
-/** How a script reaches the state in which an update does its work. */
-export interface Preparation {
-  /** The updates to send first. */
-  after: readonly string[];
-  /** A number in [0, 1) that replaces all of the script's shared draws. */
-  choice?: number | undefined;
-}
-
-type Preparations = ReadonlyMap<string, Preparation>;
-
-export interface ScriptInputs {
-  /** Names the system, its members and its mix. */
-  pilot: Scenario;
-  setup: SearchSetup;
-  /** Whether only a leader may serve a request, so that each member must be tried. */
-  hasLeader: boolean;
-  /** How long a script waits for background work: between two operations, after the last, and after those that prepare a read. */
-  waits: { between: string; last: string; prepared?: string };
-  /** The operations whose steps are needed. By default, all. */
-  observed?: readonly string[] | undefined;
-  /** Set if only the comparison uses the traces. It sees in the state itself whether an update has done anything. */
-  isComparedOnly?: boolean;
-  /** Set if the scripts run one after another on the same members. */
-  sharesMembers?: boolean | undefined;
-  /** See `FoundPreparations`. Finding them takes the traffic. */
-  preparations?: { needed: Preparations; further: Preparations } | undefined;
 }
 
 export function scriptEachAlone(inputs: ScriptInputs): OperationScript[] {

@@ -6,9 +6,10 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { createPilotScenario } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
-import { listOperationPairs, type ScriptInputs, scriptPairOf } from './operation-scripts.js';
+import { listOperationPairs, scriptPairOf } from './operation-scripts.js';
 import { findPreparations } from './preparations.js';
 import { classifyExchanges, type TracedRequest } from './request-effects.js';
+import type { ScriptInputs } from './script-inputs.js';
 import { traceSteps } from './trace-steps.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'preparations-')));

@@ -9,12 +9,11 @@ import {
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
-  type Preparation,
-  type ScriptInputs,
   scriptAlone,
   scriptBetweenReads,
 } from './operation-scripts.js';
 import { REQUEST_EFFECTS, type TracedRequest } from './request-effects.js';
+import type { Preparation, ScriptInputs } from './script-inputs.js';
 
 /**
  * Finds a state in which each update does its work. One that is refused or writes nothing when alone is tried after the others,

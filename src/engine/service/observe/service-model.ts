@@ -4,7 +4,7 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { LEASE_MS } from '../../explore/generate/generate.js';
 import { createGroupLookup } from '../model/wire-steps.js';
-import type { ScriptInputs } from './operation-scripts.js';
+import type { ScriptInputs } from './script-inputs.js';
 import { type ScriptRecorder, type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
 
 /** What a service does without faults: the steps of each operation, the states in which it works, and how long its work goes on. */

@@ -6,7 +6,7 @@ import { keyedRandom } from '../../../runtime/node-api/random.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { createSharedDraw } from '../../run/drivers/requests.js';
 import { createRunHeader } from '../../run/header.js';
-import type { ScriptInputs } from './operation-scripts.js';
+import type { ScriptInputs } from './script-inputs.js';
 
 const MAX_MEMBERS = 3;
 /** In place of a purpose, this changes every draw. The first argument then gets the first of a few values. */

@@ -19,13 +19,13 @@ import {
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
-  type ScriptInputs,
   scriptAllInTurn,
   scriptAlone,
   scriptEachAlone,
 } from './operation-scripts.js';
 import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
+import type { ScriptInputs } from './script-inputs.js';
 import { omitTimerWork } from './timer-work.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */

@@ -5,9 +5,9 @@ import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import type { TrialEvent } from '../../../history/trials.js';
 import { getOrCreate } from '../../../support/collections.js';
+import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import type { RowRange } from './excerpt.js';
-import type { TrialPorts } from './service-state.js';
 import type { LoneTrace } from './trial-plans.js';
 
 /** What the trials of one run have in common, even if they belong to several scenarios. */
@@ -47,7 +47,7 @@ interface TrialTraffic {
   beginTrial(): void;
 }
 
-export function createTrialLedger({ run, members }: TrialPorts): TrialLedger {
+export function createTrialLedger({ run, members }: MemberRunPorts): TrialLedger {
   const ids = new Map<string, number>();
   const traffic: TrialTraffic = {
     sent: [],

@@ -4,14 +4,13 @@ import { unwrapResult } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import type { TrialRequest } from '../../../history/trials.js';
-import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { StateCall } from '../../../runtime/members/api/adapter-protocol.js';
 import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { getOrCreate } from '../../../support/collections.js';
-import type { DriverContext } from '../../run/drivers/driver.js';
+import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import { runGiven } from '../../run/drivers/given.js';
 import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
-import type { MemberSupervisor } from '../../run/members/member-supervisor.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
@@ -19,12 +18,7 @@ import type { SavedState, TrialLedger } from './ledger.js';
 import { awaitCallback, type TrialTask } from './task.js';
 
 /** What trials need of a run, on any host. */
-export interface TrialPorts {
-  run: RunContext;
-  context: DriverContext;
-  members: MemberSupervisor;
-  /** Absent if the scenario has no `given`. */
-  givenSession: ClientSession | undefined;
+export interface TrialPorts extends MemberRunPorts {
   /** Present if the members have served other scenarios. It prepares the scenario's state again, beginning with `given`. */
   prepareAnew?: (() => TrialTask) | undefined;
 }

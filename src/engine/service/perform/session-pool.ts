@@ -5,7 +5,7 @@ import { canonicalJson } from '../../../history/json/exact-json.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool.js';
-import type { RecordedSimulation } from '../../run/run.js';
+import type { RecordedSimulation } from '../../run/run-options.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { TracedRun } from '../model/traced-run.js';
 import type { RowRange } from './excerpt.js';

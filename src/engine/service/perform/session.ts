@@ -10,14 +10,8 @@ import { createDeferred, type Deferred } from '../../../support/deferred.js';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
 import { createRunHeader } from '../../run/header.js';
 import { RunNotStartedError } from '../../run/not-started-error.js';
-import {
-  nameRun,
-  performRun,
-  type RunCleanup,
-  type RunControl,
-  type ScenarioRunOptions,
-  type StartedRun,
-} from '../../run/run.js';
+import { nameRun, performRun, type RunCleanup } from '../../run/run.js';
+import type { RunControl, ScenarioRunOptions, StartedRun } from '../../run/run-options.js';
 import type { SimulationOutcome } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type RowRange, type TimedEvent, writeExcerpt } from './excerpt.js';

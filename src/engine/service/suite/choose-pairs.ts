@@ -9,9 +9,9 @@ import {
   listOperationPairs,
   listScriptedOperations,
   type PairScript,
-  type ScriptInputs,
   scriptPairOf,
 } from '../observe/operation-scripts.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
 

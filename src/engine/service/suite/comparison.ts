@@ -13,19 +13,22 @@ import {
   listOperationPairs,
   listScriptedOperations,
   type Meeting,
-  type ScriptInputs,
   scriptSingleRequests,
 } from '../observe/operation-scripts.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { hasSavedStore } from '../perform/service-state.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, PAIR_KINDS, sharesData } from './choose-pairs.js';
-import { createSuiteScenario, type DerivedScenario, type DerivedSuite, type SuiteInputs } from './suite.js';
+import {
+  type ComparisonUse,
+  createSuiteScenario,
+  type DerivedScenario,
+  type DerivedSuite,
+  type SuiteInputs,
+} from './suite.js';
 
 /** Writes the scenarios of the comparison: one for each pair of operations, and one for the faults of each update. */
-
-/** `alone` means that the system has no other safety check, and `possible` that `compare: true` would turn it on. */
-export type ComparisonUse = 'alone' | 'added' | 'possible' | 'off';
 
 export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): ComparisonUse {
   const { spec, finalRead } = pilot.definition;

@@ -1,7 +1,8 @@
 import { toDuration } from '../../explore/generate/draws.js';
 import { hasServerGroup, whyNoProxies } from '../../run/proxy-use.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { type ScriptInputs, scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
+import { scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
 import { observeService, type ServiceModel, type ServiceObservation } from '../observe/service-model.js';
 import { BLIND_WAITS, serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, choosePairs } from './choose-pairs.js';

@@ -8,7 +8,9 @@ import { deriveScenario } from '../../explore/generate/setups.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { TracedRun } from '../model/traced-run.js';
-import type { ComparisonUse } from './comparison.js';
+
+/** `alone` means that the system has no other safety check, and `possible` that `compare: true` would turn it on. */
+export type ComparisonUse = 'alone' | 'added' | 'possible' | 'off';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {
