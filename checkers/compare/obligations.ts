@@ -26,6 +26,9 @@ export function listTrialObligations(history: History): Obligation[] {
   return Object.values(merged);
 }
 
+/** Only the caller of a run can tell. */
+export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
+
 const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');
 
 export function hasComparedChange(obligations: readonly Obligation[]): boolean {

@@ -37,7 +37,7 @@ export interface ConformanceResults {
   summary: ConformanceSummary;
   /** The scenarios that need an optional feature which the programs lack. */
   skipped: SkippedSuite[];
-  /** The scenarios that `--only` or `--for` leaves out. */
+  /** The scenarios that `--only`, `--for` or an interrupt leaves out. */
   unselected: SkippedSuite[];
   interrupted: boolean;
   /** The generated search that followed the scenarios, if one was due. */

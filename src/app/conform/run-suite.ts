@@ -124,12 +124,13 @@ export async function runSuite(
     name: selected[number - 1]!.scenario.name,
     why: describeUnsupportedFeature(feature),
   }));
-  const late = selected.filter(
-    (_, i) => stoppedBy === 'for' && !unsupported.has(i + 1) && runs.every(({ number }) => number !== i + 1),
+  const isListed = stoppedBy === 'for' || (interrupted && plan.derived !== undefined);
+  const unrun = selected.filter(
+    (_, i) => isListed && !unsupported.has(i + 1) && runs.every(({ number }) => number !== i + 1),
   );
   const unselected = [
     ...suite.unselected.map((name) => ({ name, why: SKIP_REASONS.only })),
-    ...late.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS.for })),
+    ...unrun.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS[stoppedBy] })),
   ];
   const results = { runs, plannedRuns: planned.length, summary, skipped, unselected, interrupted };
   return { results, codes, guard, obligations };
@@ -137,7 +138,7 @@ export async function runSuite(
 
 /** Shows each verdict at once. The reports get the runs in the planned order, whatever the number of jobs. */
 function createRunCollector(
-  { plan }: PlannedSuite,
+  { plan, selected }: PlannedSuite,
   toRun: (finished: FinishedRun) => ConformanceRun,
   isUnordered: boolean,
   context: AppContext,
@@ -160,10 +161,12 @@ function createRunCollector(
     if (finished.coverage !== undefined) run.coverage = finished.coverage;
     else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
       run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
-    runs.push(run);
     codes.push(finished.code);
     const { seed, history: path } = run.report;
     if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
+    // Unfinished trials prove nothing, and their finding is unconfirmed, so their scenario counts as not run.
+    if (run.interrupted && selected[run.number - 1].scenario.trials) return hooks.onVerdict?.(run, undefined);
+    runs.push(run);
     if (isUnordered) unreported.set(run, history);
     else hooks.onRun?.(run, history);
     // The guard explains the first stop at the end. Parallel runs that stopped too would only repeat it.

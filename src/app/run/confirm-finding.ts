@@ -1,17 +1,23 @@
 import { basename, dirname, join, resolve } from 'node:path';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { type ComparisonFinding, findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
-import { isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
+import { isBlocking, type Obligation } from '../../../checkers/core/obligations/obligation.js';
+import { deriveScenario } from '../../engine/explore/generate/setups.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { runScenario } from '../../engine/run/run.js';
 import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { SessionPool } from '../../engine/service/perform/session-pool.js';
+import type { History } from '../../history/history.js';
 import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { maskSecrets } from '../../support/redact.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
@@ -29,8 +35,6 @@ import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
  * In real time, the first run is also hurried, and ends at its finding. If that came from a fault, the second run has all remaining trials, so
  * that it can clear a service which only needed time.
  */
-
-const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
@@ -52,8 +56,9 @@ export async function confirmFinding(
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
+    if (isFirstRerun)
+      options.onNotice?.(`Unconfirmed: ${scenario.name}: ${splitMessageLines(screened.verdict.because)[0]}`);
     isFirstRerun = false;
-    if (test !== undefined) options.onNotice?.(`Unconfirmed: ${findingIdOf('compare', finding!)}: ${finding!.summary}`);
     const folder = join(options.out, basename(dirname(resolve(screened.scenario.file))), 'findings');
     const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
     createOutputDirectory(folder);
@@ -119,11 +124,32 @@ function hasOtherOpenTrials({ scenario, verdict }: RunResult, { index }: TrialTe
 }
 
 /** Confirms a failure that the comparison did not find, such as an exit. */
-async function confirmWithFreshMembers({ scenario, log, history }: RunResult, rerun: Rerun): Promise<RunResult> {
+async function confirmWithFreshMembers(
+  { scenario, log, history, verdict }: RunResult,
+  rerun: Rerun,
+): Promise<RunResult> {
   const result = await rerun(withFirstTrial(scenario, log && trialResultsOf(log).lastTest, true));
   if (result.broken !== undefined || result.verdict.verdict === 'fail') return result;
-  const why = `the trials failed with restored stores, but not with fresh members, so that does not count. See ${history}`;
+  // Fresh members would also hide a member that exits only after many requests.
+  const loaded =
+    log && rowsOfKind(log, 'run', 'member-exit').length > 0 && (await rerun(replaceTrialsByLoad(scenario, log)));
+  if (loaded && violatedRules(loaded.checks).includes('protocol/died')) return loaded;
+  const [failure] = splitMessageLines(verdict.because);
+  const why = `the trials failed with restored stores, but not with fresh members, so that does not count. A member may have reacted to a restore: ${failure} See ${history}`;
   return withObligation(result, FINDING_REPEATS.note(why));
+}
+
+/** Returns a scenario without restores, with at least twice as many requests as the members of a history have served. */
+function replaceTrialsByLoad(scenario: Scenario, log: History): Scenario {
+  const { steps: _steps, trials: _trials, nodes: _nodes, system: _system, ...fields } = Object(scenario.source);
+  // An excerpt lacks most of them, but keeps their numbers.
+  const served =
+    rowsOfKind(log, 'client', 'invoke').reduce((most, row) => Math.max(most, log.seq[row]), 1) *
+    log.header.clients.length;
+  return deriveScenario(scenario, scenario.nodes.length, {
+    ...fields,
+    workload: { clients: 2, operations: 2 * served },
+  });
 }
 
 const nameTrial = ({ name, details }: ComparisonFinding) => `the trial "${name}: ${details.test.name}"`;

@@ -27,6 +27,8 @@ const SIMULATED = {
   afterLastStep: SECOND,
   /** The longest time for which idle members are watched, to see what their own timers do. */
   timerWatch: 600 * SECOND,
+  /** A wait from this length on often includes a tick of a slow timer. */
+  timerProne: 10 * SECOND,
   /** The age at which `given` is repeated on shared members. Tokens tend to last five minutes or more. */
   renewal: 240 * SECOND,
 

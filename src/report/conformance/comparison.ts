@@ -1,7 +1,9 @@
 import { COMPARISON_NOTES } from '../../../checkers/compare/checker.js';
 import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import type { ComparisonFacts } from '../../../checkers/core/verdict.js';
 import { type CompareSettings, findWaiver } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
@@ -16,6 +18,8 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   trials: number;
   serialRuns: number;
   findings: SuiteFinding[];
+  /** Sentences on the failures that did not repeat on new members, and therefore do not count. */
+  unrepeated: string[];
   /** `matched` is absent if it matched nothing, but a trial that it may match did not run. */
   waivers: { key: 'ignore' | 'allow'; entry: string; matched?: boolean }[];
 }
@@ -61,6 +65,11 @@ export function summarizeComparison(
     trials: sum(coverages.map(({ counts }) => counts.trials ?? 0)),
     serialRuns: sum(coverages.map(({ counts }) => (counts.serialRuns ?? 0) - (counts.borrowedRuns ?? 0))),
     findings: listSuiteFindings(runs),
+    unrepeated: runs.flatMap(({ number, report: { obligations = [] } }) =>
+      obligations.flatMap((one) =>
+        isNote(one) && one.what === FINDING_REPEATS.met().what ? `In scenario ${number}, ${one.why}` : [],
+      ),
+    ),
     waivers: (['ignore', 'allow'] as const).flatMap((key) =>
       (settings[key] ?? []).map((entry) => {
         const matched = used.includes(entry);
@@ -99,7 +108,7 @@ export interface SummarySection {
   items: { text: string; code?: string }[];
 }
 
-export function listComparisonSections({ findings, waivers, notes }: ComparisonSummary): SummarySection[] {
+export function listComparisonSections({ findings, unrepeated, waivers, notes }: ComparisonSummary): SummarySection[] {
   const allowed = waivers.flatMap(({ key, entry }) => (key === 'allow' ? entry : []));
   const code = formatWaiver('allow', [...new Set([...allowed, ...findings.map(({ subject }) => subject)])]);
   const { 'error-under-conflict': errors, ...minor } = notes;
@@ -115,6 +124,7 @@ export function listComparisonSections({ findings, waivers, notes }: ComparisonS
       heading: 'WARNING, server errors under conflict',
       items: errors ? [toNote(['error-under-conflict', errors])] : [],
     },
+    { heading: 'WARNING, failures that did not repeat on new members', items: unrepeated.map((text) => ({ text })) },
     { heading: 'Notes', items: Object.entries(minor).map(toNote) },
     {
       heading: 'Waivers',

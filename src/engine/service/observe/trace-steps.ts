@@ -10,6 +10,7 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { listConnections } from '../../explore/generate/member-pilot.js';
 import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { ownCheckersOf } from '../../run/open-system.js';
+import { omitTimerWork } from '../model/timer-work.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import type { GroupLookup } from '../plan/aim.js';
@@ -26,7 +27,6 @@ import {
 import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
-import { omitTimerWork } from './timer-work.js';
 
 /** Runs each operation without faults. A request is taken to cause what happens until the next, so its script must wait for that. */
 

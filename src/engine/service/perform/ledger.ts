@@ -19,8 +19,8 @@ export interface TrialLedger {
   traffic: TrialTraffic;
   /** Set while the stores have a saved state that trials can start from. */
   saved?: SavedState | undefined;
-  /** What the idle members have changed in their longest watch, and how many ns that lasted. */
-  timers?: { changes: StoreChange[]; span: number };
+  /** What the idle members have changed and sent in their longest watch, and how many ns that lasted. */
+  timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
   /** The serial runs from `saved` that the current scenario has used, which its excerpt must include. */
   used: RecordedSerialRun[];
 }

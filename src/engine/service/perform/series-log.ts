@@ -108,11 +108,11 @@ export function createSeriesLog(
 
   /**
    * Data that the requests do not always change may be the work of a timer that is too slow for the idle run. Such a timer has just
-   * fired, so its period is at most the age of the members, and a watch of that length shows it again.
+   * fired, so its period is at most the age of the members, and a watch of that length shows it again. Without `paths`, the suspicion comes from the traffic.
    */
-  function* watchTimers(paths: readonly string[]): TrialTask {
+  function* watchTimers(paths?: readonly string[]): TrialTask {
     const isWatchable = !restarts && run.scenario.trials!.first === undefined && revisionOf(run.scenario).watchedTimers;
-    if (!isWatchable || paths.every(serial.isAlwaysChanged)) return;
+    if (!isWatchable || paths?.every(serial.isAlwaysChanged)) return;
     const age = run.host.now();
     const limit = limitTimerWatch(tracesOf([])[0]);
     // The limit varies with the idle run, which must not cause one watch after another.
@@ -120,8 +120,8 @@ export function createSeriesLog(
     const span = Math.min(2 * age, limit);
     // The late work of a request must not pass for that of a timer.
     yield* runner.settle(pace.slowWait);
-    const { trace: _trace, ...trial } = yield* runner.runSerially([], span);
-    ledger.timers = { span, changes: (yield* look(trial, 'idle')).changes };
+    const { trace, ...trial } = yield* runner.runSerially([], span);
+    ledger.timers = { span, trace, changes: (yield* look(trial, 'idle')).changes };
   }
 
   if (ledger.timers !== undefined && !restarts)

@@ -155,6 +155,15 @@ describe('a timer that is slower than the idle run', () => {
     );
   });
 
+  test('is no step of a request, even if it fires in each of its serial runs', () => {
+    const slow = createFakeScenario(['pay'], { wait: '25s' });
+    for (let second = 0; second < 60; second += 5) {
+      const { compare, sleep: wait } = shareFakeService(withTimer(ATOMIC), slow);
+      wait(second * 1e9);
+      expect(compare(slow).verdict.verdict).toBe('pass');
+    }
+  });
+
   test('does not hide a bug', () => {
     for (const ms of leadsMs) expect(compareAtTick(LOST_UPDATE, ms).text).toMatch(/^fail: .*total/);
   });

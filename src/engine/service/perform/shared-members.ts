@@ -76,7 +76,7 @@ export function shareMembers(ports: TrialPorts) {
     if (!renews) return true;
     const firstRow = context.eventCount();
     const why = yield* sendGiven(ports);
-    if (why !== undefined && !isFirst) throw new WornError(`"given" worked only the first time: ${why}`);
+    if (why !== undefined && !isFirst) throw new WornError('"given" cannot be repeated on them');
     if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
     if (why !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state' }, WornError);

@@ -7,11 +7,19 @@ import { groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
+import { omitTimerWork, PROMPT_WORK } from '../model/timer-work.js';
 import { createFollowUp, TRIAL_ATTEMPTS } from './follow-up.js';
 import { createSeriesLog, type SeriesOptions } from './series-log.js';
 import { TrialError } from './service-state.js';
 import type { TrialTask } from './task.js';
-import { type PlannedTest, planBreaks, planRace, studyRequest, type TrialPlan } from './trial-plans.js';
+import {
+  type PlannedTest,
+  planBreaks,
+  planRace,
+  type StudiedRequest,
+  studyRequest,
+  type TrialPlan,
+} from './trial-plans.js';
 import type { TrialRunner } from './trial-runner.js';
 
 /**
@@ -92,7 +100,15 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   // The requests take turns, so that what one leaves in a member's memory shows in another's second run.
   for (const count of [1, 2])
     for (const order of [[], ...[...reads, ...updates].map((step) => [step])]) yield* log.ensure(order, count);
-  const study = (step: OperationStep) => studyRequest(step, log.tracesOf([step]), log.tracesOf([])[0], run.scenario);
+  function study(step: OperationStep): StudiedRequest {
+    const { timers } = options.ledger;
+    const traces = log.tracesOf([step]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
+    return studyRequest(step, traces, log.tracesOf([])[0], run.scenario);
+  }
+  // With such a wait, a slow timer can fire in each serial run of a request, and pass for one of its steps.
+  const hasLateStep = (step: OperationStep) =>
+    study(step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK);
+  if (options.wait >= options.pace.timerProne && updates.some(hasLateStep)) yield* log.watchTimers();
   if (options.pace.isHurried) options.onMeasured(1e6 * Math.max(...updates.map((step) => study(step).backgroundMs)));
   const omit = (text: string) => void runner.state.omissions.add(text);
   const hasEffect = (step: OperationStep) => log.find([step]).some(log.serial().hasEffect);

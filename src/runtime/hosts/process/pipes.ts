@@ -13,7 +13,9 @@ interface Fifo {
 
 /** Creates and opens FIFOs. A temporary reader keeps the calls to `open` from blocking. */
 export function createFifos(paths: readonly string[]): Fifo[] {
-  execFileSync('mkfifo', paths, { ...utilityOptions(), stdio: 'ignore' });
+  // Its own process group keeps Ctrl-C from it, which only this process must handle.
+  const options = { ...utilityOptions(), stdio: 'ignore', detached: true } as const;
+  execFileSync('mkfifo', paths, options);
   return paths.map((path) => {
     const temporary = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const writer = openSync(path, constants.O_WRONLY);

@@ -21,6 +21,8 @@ const modes = {
   // This is correct too, and exits only if the store is restored.
   watchful: async () => (await modes.atomic()) >= (total += 5) - 5 || process.exit(1),
   exits: () => modes.atomic().catch(() => process.exit(1)),
+  // Fresh members never get this far.
+  'wears-out': () => (++total > 12 ? process.exit(1) : modes.atomic()),
   'stays-broken': () => modes.atomic().catch(() => (modes[MODE] = modes.dead)()),
   timer: () => void setTimeout(modes.atomic, 4000),
   'pops-job': () => redis.lpush('jobs', 5),
