@@ -6,6 +6,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { createPilotScenario } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
+import type { WireStep } from '../model/wire-steps.js';
 import { listOperationPairs, scriptPairOf } from './operation-scripts.js';
 import { findPreparations } from './preparations.js';
 import { classifyExchanges, type TracedRequest } from './request-effects.js';
@@ -141,4 +142,26 @@ test('a read must succeed in some state', async () => {
     name === 'add' || (name === 'show' && done.has('add')) ? {} : { effect: 'refused' },
   );
   expect(unservedRead).toEqual({ name: 'typo', why: 'it was refused (404)' });
+});
+
+test('on shared members, a write that only time brings about is no further state', async () => {
+  const inputs = { ...inputsOf('book: {}, pay: {}'), sharesMembers: true };
+  async function listFurther(writes: (before: object[]) => boolean) {
+    const { further } = await findPreparations(inputs, async ({ steps, preparingSteps }) => ({
+      requests: [{ effect: 'done', result: {}, latencyMs: 0, reply: '' }],
+      steps: writes(steps.slice(0, preparingSteps)) ? [{ id: 'cleanup', effect: 'lasting' } as WireStep] : [],
+    }));
+    return [...further.keys()];
+  }
+  expect(await listFurther((before) => before.some((step) => 'wait' in step))).toEqual([]);
+  expect(await listFurther((before) => before.some((step) => 'do' in step))).toEqual(['book', 'pay']);
+});
+
+test('on shared members, a value that changes with each "given" is no further state', async () => {
+  let traces = 0;
+  const { further } = await findPreparations({ ...inputsOf('book: {}, pay: {}'), sharesMembers: true }, async () => ({
+    requests: [{ effect: 'done', result: { owner: 'a'.repeat(++traces) }, latencyMs: 0, reply: '' }],
+    steps: [],
+  }));
+  expect([...further.keys()]).toEqual([]);
 });

@@ -102,8 +102,11 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
     for (const after of found.needed.has(name) ? [] : [others.slice(0, 1), others]) {
       const traced = await attempt(name, { after });
       if (traced === undefined || rankOf(traced) < Math.max(1, rankOf(usual))) continue;
-      const hasOtherResult = differsInResult(usual, traced);
-      if (!hasOtherResult && !hasNewWrite(usual, traced)) continue;
+      const differs = (from: ScriptTrace) => differsInResult(from, traced) || hasNewWrite(from, traced);
+      if (!differs(usual)) continue;
+      const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
+      if (!differs(reference)) continue;
+      const hasOtherResult = differsInResult(reference, traced);
       found.further.set(name, { after, hasOtherResult });
       break;
     }
@@ -146,6 +149,31 @@ async function changesReads(
     if (canonicalJson(results.slice(0, half)) !== canonicalJson(results.slice(half))) return true;
   }
   return false;
+}
+
+/**
+ * On shared members, two traces also differ in what has nothing to do with the state. `given` may have been repeated between them, with
+ * other generated values. Or a member may do a chore, such as a cleanup, in the first request after some time. So the update is sent
+ * alone once more, after a long pause. Another `attempt` gets a trace of its own.
+ */
+async function addControl(
+  inputs: ScriptInputs,
+  name: string,
+  usual: ScriptTrace,
+  attempt: number,
+  trace: Tracer,
+): Promise<ScriptTrace> {
+  const alone = scriptAlone(inputs, name);
+  const pause = [{ wait: inputs.waits.last }, { wait: `${attempt}ms` }];
+  const control = await trace({
+    ...alone,
+    steps: [...pause, ...alone.steps],
+    preparingSteps: pause.length + alone.preparingSteps!,
+  });
+  return {
+    requests: [...usual.requests, ...(control?.requests ?? [])],
+    steps: [...usual.steps, ...(control?.steps ?? [])],
+  };
 }
 
 function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
