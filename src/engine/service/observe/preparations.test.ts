@@ -159,9 +159,22 @@ test('on shared members, a write that only time brings about is no further state
 
 test('on shared members, a value that changes with each "given" is no further state', async () => {
   let traces = 0;
-  const { further } = await findPreparations({ ...inputsOf('book: {}, pay: {}'), sharesMembers: true }, async () => ({
-    requests: [{ effect: 'done', result: { owner: 'a'.repeat(++traces) }, latencyMs: 0, reply: '' }],
-    steps: [],
-  }));
+  const { further } = await findPreparations(
+    { ...inputsOf('book: {}, pay: {}'), sharesMembers: true },
+    async ({ steps, preparingSteps }) => ({
+      requests: [
+        {
+          effect: 'done',
+          result: {
+            owner: 'a'.repeat(++traces),
+            key: steps.slice(0, preparingSteps).some((step) => 'do' in step) ? 'xYzW' : `x${traces}zW`,
+          },
+          latencyMs: 0,
+          reply: '',
+        },
+      ],
+      steps: [],
+    }),
+  );
   expect([...further.keys()]).toEqual([]);
 });

@@ -49,6 +49,7 @@ const DONE = REQUEST_EFFECTS.indexOf('done');
 /** Ranges that differ tend to begin alike, and `given` tends to create their first value. */
 const [LOWEST, HIGHEST] = [0, 0.999];
 const MAX_REPLY_LENGTH = 120;
+const ID_OUTLINE = '<id>';
 
 export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Promise<FoundPreparations> {
   const found: FoundPreparations = { needed: new Map(), further: new Map(), ineffective: new Map() };
@@ -102,11 +103,11 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
     for (const after of found.needed.has(name) ? [] : [others.slice(0, 1), others]) {
       const traced = await attempt(name, { after });
       if (traced === undefined || rankOf(traced) < Math.max(1, rankOf(usual))) continue;
-      const differs = (from: ScriptTrace) => differsInResult(from, traced) || hasNewWrite(from, traced);
+      const differs = (from: ScriptTrace) => differsInResult(from, traced, inputs) || hasNewWrite(from, traced);
       if (!differs(usual)) continue;
       const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
       if (!differs(reference)) continue;
-      const hasOtherResult = differsInResult(reference, traced);
+      const hasOtherResult = differsInResult(reference, traced, inputs);
       found.further.set(name, { after, hasOtherResult });
       break;
     }
@@ -181,9 +182,12 @@ function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
 }
 
 /** Compares only the fields on which the usual requests agree, which leaves out IDs and times. */
-function differsInResult(usual: ScriptTrace, other: ScriptTrace): boolean {
+function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers }: ScriptInputs): boolean {
   const [first = [], ...rest] = usual.requests.map(({ result }) => outlineResult(result));
-  const stable = first.filter((field) => rest.every((fields) => fields.includes(field)));
+  // After another `given`, an ID may happen to have no digit.
+  const stable = first.filter(
+    (field) => rest.every((fields) => fields.includes(field)) && !(sharesMembers && field.endsWith(ID_OUTLINE)),
+  );
   return other.requests.some(
     ({ effect, result }) => effect !== 'refused' && stable.some((field) => !outlineResult(result).includes(field)),
   );
@@ -193,7 +197,7 @@ function differsInResult(usual: ScriptTrace, other: ScriptTrace): boolean {
 function outlineResult(value: unknown, path = ''): string[] {
   if (typeof value === 'number') return [`${path} ${Math.sign(value)}`];
   if (Array.isArray(value)) return outlineResult(value.length, path);
-  if (typeof value !== 'object' || value === null) return [`${path} ${/\d/.test(String(value)) ? '' : value}`];
+  if (typeof value !== 'object' || value === null) return [`${path} ${/\d/.test(String(value)) ? ID_OUTLINE : value}`];
   const fields = Object.entries(value).flatMap(([key, field]) => outlineResult(field, `${path}.${key}`));
   return [`${path} {${Object.keys(value)}}`, ...fields];
 }
