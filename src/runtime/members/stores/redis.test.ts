@@ -51,6 +51,19 @@ describe.each([1, 1000])('with %d other keys', (size) => {
     }
   });
 
+  testServer('removes a key that a worker creates during a restore', async () => {
+    const run = await saveKeys('SET a 0');
+    await run('RPUSH jobs 1');
+    const { multi } = Redis.prototype;
+    const spy = jest.spyOn(Redis.prototype, 'multi').mockImplementationOnce(function (this: Redis) {
+      void this.rename('jobs', 'done');
+      return (multi as Redis['pipeline']).call(this);
+    });
+    await store.restore();
+    spy.mockRestore();
+    expect([await run('EXISTS jobs done'), await store.read()]).toEqual([0, []]);
+  });
+
   testServer('rewinds nested marks', async () => {
     const run = await saveKeys('SET a 0', 'mark');
     for (let start = 0; start < 2; start++) {

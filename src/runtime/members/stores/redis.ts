@@ -13,6 +13,8 @@ const SMALL_BYTES = 10_000;
 const FETCH_BATCH = 5000;
 /** A restore renews the TTL of an untouched key once this share of it has passed. */
 const TTL_TOLERANCE = 0.1;
+/** Bounds a restore beside a member that writes all the time. */
+const RESTORE_ATTEMPTS = 3;
 
 interface KeyCopy {
   database: number;
@@ -102,6 +104,17 @@ export function createRedisStore(url: string): Store {
       .map((id) => ({ saved: saved.get(id), current: current.get(id) }));
   }
 
+  /** Returns false if a member wrote meanwhile. A worker may have turned a job into a key that was not yet listed. */
+  async function tryRestore(): Promise<boolean> {
+    client ??= await connect(url);
+    const writesBefore = countWrites(await client.info('persistence'));
+    const keys = await listSuspectKeys();
+    if (stack.at(-1)!.isLarge) await track();
+    else stopTracking();
+    const versions = (await fetchVersions(keys)).filter(needsRestore);
+    return versions.length === 0 || (await restoreKeys(client, versions)) === writesBefore;
+  }
+
   return {
     async save({ level }) {
       client ??= await connect(url);
@@ -120,11 +133,7 @@ export function createRedisStore(url: string): Store {
     async restore({ level }) {
       // The reports say nothing about the writes between two saved states.
       if (stack.splice(level + 1).length > 0) written = undefined;
-      const keys = await listSuspectKeys();
-      if (stack[level]!.isLarge) await track();
-      else stopTracking();
-      const versions = (await fetchVersions(keys)).filter(needsRestore);
-      await restoreKeys(client!, versions);
+      for (let attempt = 0; attempt < RESTORE_ATTEMPTS; attempt++) if (await tryRestore()) return;
     },
     disconnect() {
       client?.disconnect();
@@ -239,10 +248,13 @@ function needsRestore(versions: KeyVersions): boolean {
   );
 }
 
-/** In one transaction, a blocked reader never sees its stream or its group missing. */
-async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<void> {
-  if (versions.length === 0) return;
-  const transaction = client.multi();
+function countWrites(info: string): number {
+  return Number(/^rdb_changes_since_last_save:(\d+)/m.exec(info)?.[1] ?? 0);
+}
+
+/** In one transaction, a blocked reader never sees its stream or its group missing. Returns the number of writes before it. */
+async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<number> {
+  const transaction = client.multi().info('persistence');
   const time = performance.now();
   for (const { saved, current } of versions) {
     const { database, key } = (saved ?? current)!;
@@ -254,6 +266,8 @@ async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<void
     for (const group of current?.groups ?? [])
       if (!saved?.groups.includes(group)) transaction.xgroup('CREATE', toBytes(key), toBytes(group), '$', 'MKSTREAM');
   }
-  for (const [error] of (await transaction.exec()) ?? []) if (error) throw error;
+  const replies = (await transaction.exec()) ?? [];
+  for (const [error] of replies) if (error) throw error;
   for (const { saved } of versions) if (saved !== undefined) saved.time = time;
+  return countWrites(String(replies[0]?.[1]));
 }
