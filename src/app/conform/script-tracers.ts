@@ -10,7 +10,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { TracedRun } from '../../engine/service/model/traced-run.js';
 import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suite.js';
 import { maskReportText } from '../../history/output-masking.js';
-import type { NetworkTap } from '../../runtime/network/streams/tap.js';
+import { createConnectionLog } from '../../runtime/network/streams/tap.js';
 import { truncateText } from '../../support/format-text.js';
 
 /** The ways to run a script and see its traffic. */
@@ -40,9 +40,7 @@ export function traceInOwnRuns(options: TraceOptions, onInterrupted: RecordingOp
 }
 
 async function traceRealRun(scenario: Scenario, options: TraceOptions): ReturnType<TraceAttempt> {
-  const connections = new Map<string, [string, string]>();
-  const tap: NetworkTap = ({ content, from, to }) =>
-    content.kind === 'connect' && connections.set(`${from} ${to}`, [from, to]);
+  const connections = createConnectionLog();
   const over = new AbortController();
   const steps = createScenarioDriver(scenario);
   // The final reads of a faulty service would use up the patience.
@@ -50,12 +48,12 @@ async function traceRealRun(scenario: Scenario, options: TraceOptions): ReturnTy
   const signal = AbortSignal.any([options.signal, over.signal]);
   const { log, traffic, history, broken, verdict } = await runScenario(
     scenario,
-    { ...options, signal, tap, keepsTraffic: true },
+    { ...options, signal, tap: connections.tap, keepsTraffic: true },
     { driver },
   );
   if (!over.signal.aborted || log === undefined) return broken ?? verdict.because;
   if (findProxyBypass(log) === undefined) rmSync(dirname(history!), { recursive: true });
-  return { log, traffic, connections: [...connections.values()] };
+  return { log, traffic, connections: connections.list() };
 }
 
 /** Runs up to `jobs` scripts at a time on real members. `explain` adds to a suite why that has failed, if it has. */

@@ -5,7 +5,7 @@ import type { Recorder } from '../../../history/recorder.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 import { createTrafficCapture } from '../../../runtime/network/capture/traffic-capture.js';
-import { joinTaps, type NetworkTap } from '../../../runtime/network/streams/tap.js';
+import { createConnectionLog, joinTaps } from '../../../runtime/network/streams/tap.js';
 import { createDeferred, type Deferred } from '../../../support/deferred.js';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
 import { createRunHeader } from '../../run/header.js';
@@ -37,9 +37,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   guardFolder(folder);
   const events: TimedEvent[] = [];
   const capture = createTrafficCapture();
-  const connections = new Map<string, [string, string]>();
-  const noteConnection: NetworkTap = ({ content, from, to }) =>
-    content.kind === 'connect' && connections.set(`${from} ${to}`, [from, to]);
+  const connections = createConnectionLog();
   const stop = new AbortController();
   const ready = createDeferred();
   const shownLogs = new Map<string, string>();
@@ -79,7 +77,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
       onNotice: (text) => options.onNotice?.(text),
     };
     const cleanups: RunCleanup[] = [];
-    const tap = joinTaps(capture.tap, noteConnection);
+    const tap = joinTaps(capture.tap, connections.tap);
     const place = { run: nameRun(scenario, host), folder, tap, afterVerdict: (one: RunCleanup) => cleanups.push(one) };
     try {
       // The first task must be able to see the progress of the start.
@@ -144,7 +142,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     countEvents: () => events.length,
     /** Why the run ended, if that was not on request. */
     stopped: () => ({ broken: outcome?.broken, silent: outcome?.silent, hung: outcome?.hung }),
-    listConnections: () => [...connections.values()],
+    listConnections: connections.list,
     readTraffic: (): CapturedTraffic => capture.peek(),
     timeOf: (row: number) => events[row]?.time ?? Infinity,
     /** Returns a history of `own` with these events. */

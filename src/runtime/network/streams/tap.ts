@@ -26,3 +26,12 @@ export function joinTaps(first: NetworkTap | undefined, second: NetworkTap | und
     second(packet);
   };
 }
+
+/** Returns a tap that collects which machines have connected to which, as pairs of client and server. */
+export function createConnectionLog(): { tap: NetworkTap; list(): [string, string][] } {
+  const pairs = new Map<string, [string, string]>();
+  return {
+    tap: ({ content, from, to }) => content.kind === 'connect' && pairs.set(`${from} ${to}`, [from, to]),
+    list: () => [...pairs.values()],
+  };
+}
