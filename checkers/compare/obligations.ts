@@ -26,7 +26,7 @@ export function listTrialObligations(history: History): Obligation[] {
   return Object.values(merged);
 }
 
-/** Only the caller of a run can tell. */
+/** One history cannot show this, so the code that repeats the run sets it. */
 export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
 const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');

@@ -9,7 +9,7 @@ import { type ScriptRecorder, type TracedSteps, type TraceProblem, traceSteps } 
 
 /** What a service does without faults: the steps of each operation, the states in which it works, and how long its work goes on. */
 export interface ServiceModel extends TracedSteps {
-  /** How long members may take to do the work of a request, or to tell each other of it. */
+  /** How long members may take to do the work of a request, or to replicate its result. */
   lagMs: number;
   /** What a scenario with a fault adds to its patience, because a job that a crashed worker had taken comes back late. */
   leaseMs: number;

@@ -23,7 +23,7 @@ interface StepAddress extends CountedExchange {
   anchor?: CountedExchange | undefined;
 }
 
-/** How exchanges are told apart. A trial sees more of them than a `when` can name. */
+/** How exchanges are matched. A trial can compare more of their details than a `when` can express. */
 interface Recognition {
   isAlike(model: TrafficExchange, other: TrafficExchange): boolean;
   /** Whether idle members never send it. */
