@@ -2,6 +2,7 @@
 
 import { ADAPTER_NAME } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { isMessageLoss } from '../../src/history/lost-replies.js';
 import { readTrafficRoutes } from '../../src/history/traffic-events.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from './event-index.js';
@@ -52,12 +53,13 @@ function findReason(history: History, kind: string, only: Fields, options: Field
     const { member, peer } = links[0]!;
     return `its sides never talk to each other directly. To cut ${member} off from ${peer}, use {partition: [[${member}], [${peer}]]}`;
   }
-  if (kind !== 'lose-reply') return explainIndirectRoute(history, only);
-  const routes = listOf(options.nodes).flatMap((from) => listOf(options.to).map((to) => ({ from, to })));
+  if (!isMessageLoss(kind)) return explainIndirectRoute(history, only);
+  const key = kind === 'lose-reply' ? 'to' : 'from';
+  const routes = listOf(options.nodes).flatMap((from) => listOf(options[key]).map((to) => ({ from, to })));
   const [first, ...others] = routes.map((route) => findIntermediary(history, route));
   if (first === undefined || others.includes(undefined)) return undefined;
   const { from, to } = routes[0]!;
-  return `${from} reaches ${to} only through ${first}. Use {lose-reply: ${first}, to: ${to}}`;
+  return `${from} reaches ${to} only through ${first}. Use {${kind}: ${first}, ${key}: ${to}}`;
 }
 
 /** Says why a `when` that names a decoded request may never have matched. Returns undefined for any other. */

@@ -27,6 +27,7 @@ export type FaultKind =
   | 'cut'
   | 'stall'
   | 'lose-reply'
+  | 'lose-request'
   | 'action'
   | 'replace'
   | 'wipe'

@@ -253,6 +253,13 @@ const ROWS = {
     memberMiss: 'lost no reply, because its members answered no matching request in that time',
     search: { hosts: ['simulatedMembers'], isDefault: ({ isOn }) => isOn('loss'), tolerates: 'loss' },
   },
+  'lose-request': {
+    label: 'lost requests',
+    breaks: () => ({ loss: true }),
+    target: 'machine',
+    hosts: { ...EVERYWHERE, ...notOnNodes('only the requests to members are decoded (for nodes, use loss)') },
+    memberMiss: 'lost no request, because no matching request to its members was decoded in that time',
+  },
   action: {
     ...OPERATOR,
     label: 'actions',

@@ -108,6 +108,7 @@ export const REVISION_CHANGES = {
   ],
   drainedRetries: [7, 'Trials wait for earlier work to end before they begin again with a longer wait.'],
   anonymousKeys: [7, 'In trials, the transaction ID of a request does not name its client.'],
+  wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
   watchedTimers: [
     7,
     'Trials watch the idle members for longer if a table differs that the requests do not always change.',

@@ -1,5 +1,5 @@
 import { aimsAtWire, type PlannedFault } from '../../runtime/faults/fault.js';
-import { losesMemberReplies } from '../../runtime/faults/lose-reply.js';
+import { losesMemberMessages } from '../../runtime/faults/lose-reply.js';
 import { whyNotOnLoopback } from '../../runtime/members/api/member-ports.js';
 import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js';
 import type { ProxyUse } from '../../runtime/members/real/member-proxies.js';
@@ -39,7 +39,7 @@ export function needsProxies(scenario: ProxyNeeds): boolean {
 }
 
 export function actsOnTraffic(fault: PlannedFault): boolean {
-  return aimsAtWire(fault) || losesMemberReplies(fault);
+  return aimsAtWire(fault) || losesMemberMessages(fault);
 }
 
 /** Whether the members use a database or a broker. */

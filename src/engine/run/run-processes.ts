@@ -15,6 +15,7 @@ import type { RunResult } from './result.js';
 import type { RunControl, ScenarioRunOptions } from './run-options.js';
 import { reportProgress } from './runner/progress.js';
 import { createRunner, type Runner } from './runner/runner.js';
+import { mayLoseRequests } from './traffic.js';
 
 /** Performs a run in real time. */
 
@@ -127,7 +128,14 @@ export async function runProcesses(
   try {
     // What servers send while they shut down is no part of the run.
     const tapRun: NetworkTap = (packet) => dispatch(() => tap?.(packet));
-    const observer = { now: processes.now, schedule, revision: revisionOf(scenario), tap: tapRun, onMessage };
+    const observer = {
+      now: processes.now,
+      schedule,
+      revision: revisionOf(scenario),
+      tap: tapRun,
+      onMessage,
+      mayLoseRequests: mayLoseRequests(scenario),
+    };
     runner.start({ ...processes, program, members: outside?.members?.attach(dispatch, observer), schedule });
     onStart?.({ path, header, runner });
     if (signal?.aborted) interrupt();

@@ -30,7 +30,7 @@ import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
 import { type InterruptedRun, RunInterruptedError, watchSimulation } from './simulation-watch.js';
 import { planStalls } from './stall-plan.js';
-import { needsDecodedTraffic, startTrafficCapture } from './traffic.js';
+import { mayLoseRequests, needsDecodedTraffic, startTrafficCapture } from './traffic.js';
 import { findHiddenHandler, findUnsupportedFault } from './unsupported-faults.js';
 
 /** What a simulation yields besides its history. */
@@ -322,6 +322,7 @@ export function startSimulation(
     ...observers,
     onStep: watch.onStep,
     decodesTraffic: needsDecodedTraffic(scenario),
+    mayLoseRequests: mayLoseRequests(scenario),
     udp: revision.reliableDatagrams ? udpGuaranteesOf(scenario) : undefined,
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
     revision,

@@ -21,7 +21,14 @@ export function startTrafficCapture(scenario: Scenario): TrafficCapture | undefi
 export function needsDecodedTraffic(scenario: Scenario): boolean {
   if (!hasSimulatedNetwork(scenario)) return false;
   if (scenario.definition?.spec.delivery?.subjects !== undefined || tracksBackgroundWork(scenario)) return true;
+  if (mayLoseRequests(scenario)) return true;
   return (scenario.live ?? scenario.trials) !== undefined || listWirePatterns(scenario).length > 0;
+}
+
+/** Trials and live runs add their faults later. */
+export function mayLoseRequests(scenario: Scenario): boolean {
+  if (scenario.faults.some(({ fault }) => fault === 'lose-request')) return true;
+  return (scenario.live ?? scenario.trials) !== undefined && revisionOf(scenario).wholeRequests;
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */

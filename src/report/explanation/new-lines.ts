@@ -5,6 +5,7 @@
 
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { History } from '../../history/history.js';
+import { isMessageLoss } from '../../history/lost-replies.js';
 import { KILL_MARKER } from '../../history/member-losses.js';
 import { getOrCreate } from '../../support/collections.js';
 import { NODE_EMITTED_AT } from '../../support/stack-traces.js';
@@ -68,9 +69,9 @@ export function findNewLines(history: History, logs: readonly NodeLog[], end = I
 /** Returns when the first fault hit, or else the first operation that did not succeed. */
 function findFirstFaultOrErrorTime(history: History): number | undefined {
   const invocations = ['fail', 'info'].flatMap((k) => history.ref[rowsOfKind(history, 'client', k)[0]!] ?? []);
-  // `lose-reply` may wait long for its request.
+  // `lose-reply` and `lose-request` may wait long for their request.
   const [lostReply] = rowsOfKind(history, 'run', 'lost-reply');
-  const hits = faultSpansOf(history).map(({ name, begin }) => (name === 'lose-reply' ? (lostReply ?? begin) : begin));
+  const hits = faultSpansOf(history).map(({ name, begin }) => (isMessageLoss(name) ? (lostReply ?? begin) : begin));
   return history.time[(hits.length > 0 ? hits : invocations).reduce((min, row) => Math.min(min, row), Infinity)];
 }
 

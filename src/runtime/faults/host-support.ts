@@ -1,7 +1,7 @@
 import { FAULT_KINDS, type FaultKind } from '../../history/fault-kinds.js';
 import { traitsOf } from '../../history/traits.js';
 import { type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
-import { losesMemberReplies } from './lose-reply.js';
+import { losesMemberMessages } from './lose-reply.js';
 
 /** Applies the column `hosts` of FAULT_KINDS to a system with nodes, or to one with members. */
 
@@ -15,7 +15,7 @@ export function findUnsupportedHosts(fault: Fault, options: unknown, system: Sys
 /** The same for a fault that `random` or `nemesis` generates, for which real members get no proxies. Histories record the result. */
 export function findGeneratorRefusals(fault: Fault, options: unknown, system: SystemKind): UnsupportedHosts {
   const hosts = findUnsupportedHosts(fault, options, system);
-  if (!losesMemberReplies({ fault: fault.name, options })) return hosts;
+  if (!losesMemberMessages({ fault: fault.name, options })) return hosts;
   return { ...hosts, nats: 'only a simulated member can lose a reply without a proxy under outside.proxies' };
 }
 

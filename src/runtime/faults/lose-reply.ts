@@ -1,21 +1,34 @@
+import { isMessageLoss } from '../../history/lost-replies.js';
 import { traitsOf } from '../../history/traits.js';
-import { type Fault, FaultError, type FaultTargets, type OutsideAction, type PlannedFault } from './fault.js';
-import { createMachineFault } from './machine-fault.js';
+import {
+  type Fault,
+  FaultError,
+  type FaultStartContext,
+  type FaultTargets,
+  type OutsideAction,
+  type PlannedFault,
+} from './fault.js';
+import { createMachineActions, createMachineFault } from './machine-fault.js';
 import { bindNodes, NODES_SCHEMA, parseMemberList } from './node-list.js';
 import { createOutsideFault } from './outside.js';
 import type { ReplyChoice } from './reply-choice.js';
 
-/** In `to`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
+/** In `to` and `from`, this stands for all clients. Their connections belong to the adapter, so the network cannot distinguish them. */
 export const ALL_CLIENTS = 'clients';
 
-/** The options of `lose-reply` on members, apart from those members. */
+/** The options of `lose-reply` or `lose-request` on members, apart from those members. */
 export interface MemberReplyLoss extends ReplyChoice {
+  isRequest?: true;
+  /** The requesters, for `lose-reply`. */
   to?: string[];
+  /** The requesters, for `lose-request`. */
+  from?: string[];
   /** That of the fault's `only`. */
   message?: string;
 }
 
-type Options = OutsideAction | (MemberReplyLoss & { nodes: string[] });
+type MemberOptions = MemberReplyLoss & { nodes: string[] };
+type Options = OutsideAction | MemberOptions;
 
 const name = 'lose-reply';
 const says =
@@ -65,14 +78,7 @@ export const loseReply: Fault<Options> = {
     const nodes = parseMemberList(value, name, targets);
     return { nodes, ...(to !== undefined && { to: parseMemberList(to, 'to', targets, [ALL_CLIENTS]) }), ...choice };
   },
-  bind(options, context) {
-    if (isOnProxy(options)) return options;
-    const bound = bindNodes(options, context);
-    if (bound?.to === undefined) return bound;
-    const resolveNode = (one: string) => (one === ALL_CLIENTS ? one : context.resolveNode(one));
-    const to = bindNodes({ nodes: bound.to }, { ...context, resolveNode })?.nodes;
-    return to && { ...bound, to };
-  },
+  bind: (options, context) => (isOnProxy(options) ? options : bindEnds(options, 'to', context)),
   sample: (targets, random) =>
     (needsNoProxy(targets) && !targets.outside?.proxies.length ? onMembers : onProxy).sample!(targets, random),
   decide: () => undefined,
@@ -82,9 +88,49 @@ export const loseReply: Fault<Options> = {
     isOnProxy(options) ? { sim: 'a proxy exists only in real time, so name a member instead' } : {},
 };
 
-/** Returns whether a fault loses the replies of members, and not those of a proxy under `outside`. */
-export function losesMemberReplies({ fault, options }: Pick<PlannedFault, 'fault' | 'options'>): boolean {
-  return fault === name && !isOnProxy(options as Options);
+/** It has no `sample`, because `random` and `nemesis` would then choose other faults for the same seed. */
+export const loseRequest: Fault<MemberOptions> = {
+  name: 'lose-request',
+  says: 'discards a decoded request to the given members (n2, [n1, n2], a group, all or a role), so that it never arrives, and resets its connection',
+  schema: NODES_SCHEMA,
+  siblings: {
+    from: {
+      ...NODES_SCHEMA,
+      description:
+        'Loses only the requests of these senders: "clients", members or groups. Default: any machine that has connected to the member.',
+    },
+    after: { ...loseReply.siblings!.after, description: 'Loses only the requests that contain this text.' },
+    nth: {
+      ...loseReply.siblings!.nth,
+      description: 'Loses only the nth such request. With "every", it is the first that is lost.',
+    },
+    every: { ...loseReply.siblings!.every, description: 'Loses the first such request, and then every nth.' },
+  },
+  lasting: true,
+  selectsRequests: 'only',
+  resolve: (value, { from, ...choice }, targets) => ({
+    nodes: parseMemberList(value, 'lose-request', targets),
+    ...(from !== undefined && { from: parseMemberList(from, 'from', targets, [ALL_CLIENTS]) }),
+    ...choice,
+    isRequest: true,
+  }),
+  bind: (options, context) => bindEnds(options, 'from', context),
+  decide: () => undefined,
+  actions: createMachineActions('lose-request'),
+};
+
+/** Resolves the roles among the members, and among the requesters under `key`. */
+function bindEnds(options: MemberOptions, key: 'from' | 'to', context: FaultStartContext): MemberOptions | undefined {
+  const bound = bindNodes(options, context);
+  if (bound?.[key] === undefined) return bound;
+  const resolveNode = (one: string) => (one === ALL_CLIENTS ? one : context.resolveNode(one));
+  const requesters = bindNodes({ nodes: bound[key] }, { ...context, resolveNode })?.nodes;
+  return requesters && { ...bound, [key]: requesters };
+}
+
+/** Returns whether a fault loses the requests or replies of members, and not the replies of a proxy under `outside`. */
+export function losesMemberMessages({ fault, options }: Pick<PlannedFault, 'fault' | 'options'>): boolean {
+  return isMessageLoss(fault) && !isOnProxy(options as Options);
 }
 
 function isOnProxy(options: Options): options is OutsideAction {

@@ -49,9 +49,13 @@ export function createMachineFault(
     bind: bindNodes,
     sample: (targets, random) => ({ [name]: randomNode(targets, random) }),
     decide: () => undefined,
-    actions: ({ nodes, ...options }) => ({
-      begin: nodes.map((node) => ({ do: 'machine', node, kind: name, phase: 'begin', options })),
-      end: nodes.map((node) => ({ do: 'machine', node, kind: name, phase: 'end', options })),
-    }),
+    actions: createMachineActions(name),
   };
+}
+
+export function createMachineActions(kind: FaultKindOn<'machine'>): NonNullable<Fault<{ nodes: string[] }>['actions']> {
+  return ({ nodes, ...options }) => ({
+    begin: nodes.map((node) => ({ do: 'machine', node, kind, phase: 'begin', options })),
+    end: nodes.map((node) => ({ do: 'machine', node, kind, phase: 'end', options })),
+  });
 }

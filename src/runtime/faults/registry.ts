@@ -6,7 +6,7 @@ import { bitFlip, diskFull, failedSync, slowSync, tornWrite } from './disk-fault
 import { duplicate } from './duplicate.js';
 import type { Fault } from './fault.js';
 import { hold } from './hold.js';
-import { loseReply } from './lose-reply.js';
+import { loseReply, loseRequest } from './lose-reply.js';
 import { loss } from './loss.js';
 import { dropConnections, resetConnections, split } from './machine-fault.js';
 import { createNemesisFault } from './nemesis.js';
@@ -43,6 +43,7 @@ const BASIC_FAULTS = {
   cut: proxyCut,
   stall: proxyStall,
   'lose-reply': loseReply,
+  'lose-request': loseRequest,
   action: operatorAction,
   replace,
   wipe,

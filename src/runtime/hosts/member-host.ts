@@ -34,7 +34,7 @@ export interface MemberHost {
   /** Gives a member that is down the settings of `members.upgrade`, and rewrites the `files` that they change. */
   upgrade(member: string): void;
   pause(member: string, paused: boolean): void;
-  /** Begins or ends a fault on a member's machine. In real time, that is only `lose-reply`. */
+  /** Begins or ends a fault on a member's machine. In real time, those are only `lose-reply` and `lose-request`. */
   changeMachine?(change: MachineChange): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;

@@ -4,7 +4,7 @@ import { getOrCreate } from '../../support/collections.js';
 import { ALL_CLIENTS, type MemberReplyLoss } from '../faults/lose-reply.js';
 import type { StreamNetwork } from '../network/streams/stream-network.js';
 
-/** Performs `lose-reply` on members. Each member counts its own replies. */
+/** Performs `lose-reply` and `lose-request` on members. Each member counts its own replies, or the requests to it. */
 export interface ReplyLosses {
   begin(member: string, options: MemberReplyLoss): void;
   end(member: string, options: MemberReplyLoss): void;
@@ -13,8 +13,8 @@ export interface ReplyLosses {
 }
 
 /**
- * The clients share their machine, and often their connections, with readiness probes and queries for the leader. So no reply
- * to that machine is lost while `isAdapterCalled`.
+ * The clients share their machine, and often their connections, with readiness probes and queries for the leader. So no message
+ * from or to that machine is lost while `isAdapterCalled`.
  */
 export function createReplyLosses(
   network: Pick<StreamNetwork, 'loseReplies'>,
@@ -27,10 +27,10 @@ export function createReplyLosses(
   return {
     begin(member, options) {
       const state = stateOf(member, options);
-      const { to, ...choice } = options;
+      const { to, from, ...choice } = options;
       const end = network.loseReplies(member, {
         ...choice,
-        peers: to?.map((name) => (name === ALL_CLIENTS ? ADAPTER_NAME : name)),
+        peers: (to ?? from)?.map((name) => (name === ALL_CLIENTS ? ADAPTER_NAME : name)),
         spares: (peer) => peer === ADAPTER_NAME && isAdapterCalled(),
         matches: 0,
         onLoss(reply) {

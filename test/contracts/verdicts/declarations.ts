@@ -25,7 +25,7 @@ const RANDOM_FAULTS = under(TIMED_FAULTS, 'random.of');
 const FAULTS = `${TIMED_FAULTS} ${RANDOM_FAULTS}`;
 const FAULT_NAMES = `partition pause delay loss reorder duplicate reset-connections split crash power-loss torn-write
   failed-sync slow-sync disk-full skew bit-flip broker command cut stall lose-reply wipe upgrade
-  restart failover drop-connections`;
+  restart failover drop-connections lose-request`;
 const DISTRIBUTIONS = `${under(FAULTS, 'delay by')} ${under(TIMED_FAULTS, 'random.every random.for')}
   scenario.network.delay scenario.workload.think scenario.workload.periods.think`;
 const OPERATION_STEPS = 'scenario.steps scenario.steps.together';

@@ -29,6 +29,7 @@ const FAULT_VALUES: Record<FaultKind, unknown> = {
   cut: undefined,
   stall: undefined,
   'lose-reply': 'n1',
+  'lose-request': 'n1',
   action: 'compact',
   replace: 'n2',
   wipe: 'n2',

@@ -3,6 +3,7 @@
  * few runs. They keep the nodes, their settings and the seed, and so their startup.
  */
 
+import { isMessageLoss } from '../../../history/lost-replies.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import { countParts, type PlannedOperation, type ScenarioFields, type ShrinkCandidate } from './candidate.js';
 import type { CandidateTester, FailingRun } from './candidate-tester.js';
@@ -94,7 +95,8 @@ function splitAlways(candidate: ShrinkCandidate, tester: CandidateTester): Promi
 
 /** With `every`, a failure needs all the requests that precede the one whose reply matters. */
 async function loseOneReply(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
-  const losesMany = (fault: ScenarioFields) => 'lose-reply' in fault && (!('nth' in fault) || 'every' in fault);
+  const losesMany = (fault: ScenarioFields) =>
+    Object.keys(fault).some(isMessageLoss) && (!('nth' in fault) || 'every' in fault);
   const run = candidate.faults.some(losesMany) ? await tester.fails(candidate) : undefined;
   if (run === undefined) return undefined;
   const others = candidate.faults.filter((fault) => !losesMany(fault));

@@ -56,9 +56,11 @@ export function guessSingleLosses(
     });
 }
 
-function formatSingleLoss({ member, to, verb, message }: LostReply): ScenarioFields {
+function formatSingleLoss({ member, to, verb, message, isRequest }: LostReply): ScenarioFields {
   const request = { ...(verb && { after: verb }), ...(message && { only: { message } }) };
-  return { 'lose-reply': member, to: to === ADAPTER_NAME ? ALL_CLIENTS : to, ...request, nth: 1 };
+  const requester = to === ADAPTER_NAME ? ALL_CLIENTS : to;
+  const ends = isRequest ? { 'lose-request': member, from: requester } : { 'lose-reply': member, to: requester };
+  return { ...ends, ...request, nth: 1 };
 }
 
 /** The fault lasts whole seconds, and at least half a second beyond `end`. */

@@ -7,6 +7,7 @@ export interface WireWatch {
   watch(listener: (message: WireMessage) => void): void;
   /** Returns the pairs of machines of which the first has connected to the second. */
   listConnections(): [string, string][];
+  /** It includes the requests that `lose-request` has discarded. */
   countLostReplies(): number;
 }
 

@@ -4,6 +4,7 @@ import type { Violation } from '../../../../checkers/core/verdict.js';
 import { ADAPTER_NAME, HARNESS } from '../../../history/event.js';
 import { findFaultKind } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
+import { isMessageLoss } from '../../../history/lost-replies.js';
 import { readMemberLoss } from '../../../history/member-losses.js';
 import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
 import { stepsInTimeOrder, witnessRowsOf } from '../../violations.js';
@@ -78,8 +79,8 @@ export function addTraffic(
     : [];
   const requests = groupByCaller(traffic.exchanges);
   const callers = [...new Set([...lastRequests.map(({ exchange }) => exchange!.from), ...requests.keys()])];
-  // Each reply that `lose-reply` discards has a step of its own.
-  const earlier = spans.filter(({ name, begin }) => name !== 'lose-reply' && history.time[begin]! <= evidenceEnd);
+  // Each message that `lose-reply` or `lose-request` discards has a step of its own.
+  const earlier = spans.filter(({ name, begin }) => !isMessageLoss(name) && history.time[begin]! <= evidenceEnd);
   const blamed = [...new Set(lastRequests.flatMap((step) => findFaultAt(history, earlier, step)))].slice(0, MAX_FAULTS);
   const edgesOf = ({ begin, end }: FaultSpan) => [begin, end].filter((row) => history.time[row]! <= evidenceEnd);
   if (!tasks.some((task) => isPassedOn(history, task)) && !sharesClientData([...requests.values()].flat(), traffic)) {

@@ -37,6 +37,8 @@ export interface SimulatorOptions {
   tap?: NetworkTap | undefined;
   /** Whether the listener gets the messages on the machines' connections. */
   decodesTraffic?: boolean;
+  /** Whether a fault may have to keep all parts of a decoded request from its receiver. */
+  mayLoseRequests?: boolean;
   udp?: UdpGuarantees | undefined;
   /** Whether a crash may lose unsynced writes. By default it may. */
   powerLoss?: boolean;
@@ -110,6 +112,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     hasTotalLoss: (from, to) => !isClosed && listener.hasTotalLoss?.(from, to) === true,
     revision,
     onTraffic: (routes) => isClosed || listener.traffic?.(routes),
+    mayLoseRequests: options.mayLoseRequests,
     onMessage: options.decodesTraffic
       ? (...event) => (isClosed ? undefined : listener.wireMessage?.(...event))
       : undefined,

@@ -8,6 +8,7 @@ import {
   type WireListener,
 } from '../../network/streams/live-decoding.js';
 import type { SocketAddress, TcpSegment } from '../../network/streams/packets.js';
+import { createPartialRequests, type PartialRequestPorts } from '../../network/streams/partial-requests.js';
 import { createReplyWatch, type ReplyingMachine } from '../../network/streams/reply-loss.js';
 import type { NetworkTap } from '../../network/streams/tap.js';
 import { createTurnReader } from '../../network/streams/turns.js';
@@ -27,7 +28,7 @@ export interface ProxiedMachine extends ReplyingMachine {
 }
 
 /** Who sees the proxied traffic of a run. */
-export interface WireObserver extends Pick<Host, 'now' | 'schedule'> {
+export interface WireObserver extends Pick<Host, 'now' | 'schedule'>, Pick<PartialRequestPorts, 'mayLoseRequests'> {
   revision: RevisionSettings;
   tap: NetworkTap;
   onMessage: WireListener;
@@ -52,7 +53,8 @@ export function filterProxiedConnection(
   const ends = [client, server].map((machine, i) => {
     const { name, crashes } = machine;
     const replies = createReplyWatch(machine, [server, client][i].name, i === 0, turns, now);
-    return { name, replies, decoder: decoders[i], hasCrashed: () => machine.crashes !== crashes };
+    const partials = createPartialRequests(decoders[i], observer);
+    return { name, replies, partials, decoder: decoders[i], hasCrashed: () => machine.crashes !== crashes };
   });
   const endsOf = (isClient: boolean) => (isClient ? ends : ends.toReversed());
   /** A server that crashes at its own reply still sends all of it, which may take several writes. */
@@ -80,23 +82,25 @@ export function filterProxiedConnection(
   }
 
   function onData(isClient: boolean, chunk: Buffer, pass: (bytes: Uint8Array) => void): void {
-    const [sender] = endsOf(isClient);
+    const [sender, receiver] = endsOf(isClient);
     const isSilenced = () => sender.hasCrashed() && (isClient || !isFinishingReply);
     if (isSilenced()) return pass(chunk.subarray(0, 0));
-    const written = sender.decoder.write(chunk);
+    const { bytes, written } = sender.partials.add(chunk, sender.decoder.write(chunk));
     const isReplyLost = sender.replies.loses(chunk, listAnsweredRequests(written));
-    let [length, isBroken] = [isReplyLost ? 0 : chunk.length, isReplyLost];
+    let [length, isBroken] = [isReplyLost ? 0 : bytes.length, isReplyLost];
     /** The holds and delays that the chunk waits for, and this call itself. */
     let waits = 1;
     function release(): void {
       if (--waits !== 0) return;
-      deliver(isClient, chunk.subarray(0, length), pass);
+      deliver(isClient, bytes.subarray(0, length), pass);
       if (isBroken) breakConnection(isClient);
+      else sender.partials.awaitRest((rest) => isSilenced() || deliver(isClient, rest, pass));
     }
     function decide(message: WireMessage): ReturnType<WireListener> {
       const outcome = sender.replies.review(message, () => onMessage(message, false, release));
       isFinishingReply ||= !isClient && message.isReply && sender.hasCrashed();
-      return outcome;
+      if (isBroken || sender.partials.hasGoneAhead(message)) return outcome;
+      return receiver.replies.reviewRequest(message, outcome);
     }
     tap(isClient, { kind: 'data', bytes: chunk }, [false]);
     for (const { delay = 0, dropped, held, cutAt = length } of decideWrite(written, decide, isSilenced)) {
@@ -113,6 +117,7 @@ export function filterProxiedConnection(
   return {
     onData,
     onEnd(isClient, how) {
+      endsOf(isClient)[0].partials.flush();
       // A reset could make the peer discard the last request of a member that has crashed.
       const kind = endsOf(isClient)[0].hasCrashed() ? 'fin' : how;
       tap(isClient, { kind });

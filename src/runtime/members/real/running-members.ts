@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import { isMessageLoss } from '../../../history/lost-replies.js';
 import { sum } from '../../../support/numbers.js';
 import { signalGroup } from '../../../support/process-groups.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
@@ -198,7 +199,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         }),
       upgrade: (member) => change([member], () => serverOf(member).upgrade(plan.members)),
       pause: (member, paused) => change([member], () => serverOf(member).setState(paused ? 'paused' : 'running')),
-      changeMachine: ({ node, kind, phase, options }) => kind === 'lose-reply' && replyLosses?.[phase](node, options),
+      changeMachine: ({ node, kind, phase, options }) => isMessageLoss(kind) && replyLosses?.[phase](node, options),
       cut: (channels) =>
         change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),
       finishStartup: (revision) =>
@@ -210,7 +211,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         }),
       whenApplied: (then) => changeAll(() => dispatch(then)),
       measure(fault) {
-        if (fault.kind === 'lose-reply') return measureLostReplies(fault);
+        if (isMessageLoss(fault.kind)) return measureLostReplies(fault);
         let count: () => number;
         changeAll(() => (count = startCounting(fault)));
         return (then) => changeAll(() => dispatch(() => then(count())));

@@ -19,7 +19,7 @@ export type ProxyInterceptor = (reset: () => void) => ConnectionFilter | undefin
 
 /** Stands between the two ends of a connection. `isClient` names the sender. */
 export interface ConnectionFilter {
-  /** Must call `pass` once, with what goes on. Nothing more is read from the sender until then. */
+  /** Must call `pass` with what goes on. Nothing more is read from the sender until then. Before the next chunk, it may pass the rest. */
   onData(isClient: boolean, chunk: Buffer, pass: (bytes: Uint8Array) => void): void;
   /** Returns how the other end learns of it. */
   onEnd(isClient: boolean, how: 'fin' | 'reset'): 'fin' | 'reset';

@@ -23,6 +23,13 @@ interface MachineEffect {
   startCounting(targets: readonly string[], context: EffectContext, options: Record<string, unknown>): () => number;
 }
 
+const MESSAGE_LOSS: MachineEffect = {
+  begin: ({ name }, { replyLosses }, options) => replyLosses.begin(name, options),
+  end: ({ name }, { replyLosses }, options) => replyLosses.end(name, options),
+  startCounting: (targets, { replyLosses }, options) =>
+    measureIncrease(() => sum(targets.map((name) => replyLosses.count(name, options)))),
+};
+
 export const MACHINE_EFFECTS: Readonly<Record<FaultKindOn<'machine'>, MachineEffect>> = {
   'reset-connections': {
     begin: ({ name }, { simulator, members }) => simulator.network.resetConnections(name, members),
@@ -43,12 +50,8 @@ export const MACHINE_EFFECTS: Readonly<Record<FaultKindOn<'machine'>, MachineEff
     end: ({ name }, { simulator }, { probability = 1 }) => simulator.network.split(name, Number(probability), false),
     startCounting: (targets, { simulator }) => measureIncrease(() => simulator.network.countSplits(targets)),
   },
-  'lose-reply': {
-    begin: ({ name }, { replyLosses }, options) => replyLosses.begin(name, options),
-    end: ({ name }, { replyLosses }, options) => replyLosses.end(name, options),
-    startCounting: (targets, { replyLosses }, options) =>
-      measureIncrease(() => sum(targets.map((name) => replyLosses.count(name, options)))),
-  },
+  'lose-reply': MESSAGE_LOSS,
+  'lose-request': MESSAGE_LOSS,
 };
 
 /** Returns a function that counts a fault's hits: stopped packets, written bytes, disk events, its own count, or else running members. */

@@ -1,3 +1,4 @@
+import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { ConnectionEnd, MachineKernel } from './kernel.js';
 import {
   createLiveDecoders,
@@ -7,7 +8,8 @@ import {
   type WireListener,
 } from './live-decoding.js';
 import type { ConnectSegment, TcpSegment } from './packets.js';
-import { createReplyWatch } from './reply-loss.js';
+import { createPartialRequests, type PartialRequestPorts } from './partial-requests.js';
+import { createReplyWatch, type ReplyWatch } from './reply-loss.js';
 import { createRetransmission, type RetransmissionPorts } from './retransmission.js';
 import { createSegmentQueue, type SegmentQueuePorts } from './segment-queue.js';
 import type { NetworkTap, TappedEnd } from './tap.js';
@@ -16,7 +18,10 @@ import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
 import { createTurnReader, PROTOCOL_BLIND_TURNS, type TurnReader } from './turns.js';
 
-export interface ConnectionPorts extends RetransmissionPorts, Pick<SegmentQueuePorts, 'awaitChange'> {
+export interface ConnectionPorts
+  extends RetransmissionPorts,
+    Pick<SegmentQueuePorts, 'awaitChange'>,
+    Pick<PartialRequestPorts, 'mayLoseRequests'> {
   meter: TrafficMeter;
   tap: NetworkTap | undefined;
   onMessage: WireListener | undefined;
@@ -57,6 +62,7 @@ export function createTcpConnection(
 /** An end as its peer sees it. */
 interface TcpEnd extends ConnectionEnd {
   readonly timers: TcpTimers;
+  readonly replies: ReplyWatch;
   /** Undefined unless the end is open. */
   id: number | undefined;
   isEstablished: boolean;
@@ -92,6 +98,7 @@ function createTcpEnd(
   let syn: ConnectSegment;
   let synRetries = 0;
   const replies = createReplyWatch(kernel, remote.name, identity.isClient, turns, now);
+  const partials = createPartialRequests(decoder, ports);
   /** Set once a fault has discarded data, after which only a reset can follow. */
   let hasLostData = false;
   const outgoing = createSegmentQueue({
@@ -153,6 +160,7 @@ function createTcpEnd(
     if (segment.kind === 'reset') releasePort();
     meter.count(route, segment);
     tap(segment, false);
+    if (segment.kind === 'fin') partials.flush();
     if (segment.kind === 'data') sendData(segment.bytes);
     else if (!hasLostData || segment.kind === 'reset') outgoing.push(segment);
     if (!isPeerReachable()) timers.onUnacknowledged();
@@ -160,24 +168,29 @@ function createTcpEnd(
   }
 
   /** A write is one packet however many messages it has, so that decoding changes nothing until a fault acts on one. */
-  function sendData(bytes: Uint8Array): void {
-    const written = decoder?.write(bytes) ?? [];
-    if (!hasLostData && replies.loses(bytes, listAnsweredRequests(written))) breakConnection();
-    const queued = hasLostData ? undefined : outgoing.push({ kind: 'data', bytes });
+  function sendData(data: Uint8Array): void {
+    const { bytes, written } = partials.add(data, decoder?.write(data) ?? []);
+    if (!hasLostData && replies.loses(data, listAnsweredRequests(written))) breakConnection();
+    const isKeptBack = bytes.length === 0 && data.length > 0;
+    const queued = hasLostData || isKeptBack ? undefined : outgoing.push({ kind: 'data', bytes });
     const due = queued?.due ?? 0;
     const release = () => queued && outgoing.release(queued);
-    const outcomes = decideWrite(
-      written,
-      (message) => replies.review(message, () => ports.onMessage!(message, false, release)),
-      () => end.id === undefined,
-    );
-    for (const { delay = 0, dropped, held, cutAt } of outcomes) {
+    function decide(message: WireMessage): ReturnType<WireListener> {
+      const outcome = replies.review(message, () => ports.onMessage!(message, false, release));
+      return hasLostData || partials.hasGoneAhead(message) ? outcome : peer().replies.reviewRequest(message, outcome);
+    }
+    for (const { delay = 0, dropped, held, cutAt } of decideWrite(written, decide, () => end.id === undefined)) {
       if (queued === undefined || hasLostData) continue;
       queued.due = Math.max(queued.due, due + delay);
       if (held) queued.awaitsRelease = true;
       if (cutAt !== undefined) queued.segment = { kind: 'data', bytes: bytes.subarray(0, cutAt) };
       if (dropped) breakConnection();
     }
+    partials.awaitRest(sendKeptData);
+  }
+
+  function sendKeptData(bytes: Uint8Array): void {
+    if (!hasLostData && end.id !== undefined) outgoing.push({ kind: 'data', bytes });
   }
 
   /** TCP loses data only together with its connection. What is already in flight arrives before the reset. */
@@ -319,6 +332,7 @@ function createTcpEnd(
   const end: TcpEnd = {
     route,
     timers,
+    replies,
     id: undefined,
     isEstablished: false,
     open,

@@ -21,7 +21,7 @@ export interface MachineKernel {
   readonly timeWait: TimeWaitTable;
   /** The probability of each active `split` fault. */
   readonly splitProbabilities: number[];
-  /** The active `lose-reply` faults. */
+  /** The active `lose-reply` and `lose-request` faults. */
   readonly replyRules: Set<ReplyRule>;
   /** The open ends of connections, by their ID. */
   readonly ends: Map<number, ConnectionEnd>;

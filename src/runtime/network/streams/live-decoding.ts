@@ -15,7 +15,7 @@ export type WireListener = (
   release?: () => void,
 ) => MessageOutcome | undefined;
 
-interface WrittenMessage {
+export interface WrittenMessage {
   message: WireMessage;
   /** The position in the write at which it ends. */
   end: number;
@@ -27,6 +27,8 @@ export interface LiveDecoder {
   write(bytes: Uint8Array): WrittenMessage[];
   /** Returns the messages whose last byte is among the next `size` to arrive. */
   arrive(size: number): WireMessage[];
+  /** Returns the request that the sender has begun but not completed, if its receiver could act on that part. */
+  findPartialRequest(): TrafficExchange | undefined;
 }
 
 /** Returns the client's decoder and the server's. They do not mask the environment's secrets, which must not change a run. */
@@ -37,16 +39,21 @@ export function createLiveDecoders(
   { now, revision }: { now(): number; revision: RevisionSettings },
 ): LiveDecoder[] {
   const decoded: WireMessage[] = [];
-  const onMessage = (message: WireMessage) => decoded.push(message);
-  const naming = revision.requestNames ? {} : { onExchange: restoreOldNames };
+  let partial: TrafficExchange | undefined;
   const conversation = createConversation({
     connection,
     client,
     server,
     clip: truncateText,
     revision,
-    onMessage,
-    ...naming,
+    onExchange(exchange, request) {
+      if (!revision.requestNames) restoreOldNames(exchange, request);
+      if (request.isPartial) partial = exchange;
+    },
+    onMessage(message) {
+      if (!message.isReply && message.exchange === partial) partial = undefined;
+      decoded.push(message);
+    },
   });
   return [client, server].map((sender) => {
     const inFlight: WireMessage[] = [];
@@ -67,6 +74,7 @@ export function createLiveDecoders(
         const count = inFlight.findIndex(({ offset }) => offset > arrived);
         return inFlight.splice(0, count < 0 ? inFlight.length : count);
       },
+      findPartialRequest: () => (partial?.from === sender ? partial : undefined),
     };
   });
 }

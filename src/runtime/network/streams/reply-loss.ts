@@ -2,6 +2,8 @@
  * Chooses the replies that `lose-reply` discards. A rule with a `message` counts the decoded replies to such requests. Any other
  * counts turns: a request is what has arrived on a connection since the machine last sent something there, and its reply is what
  * the machine sends next. Both must fall within the fault.
+ *
+ * A rule of `lose-request` belongs to the same machine, the one that would reply. It counts decoded requests as they are sent.
  */
 
 import type { LostReply } from '../../../history/lost-replies.js';
@@ -12,8 +14,10 @@ import { isReplyChosen, REQUEST_TAIL_BYTES, type ReplyChoice } from '../../fault
 import { combineDecisions, type MessageOutcome } from '../message-outcome.js';
 import { readTurnHead, TURN_HEAD_BYTES, type TurnReader } from './turns.js';
 
-/** An active `lose-reply` on one machine. */
+/** An active `lose-reply` or `lose-request` on one machine. */
 export interface ReplyRule extends ReplyChoice {
+  /** Set if it loses the requests themselves. */
+  isRequest?: true;
   message?: string;
   /** The machines whose requests count. By default, see `appliesTo`. */
   peers?: readonly string[] | undefined;
@@ -30,6 +34,8 @@ export interface ReplyWatch {
   loses(bytes: Uint8Array, answered: readonly TrafficExchange[]): boolean;
   /** Returns what `decide` does to a message of that data. If the message is a reply, and itself begins a fault that loses it, it is dropped. */
   review(message: WireMessage, decide: () => MessageOutcome | undefined): MessageOutcome | undefined;
+  /** Takes what other faults do to a message that the peer is sending, and drops it too if it is a request that must be lost. */
+  reviewRequest(message: WireMessage, outcome: MessageOutcome | undefined): MessageOutcome | undefined;
 }
 
 export interface ReplyingMachine {
@@ -49,6 +55,11 @@ interface PendingRequest {
 
 const VERB =
   /(?<![A-Za-z])(?:GET|POST|PUT|PATCH|DELETE|BEGIN|SELECT|INSERT|UPDATE|COMMIT|ROLLBACK|begin|commit|EXEC|H?PUB|H?MSG)(?![A-Za-z])/;
+
+function selectsExchange({ message, after = '' }: ReplyRule, exchange: TrafficExchange): boolean {
+  const isNamed = message === undefined ? exchange.role !== 'housekeeping' : matchesExchange(message, exchange);
+  return isNamed && `${exchange.request}\n${exchange.details ?? ''}`.includes(after);
+}
 
 /** Follows the requests that arrive at one end of a connection. `isOutgoing` is true if its machine has connected. */
 export function createReplyWatch(
@@ -81,10 +92,7 @@ export function createReplyWatch(
   function losesDecoded(exchange: TrafficExchange, counted: readonly ReplyRule[] = []): boolean {
     return choose(
       (rule) =>
-        !counted.includes(rule) &&
-        rule.message !== undefined &&
-        matchesExchange(rule.message, exchange) &&
-        `${exchange.request}\n${exchange.details ?? ''}`.includes(rule.after ?? ''),
+        !counted.includes(rule) && !rule.isRequest && rule.message !== undefined && selectsExchange(rule, exchange),
       ({ message }) => ({ since: exchange.arrival ?? exchange.start, message: message! }),
     );
   }
@@ -97,6 +105,14 @@ export function createReplyWatch(
       const isLost = kernel.replyRules.size > counted.length && losesDecoded(exchange, counted);
       return isLost ? combineDecisions([{ why: 'lose-reply', drop: true }]) : outcome;
     },
+    reviewRequest({ isReply, exchange }, outcome) {
+      if (kernel.replyRules.size === 0 || isReply || exchange.message === undefined || outcome?.dropped) return outcome;
+      const isLost = choose(
+        (rule) => rule.isRequest === true && selectsExchange(rule, exchange),
+        ({ message = exchange.message! }) => ({ since: exchange.start, message, isRequest: true }),
+      );
+      return isLost ? { ...(outcome ?? combineDecisions([])), dropped: 'lose-request' } : outcome;
+    },
     received(bytes) {
       if (!turns.arrive(!isOutgoing, bytes.length) || kernel.replyRules.size === 0) return;
       request ??= { since: now(), head: '', tail: Buffer.alloc(0), rules: new Set() };
@@ -105,7 +121,8 @@ export function createReplyWatch(
       request.tail = Buffer.from(recent.subarray(-REQUEST_TAIL_BYTES));
       request.verb ??= VERB.exec(recent.toString('latin1', 0, 2 * REQUEST_TAIL_BYTES))?.[0];
       for (const rule of kernel.replyRules)
-        if (rule.message === undefined && appliesTo(rule) && recent.includes(rule.after ?? '')) request.rules.add(rule);
+        if (!rule.isRequest && rule.message === undefined && appliesTo(rule) && recent.includes(rule.after ?? ''))
+          request.rules.add(rule);
     },
     loses(bytes, answered) {
       const hasContent = turns.write(isOutgoing, bytes);

@@ -37,6 +37,8 @@ export interface StreamNetworkOptions extends RoutePorts {
   tap?: NetworkTap | undefined;
   /** Connections are decoded during the run only if this is set. */
   onMessage?: WireListener | undefined;
+  /** See partial-requests.ts. */
+  mayLoseRequests?: boolean | undefined;
   /** The default is the latest. */
   revision?: RevisionSettings | undefined;
 }
@@ -70,7 +72,7 @@ export interface StreamNetwork {
   split(machine: string, probability: number, isActive: boolean): void;
   /** Returns how often data from or to these machines has been split since the start of the run. */
   countSplits(machines: readonly string[]): number;
-  /** Makes a machine lose the replies that the rule chooses. Returns the function that ends that. */
+  /** Makes a machine lose the replies or requests that the rule chooses. Returns the function that ends that. */
   loseReplies(machine: string, rule: ReplyRule): () => void;
   /** Returns the connections in TIME_WAIT that the machine's earlier programs have left on a port. */
   listTimeWait(machine: string, port: number): PortHolder[];
@@ -111,6 +113,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     meter,
     tap,
     onMessage: options.onMessage,
+    mayLoseRequests: options.mayLoseRequests,
     nextConnection: () => ++connections,
     revision,
     awaitChange: (retry) => retries.push(retry),
