@@ -42,8 +42,12 @@ export function labelFault(history: DescribableHistory, row: number): string {
     ...(target === undefined ? [] : aims === 'group' ? ['of', target] : [target]),
     ...(sides.length === 0 ? [] : [sides.map((side) => side.join(', ')).join(' | ')]),
     ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way, cut from left to right)'] : []),
-    ...clause(aims === 'on' ? aims : 'of', [...(aims === 'group' ? [] : nodes), ...strings(field(only, 'message'))]),
-    ...clause('from', strings(field(only, 'from'))),
+    ...(field(body.options, 'replied') === true ? ['of the reply'] : []),
+    ...clause(field(body.options, 'replied') === true ? 'to' : aims === 'on' ? aims : 'of', [
+      ...(aims === 'group' ? [] : nodes),
+      ...strings(field(only, 'message')),
+    ]),
+    ...clause('from', strings(field(only, 'from') ?? field(body.options, 'from'))),
     ...clause('to', strings(field(only, 'to') ?? field(body.options, 'to'))),
     ...(typeof field(skew, 'drift') === 'number' && field(skew, 'drift') !== 0
       ? [`(clock drift ${field(skew, 'drift')})`]

@@ -29,7 +29,7 @@ export interface MessageInfo {
   exchange?: NamedExchange & Partial<Pick<TrafficExchange, 'to' | 'connection' | 'transaction'>>;
   /** Set if a broker delivers it, so that it has been seen before as a publication. */
   isForwarded?: boolean | undefined;
-  /** Lets such a request go on, after a fault has held it. */
+  /** Lets such a request or its reply go on, after a fault has held it. */
   release?: (() => void) | undefined;
 }
 

@@ -10,6 +10,8 @@ import type { RequestHolds } from './request-holds.js';
 export interface FaultFilter {
   /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
   onSend(message: MessageInfo): AttributedDecision[];
+  /** The same for the reply to a decoded request. Only a fault that this reply triggers can act on it. */
+  onReply(request: MessageInfo): AttributedDecision[];
   /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
   onArrival(message: MessageInfo): AttributedDecision[];
   /** Returns whether an active fault other than a lasting one is certain to drop such a message. It triggers nothing. */
@@ -17,7 +19,7 @@ export interface FaultFilter {
 }
 
 interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<FaultRecorder, 'fired'> {
-  triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire'>;
+  triggers: Pick<FaultTriggers, 'armed' | 'matchMessage' | 'fire' | 'onReply'>;
   /** Absent unless the system has members. */
   holds: RequestHolds | undefined;
   isHealed(): boolean;
@@ -26,6 +28,11 @@ interface FilterPorts extends Pick<FaultDecider, 'appliesTo' | 'decide'>, Pick<F
 }
 
 const HIGHEST_SAMPLE = 1 - Number.EPSILON;
+
+/** Returns whether a fault acts on the reply that triggers it, and on nothing else. */
+function actsOnReply({ options }: KeyedFault): boolean {
+  return (options as { replied?: true } | undefined)?.replied === true;
+}
 
 /** The caller changes `plans` and `active` during the run. `active` gives the options of each active fault. */
 export function createFaultFilter(
@@ -39,7 +46,13 @@ export function createFaultFilter(
     return decisions;
   }
 
-  // These two run for every message, and flatMap is several times slower than a loop.
+  function decideActive(plan: KeyedFault, message: MessageInfo): AttributedDecision[] {
+    const decisions = decide(plan, active.get(plan), message);
+    if (decisions[0]?.hold && message.release) holds?.add(plan, message.release);
+    return decisions;
+  }
+
+  // `onSend` and `onArrival` run for every message, and flatMap is several times slower than a loop.
   return {
     onSend(message) {
       const decisions: AttributedDecision[] = [];
@@ -55,16 +68,17 @@ export function createFaultFilter(
         }
         // The packet with a decoded request has passed before that request triggers a fault.
         const only = plan.only ?? (message.exchange && !isLasting(plan) ? when : undefined);
-        if (active.has(plan) && appliesTo(plan, only, message)) {
-          const own = decide(plan, active.get(plan), message);
-          if (own[0]?.hold && message.release) holds?.add(plan, message.release);
-          decisions.push(...own);
-        }
+        if (active.has(plan) && !actsOnReply(plan) && appliesTo(plan, only, message))
+          decisions.push(...decideActive(plan, message));
         if (plan.until && !('event' in plan.until) && active.has(plan) && appliesTo(plan, plan.until, message))
           endSoon(plan);
       }
       return decisions;
     },
+    onReply: (request) =>
+      triggers
+        .onReply(request)
+        .flatMap((plan) => (active.has(plan) && actsOnReply(plan) ? decideActive(plan, request) : [])),
     alwaysDrops(message) {
       for (const [plan, options] of active) {
         if (isLasting(plan) || !appliesTo(plan, plan.only, message)) continue;

@@ -17,8 +17,8 @@ export interface TriggerSources {
   onDelivery(message: MessageInfo, incarnation: number, delivery: number): void;
   /** A decoded request has reached the socket of its receiver. */
   onArrival(message: MessageInfo): void;
-  /** The reply to this decoded request begins. */
-  onReply(request: MessageInfo): void;
+  /** The reply to this decoded request begins. Returns the faults that it has triggered. */
+  onReply(request: MessageInfo): KeyedFault[];
   /** `handling` is the delivery that caused the call, if any. Calls before the workload count only for `startup`. */
   onDiskCall(node: string, call: DiskCall, incarnation?: number, handling?: number): void;
   /** `text` may begin or end within a line. */
@@ -136,11 +136,14 @@ export function createFaultTriggers(plans: readonly KeyedFault[], ports: Trigger
   return {
     onArrival,
     onReply(request) {
+      const triggered: KeyedFault[] = [];
       for (const plan of plans) {
         const when = pendingTrigger(plan);
-        if (when && 'replied' in when && matchesTraffic(plan, when, request))
-          fire(plan, when, { sender: request.from, receiver: request.to });
+        if (!(when && 'replied' in when && matchesTraffic(plan, when, request))) continue;
+        fire(plan, when, { sender: request.from, receiver: request.to });
+        triggered.push(plan);
       }
+      return triggered;
     },
     armed,
     postponed,

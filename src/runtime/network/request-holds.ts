@@ -2,7 +2,7 @@ import type { MessageInfo } from '../faults/fault.js';
 import type { KeyedFault } from './fault-decisions.js';
 
 /**
- * Follows the decoded requests that `hold` has stopped. A hold ends with the next operation of a client. The wire does not show
+ * Follows the decoded requests and replies that `hold` has stopped. A hold ends with the next operation of a client. The wire does not show
  * which operation a request belongs to, but that one usually cannot end. It can if the request is background work, so an
  * operation that was the only open one when the hold began does not count.
  */

@@ -120,7 +120,9 @@ function resolveFault(
       ? undefined
       : resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']);
   const selected = holdsTrigger ? (entry.when as RawMap | undefined) : fault.selectsRequests && only;
-  const siblings = selected ? { ...entry, message: selected.message } : entry;
+  const siblings = selected
+    ? { ...entry, message: selected.message, ...(holdsTrigger && { replied: (selected as RawMap).replied }) }
+    : entry;
   const options = resolveOptions(document, fault, name, siblings, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
   const why = findUnsupportedHosts(fault, options.value, names)[names.host as 'sim'];
@@ -168,7 +170,8 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
   const isOperation = isOperatorKind(name);
   if (entry.only !== undefined && fault.selectsRequests) {
     const message = `the "only" of ${name} takes a "message" and nothing else`;
-    const expected = `the requester next to it, as in {${name}: db1, to: n1, only: {message: COMMIT}}`;
+    const key = 'from' in fault.siblings! ? 'from' : 'to';
+    const expected = `the requester next to it, as in {${name}: db1, ${key}: n1, only: {message: COMMIT}}`;
     if (Object.keys(entry.only as RawMap).join() !== 'message')
       document.report({ path: [...path, 'only'], key: true, message, expected });
   } else if (

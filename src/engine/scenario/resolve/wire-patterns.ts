@@ -63,7 +63,7 @@ export function resolveWireQualifiers(
   return { ...(replied && { replied }), ...(anchor && { following: anchor }) };
 }
 
-/** A hold begins as one request is sent, and its value is its duration. */
+/** A hold begins as one request or its reply is sent, and its value is its duration. */
 export function resolveHoldTiming(
   document: ScenarioDocument,
   entry: Record<string, unknown>,
@@ -71,7 +71,7 @@ export function resolveHoldTiming(
   path: FieldPath,
 ): Pick<PlannedFault, 'trigger' | 'lasts'> | undefined {
   const when = 'when' in trigger ? trigger.when : undefined;
-  const extra = ['for', 'until', 'only', 'after', 'arrived', 'replied'].find((key) => key in { ...entry, ...when });
+  const extra = ['for', 'until', 'only', 'after', 'arrived'].find((key) => key in { ...entry, ...when });
   if (when !== undefined && isWirePattern(when) && extra === undefined) {
     const lasts = resolveDuration(document, [...path, 'hold'], entry.hold);
     return { trigger: { ...trigger, when: { nth: 1, ...when } }, lasts };

@@ -69,7 +69,8 @@ const conditionKeys: Record<string, GrammarSchema> = {
   },
   replied: {
     const: true,
-    description: 'Matches a member\'s request when its reply begins. The requester remains the "sender".',
+    description:
+      'Matches a member\'s request when its reply begins. The requester remains the "sender", and "hold" holds the reply.',
   },
   following: recordSchema(
     { ...pattern, nth: { description: 'Which match it is. Default: the first.', type: 'integer', minimum: 1 } },

@@ -11,7 +11,7 @@ import { serviceWaitsOf } from '../waits.js';
 
 export interface AimedFault {
   matches: StepMatcher;
-  kind: 'crash' | 'lose-reply' | 'hold' | 'delay';
+  kind: 'crash' | 'lose-reply' | 'lose-request' | 'hold' | 'delay';
   /** The end of the exchange that crashes. */
   victim?: 'from' | 'to';
   /** The length of a hold or a delay, in ns. */
@@ -30,12 +30,20 @@ export function planFaultAt(
 ): Omit<PlannedFault, 'number'> {
   const { from, to, message = '' } = exchange;
   const when = { message, wire: { from: [from], to: [to] } };
-  if (kind === 'lose-reply') {
-    const options = { nodes: [to], to: [from === ADAPTER_NAME ? ALL_CLIENTS : from], message, nth: 1 };
-    return { fault: kind, options, trigger: { step: true } };
+  if (kind === 'lose-reply' || kind === 'lose-request') {
+    const requesters = [from === ADAPTER_NAME ? ALL_CLIENTS : from];
+    const side = kind === 'lose-reply' ? { to: requesters } : { from: requesters, isRequest: true };
+    return { fault: kind, options: { nodes: [to], ...side, message, nth: 1 }, trigger: { step: true } };
   }
   const value = kind === 'crash' ? exchange[victim] : formatScenarioDuration(limit);
   const options = FAULTS[kind].resolve(value, kind === 'hold' ? { message } : {}, { nodes: [from, to], clients: [] });
+  if (isReply && kind !== 'crash')
+    return {
+      fault: kind,
+      options: { ...(options as object), replied: true },
+      lasts: kind === 'hold' ? limit : 1,
+      trigger: { step: true, when: { ...when, replied: true } },
+    };
   if (kind === 'hold') return { fault: kind, options, lasts: limit, trigger: { step: true, when } };
   if (kind === 'delay') return { fault: kind, options, lasts: 1, only: when, trigger: { step: true, when } };
   const trigger = { step: true, ...(!isReply && { when: { ...when, arrived: true as const } }) } as const;

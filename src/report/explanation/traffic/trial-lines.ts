@@ -1,6 +1,7 @@
 import type { ComparedRun, ComparisonDetails } from '../../../../checkers/core/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
+import { isMessageLoss } from '../../../history/lost-replies.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { matchesIgnored } from '../../../history/trials.js';
@@ -36,9 +37,21 @@ export function describeComparedRun(
   const bookkeeping = findBookkeeping(tasks);
   const tables = serial.flatMap(({ differences }) => differences.map(({ table }) => table));
   const holds = listTrialFaults(history, run).filter(isHoldingFault);
-  const isHeld = ({ exchange }: WireCall) => holds.some(({ begin }) => history.time[begin] === exchange.start);
+  const losses = listTrialFaults(history, run).filter(({ name }) => name === 'lose-request');
+  const holdsReply = ({ begin }: FaultSpan) => Object(history.body(begin).options).replied === true;
+  const findHold = ({ exchange: { start, replied } }: WireCall) =>
+    holds.find((hold) => history.time[hold.begin] === (holdsReply(hold) ? replied : start));
+  const isHeld = (call: WireCall) => findHold(call) !== undefined;
+  const isLost = ({ exchange }: WireCall) => losses.length > 0 && exchange.arrival === undefined;
+  /** A line stands where its request took effect, which is before the hold if that has kept back only the reply. */
+  function describeHold(call: WireCall): string {
+    const { start, end } = call.exchange;
+    if (!holdsReply(findHold(call)!)) return `HELD since ${formatMilliseconds(start)}`;
+    return end === undefined ? 'reply HELD' : `reply HELD until ${formatMilliseconds(end)}`;
+  }
   const isSuspect = (call: WireCall) =>
     isHeld(call) ||
+    isLost(call) ||
     !['ok', 'sent'].includes(call.exchange.outcome) ||
     call.exchange.resources?.some((name) => tables.some((table) => matchesIgnored(table, name)));
   const endsSuspect = ({ exchange, transaction }: WireCall) =>
@@ -78,6 +91,7 @@ export function describeComparedRun(
         (isHeld(call) ||
           isMiss(call) ||
           call.exchange.outcome === 'reply-lost' ||
+          isLost(call) ||
           !(idle.has(task) || empty.has(call))),
     );
     if (calls.length === 0 || (task.machine === ADAPTER_NAME && !operation)) return [];
@@ -96,7 +110,7 @@ export function describeComparedRun(
       score: score + bonusOf(line),
       context: isAmbiguous ? [findOwner(call.exchange), ...context.filter((text) => text !== guessed)] : context,
       ...(isHeld(call) && {
-        warnings: [`HELD since ${formatMilliseconds(call.exchange.start)}`, ...warnings],
+        warnings: [describeHold(call), ...warnings],
         score: score + BONUS.held,
       }),
     };
@@ -136,10 +150,10 @@ function effectTimeOf({ protocol, from, outcome, start, arrival = start, replied
   return outcome === 'reply-lost' ? start : replied;
 }
 
-/** Returns the events of a trial's crash. A statement says itself that it was held, or that its reply was lost. */
+/** Returns the events of a trial's crash. A statement says itself that it was held, or that it or its reply was lost. */
 export function listTrialFaultRows(history: History, run: ComparedRun): number[] {
   return listTrialFaults(history, run)
-    .filter((span) => !isHoldingFault(span) && span.name !== 'lose-reply')
+    .filter((span) => !isHoldingFault(span) && !isMessageLoss(span.name))
     .flatMap(({ begin, end }) => [begin, end].filter((row) => row <= run.events[1]));
 }
 

@@ -29,7 +29,7 @@ export function createWireFaults(injector: FaultInjector, watcher: ConditionWatc
   const counts = new Map<string, number>();
   return ({ from, to, exchange, isReply, nats }, hasArrived, release) => {
     if (exchange.message === undefined || (isReply && hasArrived)) return undefined;
-    if (isReply) return void injector.triggers.onReply({ from: to, to: from, type: '', nth: 0, exchange });
+    if (isReply) return combineDecisions(injector.onReply({ from: to, to: from, type: '', nth: 0, exchange, release }));
     const key = `${from}->${to}`;
     if (!hasArrived) counts.set(key, (counts.get(key) ?? 0) + 1);
     const message = { from, to, type: '', nth: counts.get(key)!, exchange, isForwarded: nats?.isDelivery, release };
