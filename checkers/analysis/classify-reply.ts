@@ -45,13 +45,15 @@ export function classifyReply(
   status = statusOfReply(spec, reply),
 ): ReplyClass {
   const plain = classifyByNumbers(reply, revision, status);
-  if (plain === ACKNOWLEDGED) return plain;
   const row = findErrorRow(spec, operation, reply);
+  if (plain === ACKNOWLEDGED && (row === undefined || !revision.reportedErrors)) return plain;
   if (row === undefined)
     return listDefaultRedirects(reply, revision).length > 0 ? { ...plain, class: 'redirected' } : plain;
   if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
   if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
-  return { ...plain, class: row === 'redirect' ? 'redirected' : row, isDeclared: true };
+  // A reply below 400 has no cause of its own.
+  const { cause = row === 'redirect' ? 'unavailable' : 'exception' } = plain;
+  return { class: row === 'redirect' ? 'redirected' : row, cause, isDeclared: true };
 }
 
 /** Whether it is an exception that no row explains. */

@@ -54,8 +54,19 @@ export function errorTableOf({ errorClasses, errorResults }: SystemSpec, operati
 }
 
 /**
+ * Returns how a result reports a failure without a status, as GraphQL and JSON-RPC do: its field `errors` or `error`, at its top level
+ * or in its `body`, or else `{ok: false}` if its body has that. A field that is empty, false or 0 reports none.
+ */
+export function findReportedError(reply: unknown): unknown {
+  const { body } = Object(reply);
+  const isFilled = (value: unknown) => (typeof value === 'object' ? Object.keys(value ?? {}).length > 0 : value);
+  const reported = [Object(reply), Object(body)].flatMap(({ errors, error }) => [errors, error]).find(isFilled);
+  return reported ?? (Object(body).ok === false ? { ok: false } : undefined);
+}
+
+/**
  * Returns the row for an error, or for a result with `ok: false` or a status from 400 up. The most specific row applies: the
- * longest text, then the status, then the code.
+ * longest text, then the status, then the code. Any other result has a row only if a text matches the error that it reports.
  */
 export function findErrorRow(
   spec: SystemSpec,
@@ -64,11 +75,14 @@ export function findErrorRow(
   table = errorTableOf(spec, operation),
 ): ErrorRow | undefined {
   const status = statusOfReply(spec, reply);
-  if (reply.type !== 'error' && reply.ok !== false && (status ?? 0) < 400) return undefined;
+  const hasFailed = reply.type === 'error' || reply.ok === false || (status ?? 0) >= 400;
+  const searched = hasFailed ? reply : { error: findReportedError(reply) };
   const [text] = Object.keys(table)
-    .filter((key) => !isNumericKey(key) && containsText(reply, key))
+    .filter((key) => !isNumericKey(key) && containsText(searched, key))
     .sort((a, b) => b.length - a.length);
-  const key = [text, status, reply.code].find((one) => one !== undefined && Object.hasOwn(table, String(one)));
+  const key = (hasFailed ? [text, status, reply.code] : [text]).find(
+    (one) => one !== undefined && Object.hasOwn(table, String(one)),
+  );
   return key === undefined ? undefined : table[String(key)];
 }
 

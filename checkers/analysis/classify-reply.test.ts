@@ -1,0 +1,46 @@
+import { findReportedError } from '../../src/history/error-table.js';
+import type { SystemSpec } from '../../src/history/header.js';
+import { revisionOf } from '../../src/history/revisions.js';
+import { classifyReply } from './classify-reply.js';
+
+const rows = {
+  'cart is busy': 'refused',
+  ROOM_TAKEN: 'refused',
+  INTERNAL_SERVER_ERROR: 'unknown',
+  conflict: 'refused',
+  200: 'unknown',
+};
+const spec = { members: {}, errorClasses: { '*': rows } } as unknown as SystemSpec;
+const failWith = (code: string) => ({ data: null, errors: [{ message: 'not reserved', extensions: { code } }] });
+
+test.each([
+  [{ data: null, errors: [{ message: 'cart is busy' }] }, 'refused'],
+  [failWith('ROOM_TAKEN'), 'refused'],
+  [failWith('INTERNAL_SERVER_ERROR'), 'unknown'],
+  [{ ok: false, error: 'conflict' }, 'refused'],
+  [{ error: { code: -32000, message: 'Conflict' } }, 'refused'],
+  [failWith('UNDECLARED'), 'acknowledged'],
+  [{ errors: ['not leader'] }, 'acknowledged'],
+  [{ data: { title: 'conflict', error: 'conflict' } }, 'acknowledged'],
+  [{ data: { title: 'conflict' }, errors: ['deprecated'] }, 'acknowledged'],
+  ['conflict', 'acknowledged'],
+])('%j with the status 200 is %s', (body, expected) => {
+  expect(classifyReply(spec, 'add', { status: 200, body }).class).toBe(expected);
+});
+
+test('a run of revision 6 takes a declared error below 400 for an acknowledgment', () => {
+  const reply = { status: 200, body: failWith('ROOM_TAKEN') };
+  expect(classifyReply(spec, 'add', reply, revisionOf({ workloadRevision: 6 })).class).toBe('acknowledged');
+});
+
+test.each([
+  [{ errors: ['a'] }, ['a']],
+  [{ error: null, body: { errors: [], error: 'a' } }, 'a'],
+  [{ body: { ok: false, error: 'a' } }, 'a'],
+  [{ body: { ok: false, id: 1 } }, { ok: false }],
+  [{ error: 0, errors: {}, body: { ok: true, errors: false, error: '' } }, undefined],
+  [{ body: null }, undefined],
+  [null, undefined],
+])('the error that %j reports is %j', (reply, expected) => {
+  expect(findReportedError(reply)).toEqual(expected);
+});
