@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { payFrom, useServices, WALLET } from '../support/examples/compared-services.js';
+import { testMessageFaults } from '../support/examples/message-faults.js';
 
-const { out, testWith, touchstone, runOnWallet } = useServices('real time');
+const services = useServices('real time');
+const { out, testWith, touchstone, runOnWallet } = services;
+
+testMessageFaults(services);
 
 testWith(WALLET)('a finding that was kept in the simulator passes in real time after the fix', async () => {
   const trials = { races: [[payFrom('c1'), payFrom('c2')]], wait: '100ms', first: 'pay held at SET total' };
