@@ -74,9 +74,11 @@ testOnNats('a correct consumer passes, and every aimed fault hits', async () => 
     { when: { message: 'orders.created', to: 'n1', nth: 7, arrived: true }, for: '10ms', crash: 'receiver' },
     { when: { message: 'orders.created', nth: 3 }, loss: 1 },
     { at: '0ms', delay: '5ms', only: { message: 'KV get' } },
+    { at: '0ms', 'lose-request': 'broker', from: 'n1', only: { message: 'KV get' }, nth: 2 },
+    { when: { message: 'KV get', replied: true, nth: 5 }, hold: '100ms' },
   ];
   const workload = { clients: 1, operations: 12, think: '500ms' };
-  expect(await run('consumer', { workload, faults })).toMatch(/^PASS.* 7 of 7 faults hit/);
+  expect(await run('consumer', { workload, faults })).toMatch(/^PASS.* 9 of 9 faults hit/);
 });
 
 testOnNats('a request ends a fault, and a step can wait for one', async () => {
@@ -123,6 +125,7 @@ testOnNats('the page opens on the earliest violation, and shows the revisions of
 test.each([
   [{ at: '0ms', duplicate: 1, only: { message: 'orders.*' } }, /TCP discards duplicates.*lose-reply: all/],
   [{ at: '0ms', 'lose-reply': 'broker', only: { from: 'n1' } }, /takes a "message" and nothing else/],
+  [{ at: '0ms', 'lose-request': 'broker', only: { from: 'n1' } }, /lose-request: db1, from: n1/],
   [{ when: { message: 'orders.*', from: 'c1' }, crash: 'n1' }, /no member or group "c1"/],
   [{ at: '0ms', hold: '1s' }, /hold needs a statement, command or subject under "when"/],
   [{ when: { message: 'KV get' }, hold: '1s', for: '1s' }, /hold cannot have "for"/],

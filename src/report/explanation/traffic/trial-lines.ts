@@ -38,17 +38,10 @@ export function describeComparedRun(
   const tables = serial.flatMap(({ differences }) => differences.map(({ table }) => table));
   const holds = listTrialFaults(history, run).filter(isHoldingFault);
   const losses = listTrialFaults(history, run).filter(({ name }) => name === 'lose-request');
-  const holdsReply = ({ begin }: FaultSpan) => Object(history.body(begin).options).replied === true;
-  const findHold = ({ exchange: { start, replied } }: WireCall) =>
-    holds.find((hold) => history.time[hold.begin] === (holdsReply(hold) ? replied : start));
-  const isHeld = (call: WireCall) => findHold(call) !== undefined;
+  const all = tasks.flatMap(({ calls }) => calls);
+  const held = new Map(holds.flatMap((hold) => describeHeldCalls(history, hold, all)));
+  const isHeld = (call: WireCall) => held.has(call);
   const isLost = ({ exchange }: WireCall) => losses.length > 0 && exchange.arrival === undefined;
-  /** A line stands where its request took effect, which is before the hold if that has kept back only the reply. */
-  function describeHold(call: WireCall): string {
-    const { start, end } = call.exchange;
-    if (!holdsReply(findHold(call)!)) return `HELD since ${formatMilliseconds(start)}`;
-    return end === undefined ? 'reply HELD' : `reply HELD until ${formatMilliseconds(end)}`;
-  }
   const isSuspect = (call: WireCall) =>
     isHeld(call) ||
     isLost(call) ||
@@ -57,7 +50,6 @@ export function describeComparedRun(
   const endsSuspect = ({ exchange, transaction }: WireCall) =>
     exchange.transaction === 'end' && transaction?.some(isSuspect);
   const isWithin = ({ exchange }: WireCall) => effectTimeOf(exchange) >= start && effectTimeOf(exchange) <= end;
-  const all = tasks.flatMap(({ calls }) => calls);
   const usual = groupByKey(
     all.filter(({ exchange }) =>
       serial.some(
@@ -110,10 +102,30 @@ export function describeComparedRun(
       score: score + bonusOf(line),
       context: isAmbiguous ? [findOwner(call.exchange), ...context.filter((text) => text !== guessed)] : context,
       ...(isHeld(call) && {
-        warnings: [describeHold(call), ...warnings],
+        warnings: [held.get(call)!, ...warnings],
         score: score + BONUS.held,
       }),
     };
+  });
+}
+
+/** Returns the calls that a hold has stopped, each with its warning. */
+function describeHeldCalls(history: History, { begin }: FaultSpan, calls: readonly WireCall[]): [WireCall, string][] {
+  const time = history.time[begin];
+  if (Object(history.body(begin).options).replied !== true)
+    return calls
+      .filter(({ exchange }) => exchange.start === time)
+      .map((call) => [call, `HELD since ${formatMilliseconds(time)}`]);
+  // In real time, the fault begins a moment after the reply was sent.
+  const inFlight = calls.filter(
+    ({ exchange: { replied = Infinity, end = Infinity } }) => replied <= time && time < end,
+  );
+  const latest = Math.max(...inFlight.map(({ exchange }) => exchange.replied!));
+  return inFlight.flatMap((call): [WireCall, string][] => {
+    const { replied, end } = call.exchange;
+    return replied === latest
+      ? [[call, end === undefined ? 'reply HELD' : `reply HELD until ${formatMilliseconds(end)}`]]
+      : [];
   });
 }
 
