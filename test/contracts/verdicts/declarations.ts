@@ -25,7 +25,7 @@ const RANDOM_FAULTS = under(TIMED_FAULTS, 'random.of');
 const FAULTS = `${TIMED_FAULTS} ${RANDOM_FAULTS}`;
 const FAULT_NAMES = `partition pause delay loss reorder duplicate reset-connections split crash power-loss torn-write
   failed-sync slow-sync disk-full skew bit-flip broker command cut stall lose-reply wipe upgrade
-  restart failover drop-connections lose-request`;
+  restart failover drop-connections`;
 const DISTRIBUTIONS = `${under(FAULTS, 'delay by')} ${under(TIMED_FAULTS, 'random.every random.for')}
   scenario.network.delay scenario.workload.think scenario.workload.periods.think`;
 const OPERATION_STEPS = 'scenario.steps scenario.steps.together';
@@ -94,7 +94,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario.steps.move', 'setting', 'accounts to'],
 
   // Faults
-  [TIMED_FAULTS, ['fault', 'fault-effect'], `${FAULT_NAMES} hold random nemesis`],
+  [TIMED_FAULTS, ['fault', 'fault-effect'], `${FAULT_NAMES} hold lose-request random nemesis`],
   [TIMED_FAULTS, ['fault', 'fault-effect', 'action'], 'action'],
   [TIMED_FAULTS, ['fault', 'fault-effect', 'member-exit'], 'replace'],
   [TIMED_FAULTS, ['fault'], 'when'],
@@ -111,6 +111,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [RANDOM_FAULTS, ['workload'], `${FAULT_NAMES} action replace`],
   [RANDOM_FAULTS, 'setting', 'weight'],
   [FAULTS, 'setting', 'overtake copies by drop clients probability bits to after nth every on rolling resetAfter'],
+  [TIMED_FAULTS, 'setting', 'from'],
   [under(FAULTS, 'partition'), 'setting', 'oneWay isolate ring majorities third bridge majority minority'],
   [under(FAULTS, 'skew'), 'setting', 'node by drift'],
 
