@@ -1,0 +1,12 @@
+name: cache-memory
+config: {fixed: false}
+operations:
+  reprice: {http: PUT /price, args: {price: {int: [20, 23]}}}
+  show: {http: GET /price}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,12 @@
+name: double-charge
+config: {fixed: false}
+operations:
+  pay: {http: POST /pay, args: {order: 1}}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}", PROVIDER_URL: "{first provider:http://{host}:{port.http}}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}
+    provider: {command: "node {folder}/../provider.cjs", ports: [http], env: {PORT: "{port.http}"}}

@@ -1,0 +1,10 @@
+name: error-is-a-note
+config: {fixed: false}
+operations:
+  upload: {http: PUT /avatar}
+compare: {strict: errors}
+members:
+  command: node {folder}/server.cjs
+  ports: {http: 3000}
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups: {redis: {use: redis}}

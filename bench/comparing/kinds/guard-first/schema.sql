@@ -1,0 +1,1 @@
+CREATE TABLE labels (kind text PRIMARY KEY);

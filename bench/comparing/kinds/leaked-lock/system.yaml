@@ -1,0 +1,11 @@
+name: leaked-lock
+config: {fixed: false}
+operations:
+  export: {http: POST /exports}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    cache: {use: redis}

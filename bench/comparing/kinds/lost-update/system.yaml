@@ -1,0 +1,11 @@
+name: lost-update
+config: {fixed: false}
+operations:
+  deposit: {http: POST /deposit, args: {amount: {int: [1, 5]}}}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,10 @@
+name: ok-cancel
+operations:
+  cancel: {http: POST /cancel}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,10 @@
+name: ok-gapless
+operations:
+  invoice: {http: POST /invoices, args: {customer: {oneOf: [ann, bob]}}}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,17 @@
+// Correct: like GraphQL, it returns 200 and lists a refusal under "errors".
+const { connectRedis, serve } = require('../framework.cjs');
+
+const SET_IF_UNCHANGED =
+  "if (redis.call('GET', KEYS[1]) or '0') == ARGV[1] then return redis.call('SET', KEYS[1], ARGV[2]) end";
+const redis = connectRedis();
+
+serve({
+  async 'POST /graphql'({ variables: { amount } }) {
+    const old = Number(await redis.get('balance'));
+    const isSet = await redis.eval(SET_IF_UNCHANGED, 1, 'balance', old, old + amount);
+    return [
+      200,
+      isSet ? { data: { balance: old + amount } } : { data: null, errors: [{ message: 'conflict, try again' }] },
+    ];
+  },
+});

@@ -1,0 +1,9 @@
+name: ok-invoice-number
+operations:
+  invoice: {http: POST /invoices}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

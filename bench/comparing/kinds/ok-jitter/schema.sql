@@ -1,0 +1,1 @@
+CREATE TABLE jobs (run_at timestamptz);

@@ -1,0 +1,10 @@
+name: ok-limiter
+operations:
+  save: {http: PUT /address, args: {city: {const: Oslo}}}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    cache: {use: redis}

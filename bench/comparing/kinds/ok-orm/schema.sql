@@ -1,0 +1,2 @@
+CREATE SEQUENCE notes_seq;
+CREATE TABLE notes (id bigint PRIMARY KEY);

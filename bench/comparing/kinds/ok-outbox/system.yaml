@@ -1,0 +1,11 @@
+name: ok-outbox
+operations:
+  order: {http: POST /orders}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}
+    cache: {use: redis}

@@ -1,0 +1,9 @@
+name: ok-retry
+operations:
+  deposit: {http: POST /deposit, args: {amount: {int: [1, 2]}}}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,2 @@
+CREATE TABLE notes (id int PRIMARY KEY, deleted_at timestamptz);
+INSERT INTO notes VALUES (1), (2);

@@ -1,0 +1,12 @@
+name: redelivery
+config: {fixed: false}
+operations:
+  deposit: {http: POST /deposit}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups:
+    cache: {use: redis}
+    worker: {command: "node {folder}/worker.cjs", env: {FIXED: "{config.fixed}"}}

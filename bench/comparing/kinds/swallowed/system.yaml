@@ -1,0 +1,11 @@
+name: swallowed
+config: {fixed: false}
+operations:
+  save: {http: PUT /address, args: {city: {oneOf: [Oslo, Rome]}}}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

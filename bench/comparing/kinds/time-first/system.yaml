@@ -1,0 +1,11 @@
+name: time-first
+config: {fixed: false}
+operations:
+  ship: {http: POST /ship}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}

@@ -1,0 +1,14 @@
+name: two-users
+config: {fixed: false}
+operations:
+  login: {http: POST /login, args: {user: {const: ann}}, weight: 0}
+  reserve: {http: POST /reserve, args: {seat: {int: [1, 2]}}}
+given: [login]
+requests: {headers: {Authorization: "{login.body.token}"}}
+tolerates: {crashes: true, loss: true}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
+  groups:
+    db: {use: postgres, schema: ./schema.sql}
