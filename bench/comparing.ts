@@ -5,6 +5,7 @@ import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { pluralize } from '../src/support/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { measureFirstVerdict, measureSuite, type Project } from './comparing/commands.js';
+import { type KindsOptions, measureKinds } from './comparing/kinds.js';
 import { BETTER_AUTH, SPRING_SHOP } from './comparing/releases.js';
 import { folderOf, installRelease } from './real-bugs/releases.js';
 import { runTouchstone } from './searching/program.js';
@@ -14,12 +15,18 @@ import { runTouchstone } from './searching/program.js';
  * before it checks the verdicts, so that a wrong verdict does not discard a measurement that took minutes.
  */
 
-const ROWS: Readonly<Record<string, (beside?: string) => Promise<void>>> = {
+export interface ComparingOptions extends KindsOptions {
+  only?: readonly string[];
+  beside?: string;
+}
+
+const ROWS: Readonly<Record<string, (options: ComparingOptions) => Promise<void>>> = {
   'better-auth': measureBetterAuth,
   thirty: measureThirty,
   only: measureSelections,
   spring: measureSpring,
   'spring-suite': measureSpringSuite,
+  kinds: measureKinds,
 };
 
 export const COMPARING_ROWS = Object.keys(ROWS);
@@ -30,7 +37,7 @@ const THIRTY_PAIRS = 80;
 const ONE_JOB = ['--jobs', '1'];
 const CHECKOUT_PACKAGES = { NODE_PATH: join(PACKAGE_ROOT, 'node_modules') };
 
-export async function benchComparing({ only = COMPARING_ROWS, beside }: { only?: readonly string[]; beside?: string }) {
+export async function benchComparing({ only = COMPARING_ROWS, beside, cases, logs }: ComparingOptions) {
   const unknown = only.find((word) => !COMPARING_ROWS.includes(word));
   if (unknown !== undefined) {
     console.error(`  no row is named ${unknown}. Choose from: ${COMPARING_ROWS.join(', ')}`);
@@ -40,7 +47,7 @@ export async function benchComparing({ only = COMPARING_ROWS, beside }: { only?:
   for (const name of COMPARING_ROWS.filter((row) => only.includes(row))) {
     console.log(`  ${name}`);
     try {
-      await ROWS[name](beside && resolve(beside));
+      await ROWS[name]({ beside: beside && resolve(beside), cases, logs: logs && resolve(logs) });
     } catch (error) {
       console.error(`    error: ${(error as Error).message}`);
       process.exitCode = 1;
@@ -48,7 +55,7 @@ export async function benchComparing({ only = COMPARING_ROWS, beside }: { only?:
   }
 }
 
-async function measureBetterAuth(beside?: string) {
+async function measureBetterAuth({ beside }: ComparingOptions) {
   const variables = installRelease(BETTER_AUTH);
   const measure = (checkout: string, label: string) =>
     inCopyOf('better-auth', variables, (project) => {

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
-import { benchComparing, COMPARING_ROWS } from './comparing.js';
+import { benchComparing, COMPARING_ROWS, type ComparingOptions } from './comparing.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
@@ -27,6 +27,7 @@ import { benchWaiting, type WaitingOptions } from './waiting.js';
 
 /** The command-line options. Each benchmark uses only those that apply to it. */
 type Options = TransactionBenchOptions &
+  ComparingOptions &
   RealBugOptions &
   WaitingOptions &
   Pick<FindingOptions, 'rates' | 'ingredient'> & { beside?: string; seeds?: number };
@@ -79,6 +80,7 @@ For outputs, --only selects rows by their words, such as shard-bank, accounts=10
 For waiting, --only selects commands by their beginning, such as check, run, conform or test (npm ci && npm test in a fresh clone)
 Examples:
   npm run bench -- comparing better-auth --beside ../touchstone-before
+  npm run bench -- comparing kinds --cases deadlock renewal.fixed habits --logs runs/kinds
   npm run bench -- finding --only raft --seeds 1000
   npm run bench -- finding --only raft+facts/figure-8 --rates
   npm run bench -- real-bugs --only nats/4320 --release affected
@@ -115,6 +117,8 @@ await new Command('npm run bench --')
     1,
   )
   .option('--seeds <n>', 'distributed, finding, searching: the number of seeds in each exploration', parseIntegerOption)
+  .option('--cases <names...>', 'comparing (kinds): run only these cases, versions (NAME.bug, NAME.fixed) or groups')
+  .option('--logs <folder>', 'comparing (kinds): keep the output and the histories of each run in this folder')
   .option('--rounds <n>', 'waiting: the number of measurements of each command', parseIntegerOption)
   .option('--rates', 'finding: run all seeds, and print the failures per CPU second by ingredient')
   .option('--ingredient <names...>', 'finding: like --rates, but run only the seeds that have one of these ingredients')

@@ -1,5 +1,7 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 
 /** Returns the CPU time of a process and all its descendants, running or reaped. It misses orphans, unless the process is a subreaper. See proc_pid_stat(5). */
 export function treeCpuSeconds(root = process.pid): number {
@@ -35,4 +37,21 @@ export function rerunAsSubreaper(variables: Record<string, string>): number {
   const { status, error } = spawnSync('python3', ['-c', EXEC_AS_SUBREAPER, ...process.argv], { env, stdio: 'inherit' });
   if (error !== undefined) console.error(`  this benchmark needs python3: ${error.message}`);
   return status ?? 1;
+}
+
+/** After the command, the shell prints its exit code and stays until its input ends, so that its tree can still be measured. */
+const RUN_AND_STAY = 'out=$1 err=$2; shift 2; "$@" </dev/null >"$out" 2>"$err"; echo $?; read -r _';
+
+/** Runs a command under a subreaper of its own, so that its CPU seconds exclude those of concurrent commands. Its output goes to two files. */
+export async function measureInOwnTree(command: readonly string[], files: { stdout: string; stderr: string }) {
+  const shell = ['/bin/sh', '-c', RUN_AND_STAY, 'sh', files.stdout, files.stderr, ...command];
+  const child = spawn('python3', ['-c', EXEC_AS_SUBREAPER, ...shell], { stdio: ['pipe', 'pipe', 'inherit'] });
+  await once(child, 'spawn');
+  try {
+    for await (const line of createInterface({ input: child.stdout }))
+      return { status: Number(line), seconds: treeCpuSeconds(child.pid) };
+    throw new Error(`${command.join(' ')} ended without an exit code`);
+  } finally {
+    child.stdin.end();
+  }
 }
