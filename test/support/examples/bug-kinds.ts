@@ -1,0 +1,57 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  formatKindFindings,
+  isRightResult,
+  KIND_CASES,
+  listKindRuns,
+  locateKindFile,
+  parseKindResult,
+} from '../../../bench/comparing/kinds/catalog.js';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
+import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
+import { findMissingServer } from '../../../src/runtime/members/requirements.js';
+import { runCli } from '../cli/run-cli.js';
+import { testUnlessMissing } from '../external-programs.js';
+import { probeNativeLink } from '../native-link.js';
+
+interface KindTest {
+  /** A case of the benchmark's catalog. */
+  name: string;
+  /** The value of `--only`. */
+  only?: string;
+  /** A file in the case's folder, for `run` instead of `conform`. */
+  scenario?: string;
+  isRealTime?: boolean;
+}
+
+/** Declares a test for each version of these cases: a bug must be found, and a corrected version or a habit must pass. */
+export function testKinds(tests: readonly KindTest[]): void {
+  const out = mkdtempSync(join(tmpdir(), 'bug-kinds-'));
+  afterAll(discardPooledProcesses);
+  afterAll(() => rmSync(out, { recursive: true, force: true }));
+
+  for (const { name, only, scenario, isRealTime } of tests) {
+    const kindCase = KIND_CASES.find((one) => one.name === name);
+    if (kindCase === undefined) throw new Error(`the catalog has no case ${name}`);
+    const system = locateKindFile(kindCase);
+    const command = scenario ? ['run', locateKindFile(kindCase, scenario)] : ['conform', system];
+    const flags = [...(only ? ['--only', only] : []), ...(isRealTime ? [] : ['--sim', '--jobs', '1'])];
+    const testIfInstalled = testUnlessMissing(
+      isRealTime ? undefined : probeNativeLink(),
+      findMissingServer(openSystemFile(system).cluster!),
+    );
+
+    for (const run of listKindRuns(kindCase))
+      testIfInstalled(
+        `${run.name} ${run.version === 'bug' ? 'is found' : 'passes'}${scenario ? ` in ${scenario}` : ''}`,
+        async () => {
+          const output = await runCli([...command, ...flags, ...run.flags, '--json', '--out', out]);
+          const result = parseKindResult(output.code, output.out);
+          if (!isRightResult(run, result))
+            throw new Error(`exit code ${output.code}, ${formatKindFindings(result) || 'no finding'}\n${output.err}`);
+        },
+      );
+  }
+}
