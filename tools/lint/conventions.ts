@@ -198,6 +198,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'js-yaml': [
     'src/cli/starters/compose',
     'src/engine/scenario',
+    'bench/comparing/kinds.ts',
     'bench/searching/program.ts',
     'tools/build/shipped-scenarios.ts',
   ],
