@@ -44,9 +44,9 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
 
   // Connections are closed first, because `close` may change variables or end a transaction.
   const hooks: { [Call in RepeatedCall as Call['hook']]: (call: Call) => Promise<unknown> } = {
-    async 'save-state'() {
+    async 'save-state'({ unmoved }) {
       await closeConnections();
-      const omissions = await stores.save();
+      const omissions = await stores.save(unmoved);
       restoreVariables = saveVariables(modules);
       return { omissions };
     },
@@ -54,10 +54,10 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
       if (marks.length === 0) requireSave();
       return stores.read();
     },
-    async 'restore-state'() {
+    async 'restore-state'({ unmoved }) {
       requireSave();
       await closeConnections();
-      await stores.restore();
+      await stores.restore(unmoved);
       restoreVariables!();
     },
     async 'mark-state'() {

@@ -15,13 +15,16 @@ export type AdapterCall =
   | StateCall;
 
 /** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
+/** The ID counters that stay where they were before a save: the sequences that fill no column, or all. */
+export type UnmovedCounters = 'standalone' | 'all';
+
 export type StateCall =
   /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
-  | { hook: 'save-state' }
+  | { hook: 'save-state'; unmoved?: UnmovedCounters | undefined }
   /** Returns a StoreChange for each part that differs from the state that was last saved, marked or rewound to. */
   | { hook: 'read-state' }
   /** After an error, the stores are in an unknown state until the members have been wiped. */
-  | { hook: 'restore-state' }
+  | { hook: 'restore-state'; unmoved?: UnmovedCounters | undefined }
   /**
    * Adds a mark, and forgets the save. Marks are numbered from 0. Returns what a save does. Unlike a save, it leaves the ID counters
    * where they are, except that marks after the first move the sequences from which clients cache blocks of IDs.

@@ -47,5 +47,5 @@ test.each([
   [{ dump: () => ({ users: [{ id: counter++ }] }), restore() {} }, 'users still differs after "restore"'],
 ])('reports a faulty module (%#)', async (module, error) => {
   const store = openGroupStore('/state.mjs', '', module);
-  await expect(store.save().then(store.restore)).rejects.toThrow(error);
+  await expect(store.save().then(() => store.restore())).rejects.toThrow(error);
 });

@@ -124,3 +124,20 @@ for (const engine of ['InnoDB', 'MyISAM'])
       expect(await sql('SELECT id FROM t UNION SELECT id FROM late')).toEqual([]);
     }
   });
+
+for (const unmoved of [undefined, 'all'] as const)
+  testServer(
+    `a restore puts the counters back or moves them again, after a save with unmoved: ${unmoved}`,
+    async () => {
+      await saveSchema('CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY); INSERT INTO t VALUES ()', 'mark');
+      const insert = async () => Object(await sql('INSERT INTO t VALUES ()')).insertId;
+      await store.save(unmoved);
+      const ids = [await insert()];
+      for (const next of ['standalone', 'all', 'all', undefined] as const) {
+        await store.restore(next);
+        ids.push(await insert());
+      }
+      // MySQL has no standalone sequences.
+      expect(ids).toEqual(unmoved ? [2, 10_000_001, 3, 4, 10_000_002] : [10_000_001, 10_000_002, 2, 3, 10_000_003]);
+    },
+  );

@@ -19,7 +19,14 @@ import {
   rewindAutoIncrements,
 } from './mysql-schema.js';
 import { createTableQueries, type MysqlRow, type MysqlTable, parseMysqlRow } from './mysql-tables.js';
-import { diffStoredRows, MAX_SAVED_BYTES, requireWithinLimit, type Store, StoreError } from './store.js';
+import {
+  diffStoredRows,
+  MAX_SAVED_BYTES,
+  requireWithinLimit,
+  type SavePoint,
+  type Store,
+  StoreError,
+} from './store.js';
 
 /** Without the checks of foreign keys, nothing cascades either. MySQL 8 would report cached AUTO_INCREMENT counters. */
 const SESSION_SETTINGS = `SET ${MYSQL_RESTORE_MODE}, ${MYSQL_STORE_MARK}, foreign_key_checks = 0, time_zone = '+00:00',
@@ -42,6 +49,8 @@ interface SavedTable {
 interface ServerCopy {
   tables: Map<string, SavedTable>;
   counters?: Map<string, string>;
+  /** Of any other save, the counters in the range in which they are not now. */
+  other?: { counters: Map<string, string>; areMoved: boolean };
 }
 
 export function createMysqlStore(url: string): Store {
@@ -118,12 +127,24 @@ export function createMysqlStore(url: string): Store {
     await query('COMMIT');
   }
 
+  async function placeCounters(copy: ServerCopy, unmoved: SavePoint['unmoved']): Promise<void> {
+    if (copy.other?.areMoved !== (unmoved !== 'all')) return;
+    const counters = await listAutoIncrements(query);
+    await rewindAutoIncrements(query, copy.other.counters);
+    copy.other = { counters, areMoved: !copy.other.areMoved };
+  }
+
   return {
-    async save({ level, isMark }) {
+    async save({ level, isMark, unmoved }) {
       stack[level] = { tables: new Map() };
       await watchTables();
-      if (isMark) stack[level].counters = await listAutoIncrements(query);
-      else await moveAutoIncrements(query);
+      const counters = await listAutoIncrements(query);
+      if (isMark) stack[level].counters = counters;
+      else {
+        await moveAutoIncrements(query);
+        stack[level].other = { counters, areMoved: false };
+        await placeCounters(stack[level], unmoved);
+      }
       await copyTables();
       return listMysqlOmissions(query);
     },
@@ -138,7 +159,7 @@ export function createMysqlStore(url: string): Store {
       await query('COMMIT');
       return changes;
     },
-    async restore({ level }) {
+    async restore({ level, unmoved }) {
       stack.length = level + 1;
       await watchTables();
       // An open transaction would commit into the next trial. This level shows its writes, so that DELETE waits for it.
@@ -150,6 +171,7 @@ export function createMysqlStore(url: string): Store {
       await query('COMMIT');
       const { counters } = stack[level]!;
       if (counters !== undefined) await rewindAutoIncrements(query, counters);
+      await placeCounters(stack[level]!, unmoved);
     },
     disconnect() {
       connection?.destroy();

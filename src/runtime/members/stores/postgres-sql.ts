@@ -223,7 +223,8 @@ WITH filled (sequence, relation, number) AS (
   UNION ALL
   SELECT sequence, conrelid, conkey[array_position(confkey, number::int2)] FROM filled JOIN pg_constraint ON confrelid = relation
 )
-SELECT relation, ${IS_POOLED} AS "isPooled" FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
+SELECT relation, ${IS_POOLED} AS "isPooled", relation NOT IN (SELECT sequence FROM filled) AS "isStandalone"
+FROM ${OWN}_relations JOIN pg_sequence ON seqrelid = relation
 WHERE seqincrement > 0 AND seqmax >= 2e9 AND seqstart < 1e7 AND relation NOT IN (
   SELECT sequence FROM reached JOIN pg_attribute ON (attrelid, attnum) = (relation, number)
   WHERE atttypid NOT IN ('int4'::regtype, 'int8'::regtype)
@@ -242,8 +243,10 @@ export const POSTGRES_SQL = {
     FROM ${OWN}_relations WHERE relkind IN ('m', 'f')
     UNION SELECT 'the large objects' FROM pg_largeobject_metadata ORDER BY 1`,
   movableSequences: MOVABLE_SEQUENCES,
-  moveSequences: `SELECT setval(sequence, start) FROM unnest($1::oid[], $2::int[]) AS moves (sequence, start)
-    WHERE coalesce(pg_sequence_last_value(sequence), 0) < start`,
+  /** Both return the value that each sequence would have given next. */
+  moveSequences: `SELECT sequence AS relation, nextval(sequence) AS next, setval(sequence, start)
+    FROM unnest($1::oid[], $2::int[]) AS moves (sequence, start) WHERE coalesce(pg_sequence_last_value(sequence), 0) < start`,
+  placeSequence: 'SELECT nextval($1::oid) AS next, setval($1::oid, $2, false)',
   watch: `SELECT ${OWN}_watch($1, true)`,
   changes: `SELECT
       (SELECT name FROM ${OWN}_relations WHERE relation = root) AS name,

@@ -111,6 +111,30 @@ testServer('moves the sequences whose columns allow it, and never rewinds them',
   expect((await store.read())[0]!.added).toEqual([{ a: 10_000_002, b: 20_000_002, c: 2, d: 2, e: '2', f: 2 }]);
 });
 
+testServer('puts the unmoved sequences back, moves them again, and repeats no value', async () => {
+  const sql = await saveSchema(
+    "CREATE TABLE t (id serial); CREATE SEQUENCE invoice; CREATE SEQUENCE pooled INCREMENT 50; SELECT setval('invoice', 6)",
+    'mark',
+  );
+  const next = async () =>
+    (await sql("SELECT ARRAY[nextval('t_id_seq'), nextval('invoice'), nextval('pooled')]::int[] AS ids"))[0].ids;
+  await store.save('standalone');
+  const rounds: number[][] = [await next()];
+  for (const unmoved of ['all', 'all', undefined, 'standalone'] as const) {
+    await store.restore(unmoved);
+    rounds.push(await next());
+  }
+  // A client may hold a block of a pooled sequence, so that one stays moved.
+  expect(rounds.map((ids) => ids.map((id) => (id > 1e7 ? 'moved' : id)))).toEqual([
+    ['moved', 7, 'moved'],
+    [1, 8, 'moved'],
+    [2, 9, 'moved'],
+    ['moved', 'moved', 'moved'],
+    ['moved', 10, 'moved'],
+  ]);
+  expect(new Set(rounds.flat()).size).toBe(rounds.flat().length);
+});
+
 testServer('empties a new table, and refuses a dropped one or too large a change', async () => {
   const sql = await saveSchema('CREATE TABLE old (id int)');
   await sql('CREATE TABLE new AS SELECT 1 AS id; CREATE TEMP TABLE own AS SELECT 1');

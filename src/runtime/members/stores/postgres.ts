@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import { POSTGRES_REFUSAL, POSTGRES_SQL } from './postgres-sql.js';
-import { fitsDouble, MAX_CHANGED_ROWS, type Store, StoreError, startOfIdRange } from './store.js';
+import { fitsDouble, MAX_CHANGED_ROWS, type SavePoint, type Store, StoreError, startOfIdRange } from './store.js';
 
 /** The lock timeout is below deadlock_timeout, so in a deadlock this session gives way, and the service's does not. */
 const SESSION_OPTIONS = `-c lock_timeout=500ms -c statement_timeout=0 -c session_replication_role=replica -c jit=off
@@ -27,11 +27,21 @@ interface ChangedTable {
   rows: [json: string, count: number][];
 }
 
+interface MovedSequence {
+  database: string;
+  relation: number;
+  isStandalone: boolean;
+  isPutBack: boolean;
+  /** Its next value in the range in which it is not now. */
+  otherNext: string;
+}
+
 /** The tables of all databases of a server. postgres-sql.ts explains how their changes are found. */
 export function createPostgresStore(url: string): Store {
   const clients = new Map<string, Client>();
   /** The databases of each saved state. The states themselves are in the server. */
   const stack: string[][] = [];
+  let movedSequences: MovedSequence[] = [];
 
   async function connect(database: string): Promise<Client> {
     const address = new URL(url);
@@ -77,22 +87,45 @@ export function createPostgresStore(url: string): Store {
   }
 
   async function moveSequences(isPooledOnly: boolean): Promise<void> {
-    const sequences = await queryEach<{ relation: number; isPooled: boolean }>('movableSequences');
+    const sequences = await queryEach<{ relation: number; isPooled: boolean; isStandalone: boolean }>(
+      'movableSequences',
+    );
     const moves = sequences.map((sequence, i) => ({ ...sequence, start: startOfIdRange(i, sequences.length) }));
+    movedSequences = [];
     for (const database of stack.at(-1)!) {
       const own = moves.filter((move) => move.database === database && (move.isPooled || !isPooledOnly));
       const [relations, starts] = [own.map(({ relation }) => relation), own.map(({ start }) => start)];
-      await query(database, 'moveSequences', relations, starts);
+      for (const { relation, next } of await query<{ relation: number; next: string }>(
+        database,
+        'moveSequences',
+        relations,
+        starts,
+      )) {
+        const { isPooled, isStandalone } = own[relations.indexOf(relation)]!;
+        // A client may hold a block of a pooled one, which must not be handed out twice.
+        if (!isPooled) movedSequences.push({ database, relation, isStandalone, isPutBack: false, otherNext: next });
+      }
+    }
+  }
+
+  async function placeSequences({ unmoved }: SavePoint): Promise<void> {
+    for (const one of movedSequences) {
+      const isPutBack = unmoved === 'all' || (unmoved === 'standalone' && one.isStandalone);
+      if (isPutBack === one.isPutBack) continue;
+      const [row] = await query<{ next: string }>(one.database, 'placeSequence', one.relation, one.otherNext);
+      Object.assign(one, { isPutBack, otherNext: row!.next });
     }
   }
 
   return {
-    async save({ level, isMark }) {
+    async save(point) {
+      const { level, isMark } = point;
       stack[level] = await listDatabases();
       for (const database of stack[level]) if (!stack[level - 1]?.includes(database)) await query(database, 'install');
       if (level > 0) await queryEach('save', level);
       if (isMark) await queryEach('markSequences', level);
       if (!isMark || level > 0) await moveSequences(isMark);
+      await placeSequences(point);
       return (await queryEach<{ phrase: string }>('omissions')).map(({ phrase }) => phrase);
     },
     async read() {
@@ -100,10 +133,12 @@ export function createPostgresStore(url: string): Store {
       await queryEach('watch', stack.length - 1);
       return (await queryEach<ChangedTable>('changes', MAX_CHANGED_ROWS + 1)).map(toStoreChange);
     },
-    async restore({ level, isMark }) {
+    async restore(point) {
+      const { level, isMark } = point;
       stack.length = level + 1;
       await requireSameDatabases();
       await queryEach(isMark ? 'rewind' : 'restore', level);
+      if (!isMark) await placeSequences(point);
     },
     disconnect() {
       for (const client of clients.values()) client.end().catch(() => {});

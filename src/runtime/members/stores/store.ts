@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
+import type { UnmovedCounters } from '../api/adapter-protocol.js';
 
 /** A place in a store's stack of saved states. Calls name it, rather than push and pop, so that they are safe to repeat. */
 export interface SavePoint {
@@ -7,6 +8,8 @@ export interface SavePoint {
   level: number;
   /** A mark includes the ID counters. Any other save moves them to their ranges, and its restore leaves them alone. */
   isMark: boolean;
+  /** The counters that are not moved. A restore puts these back, and moves the others again. */
+  unmoved?: UnmovedCounters | undefined;
 }
 
 /** The data of one group. A store connects when it needs to, and a call that has failed may be repeated. */

@@ -1,5 +1,6 @@
 import type { StoreChange } from '../../../history/store-changes.js';
 import { describeAdapterError } from '../adapter/adapter.js';
+import type { UnmovedCounters } from '../api/adapter-protocol.js';
 import { type GroupState, isStoreKind, type StoreKind } from '../api/group-state.js';
 import type { Cluster } from '../api/members.js';
 import { createJetStreamStore } from './jetstream.js';
@@ -19,8 +20,8 @@ const STORES: Record<StoreKind, (url: string) => Store> = {
 
 /** The stack of saved states holds the marks, and at most one save above them. StateCall describes the methods. */
 export interface CombinedStores extends Pick<Store, 'read' | 'redeliver' | 'disconnect'> {
-  save(): Promise<string[]>;
-  restore(): Promise<void>;
+  save(unmoved?: UnmovedCounters): Promise<string[]>;
+  restore(unmoved?: UnmovedCounters): Promise<void>;
   mark(): Promise<string[]>;
   rewind(mark: number): Promise<void>;
 }
@@ -58,9 +59,9 @@ export function combineStores(
   let markCount = 0;
 
   return {
-    save: () => save({ level: markCount, isMark: false }),
+    save: (unmoved) => save({ level: markCount, isMark: false, unmoved }),
     read: async () => (await callEach('read', readStore)).flat(),
-    restore: () => restore({ level: markCount, isMark: false }),
+    restore: (unmoved) => restore({ level: markCount, isMark: false, unmoved }),
     async mark() {
       const omissions = await save({ level: markCount, isMark: true });
       markCount++;
