@@ -104,10 +104,11 @@ describe('findings', () => {
   });
 
   test('a server error under conflict fails only with strict', () => {
-    const check = (strict: boolean) =>
+    const check = (strict: boolean | 'errors') =>
       checkModelTrial(paying(), { ...LOST_UPDATE, outcomes: ['acknowledged', 'error'] }, { settings: { strict } });
     expect(check(false)).toMatchObject({ verdict: 'pass', remarks: [expect.stringMatching(/server error/)] });
-    expect(check(true).because).toMatch(/^compare\/error-under-conflict/);
+    for (const strict of [true, 'errors'] as const)
+      expect(check(strict).because).toMatch(/^compare\/error-under-conflict/);
   });
 
   test('secrets in rows are masked', () => {

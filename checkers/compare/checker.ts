@@ -1,11 +1,18 @@
-import { findWaiver } from '../../src/history/trials.js';
+import { findWaiver, nameTrialSubject } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { type Checker, safetyRules } from '../core/checker.js';
 import { createFindings, uncheckedFindings } from '../core/findings.js';
 import type { ComparisonFacts } from '../core/verdict.js';
-import { isFailingAnomaly, listDifferingTables } from './compare-trial.js';
+import {
+  findAttemptTraces,
+  findFinalLook,
+  findLostTraces,
+  isFailingAnomaly,
+  listDifferingTables,
+} from './compare-trial.js';
 import { explainFinding } from './explain-finding.js';
 import { isAcknowledged } from './serial-runs.js';
+import { listChangedPaths } from './states.js';
 import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResultsOf } from './trial-results.js';
 
 export const compare: Checker = {
@@ -16,7 +23,8 @@ export const compare: Checker = {
     'not-atomic': 'a request that meets a fault takes effect once, or not at all if it was not acknowledged',
     'both-succeeded': 'two concurrent requests do not both get what a serial run gives to only one',
     replies: 'with compare.strict, two concurrent requests get the replies of a serial run',
-    'error-under-conflict': 'with compare.strict, no request ends with a server error because of a concurrent one',
+    'error-under-conflict':
+      'with compare.strict: errors, no request ends with a server error because of a concurrent one',
   }),
   needs: { trials: 'a trial that reached its step' },
   check(history) {
@@ -38,7 +46,7 @@ export const compare: Checker = {
       // A log of attempts differs in many trials, and a real bug adds its own tables to that.
       const widthOf = ({ looks }: TrialResult) => listDifferingTables(looks, serial).length;
       const widest = own.reduce((best, one) => (widthOf(one) > widthOf(best) ? one : best));
-      const { diagnosis, details } = explainFinding(widest, results, history);
+      const { diagnosis, details } = explainFinding(widest, own, results, history);
       findings.lazyViolation(
         { rule: widest.anomaly!, name: subject },
         () => diagnosis,
@@ -49,7 +57,7 @@ export const compare: Checker = {
     const notes = listNotes(results, [...failing.keys()]);
     for (const [kind, subjects] of Object.entries(notes))
       findings.qualify(`${COMPARISON_NOTES[kind]}: ${subjects.join(', ')}`);
-    for (const key of ['ignore', 'allow'] as const)
+    for (const key of ['ignore', 'allow', 'repeatable'] as const)
       if (settings[key]?.length) findings.qualify(`the system file has the waiver ${formatWaiver(key, settings[key])}`);
     const done = findings.done({
       trials: tests.filter((one) => one.problem === undefined).length,
@@ -57,17 +65,30 @@ export const compare: Checker = {
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
-    const omissions = [...results.omissions, ...listHiddenUpdates(results)];
-    const comparison = { usedWaivers: [...serial.listIgnored(), ...allowed], bookkeeping, varying, omissions, notes };
+    const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listErratic(results)];
+    const comparison = {
+      usedWaivers: [...serial.listUsedWaivers(), ...allowed],
+      bookkeeping,
+      varying,
+      omissions,
+      notes,
+    };
     return { ...done, facts: { ...done.facts, comparison } };
   },
 };
 
 /** What is worth knowing but does not fail, the most important first. */
 export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
-  'error-under-conflict': 'a request ended with a server error because of a concurrent one (compare.strict fails that)',
-  replies: 'the state was right, but no serial order gives the replies (compare.strict fails that)',
+  'error-under-conflict':
+    'a request ended with a server error because of a concurrent one (compare.strict: errors fails that)',
+  'error-in-serial-run':
+    'a request ended with a server error without a fault and without a concurrent one, which may hide a bug',
+  replies: 'the state was right, but no serial order gives the replies (compare.strict: true fails that)',
   'needs-retry': 'a fault left a request half done, and only sending it again completed it',
+  'attempt-trace':
+    'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
+  'lost-trace':
+    'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
   'refusal-writes': 'a refused request changed the state',
   'refused-under-conflict': 'a request was refused or timed out because of a concurrent one',
   'fresh-members':
@@ -82,6 +103,10 @@ function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
 }
 
+function listErratic({ serial }: TrialResults): string[] {
+  return serial.erratic.map((path) => `${path}, which differs between equal serial runs`);
+}
+
 /** The lesser anomalies of a `failing` subject would seem to contradict its finding. */
 function listNotes(
   { tests, rows, serial, neededFreshMembers }: TrialResults,
@@ -89,11 +114,19 @@ function listNotes(
 ): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
-  for (const { anomaly, subject } of tests) {
-    if (anomaly !== undefined && !failing.includes(subject)) add(anomaly, subject);
+  for (const { anomaly, subject, looks } of tests) {
     if (neededFreshMembers) add('fresh-members', subject);
+    if (anomaly === undefined || failing.includes(subject)) continue;
+    const findTraces = anomaly === 'attempt-trace' ? findAttemptTraces : anomaly === 'lost-trace' && findLostTraces;
+    if (!findTraces) add(anomaly, subject);
+    else
+      for (const { path } of listChangedPaths(findTraces(findFinalLook(looks), serial)!))
+        add(anomaly, `${subject} in ${path}`);
   }
   for (const run of rows.keys()) {
+    const names = run.requests.map(({ operation }) => operation);
+    if (!run.test && run.requests.some(({ outcome }) => outcome === 'error'))
+      add('error-in-serial-run', names.length > 1 ? nameTrialSubject(names) : names[0]);
     const [request, other] = run.test ? [] : run.requests;
     if (request && !other && !isAcknowledged(request) && serial.stateOf(run).size > 0)
       add('refusal-writes', request.operation);

@@ -1,30 +1,34 @@
-import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
+import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { sum } from '../../src/support/numbers.js';
-import { flattenReply } from './rows.js';
+import { areAttemptTraces } from './attempt-traces.js';
+import type { ChangedRow } from './rows.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
-import { listChangedCells, subtractStates } from './states.js';
-import { ID_MASK, VALUE_MASK } from './variation.js';
+import { listChangedPaths, subtractStates } from './states.js';
+import { isSurplusHarmful } from './two-successes.js';
 
 /**
  * The rule of the comparison: the state after a trial must be that of a serial run with every acknowledged request, and with any
  * of the others. If it is, the replies may still show something.
  */
 
+/** `errors` and `strict` fail only with that value of `compare.strict`, or with `true`. */
 export const ANOMALIES = {
   'no-serial-order': 'fails',
   'not-atomic': 'fails',
   'both-succeeded': 'fails',
-  'error-under-conflict': 'strict',
+  'error-under-conflict': 'errors',
   replies: 'strict',
   'refused-under-conflict': 'note',
   'needs-retry': 'note',
+  'attempt-trace': 'note',
+  'lost-trace': 'note',
 } as const;
 
 export type Anomaly = keyof typeof ANOMALIES;
 
-export function isFailingAnomaly(anomaly: Anomaly | undefined, isStrict = false): boolean {
-  return anomaly !== undefined && (ANOMALIES[anomaly] === 'fails' || (isStrict && ANOMALIES[anomaly] === 'strict'));
+export function isFailingAnomaly(anomaly: Anomaly | undefined, strict: CompareSettings['strict']): boolean {
+  const level = anomaly === undefined ? 'note' : ANOMALIES[anomaly];
+  return level === 'fails' || level === strict || (strict === true && level !== 'note');
 }
 
 /** A trial has one request or two. */
@@ -41,7 +45,7 @@ interface Match {
 }
 
 function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): Match[] {
-  const isEqual = (run: TrialEvent) => subtractStates(serial.stateOf(trial), serial.stateOf(run)).length === 0;
+  const isEqual = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
   return orders.flatMap((order) => serial.find(order).flatMap((run) => (isEqual(run) ? { order, run } : [])));
 }
 
@@ -50,10 +54,57 @@ export function findAnomaly(looks: readonly TrialEvent[], serial: SerialRuns): A
   const { requests } = looks[0];
   // Masks that were learned after a look may show that it was allowed all along.
   const matches = looks.flatMap((look) => (look.stage === 'resent' ? [] : findMatches(look, serial)));
-  if (requests.length > 1) return matches.length > 0 ? reviewReplies(requests, matches, serial) : 'no-serial-order';
-  if (matches.length > 0) return undefined;
+  if (matches.length > 0) {
+    const anomaly = requests.length > 1 ? reviewReplies(requests, matches, serial) : undefined;
+    return looks[0].outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
+  }
   const resent = looks.find(({ stage }) => stage === 'resent');
-  return resent && findMatches(resent, serial, [requests]).length > 0 ? 'needs-retry' : 'not-atomic';
+  if (requests.length === 1 && resent && findMatches(resent, serial, [requests]).length > 0) return 'needs-retry';
+  if (findLostTraces(findFinalLook(looks), serial)) return 'lost-trace';
+  if (!leavesOnlyTraces(looks, serial)) return requests.length > 1 ? 'no-serial-order' : 'not-atomic';
+  const hasError = requests.length > 1 && !looks[0].outlastsLock && requests.some(({ outcome }) => outcome === 'error');
+  return hasError ? 'error-under-conflict' : 'attempt-trace';
+}
+
+/** Returns the traces of attempts by which a trial differs from a serial run, if that is all. See attempt-traces.ts. */
+export function findAttemptTraces(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)) {
+  return (mayLeaveTraces(trial, serial) ? orders : [])
+    .flatMap(serial.find)
+    .map((run) => serial.differenceOf(trial, run))
+    .find((rows) => areAttemptTraces(rows, serial.stateOf(trial)));
+}
+
+/** A service may go on if it cannot write such a trace, as a rate limiter does that fails open. Returns the missing rows. */
+export function findLostTraces(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
+  if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged) || !mayLeaveTraces(trial, serial))
+    return undefined;
+  for (const run of serial.find(trial.requests)) {
+    const missing = serial.differenceOf(trial, run).map((row) => ({ ...row, sign: -row.sign }));
+    if (areAttemptTraces(missing, serial.stateOf(run))) return missing;
+  }
+  return undefined;
+}
+
+/** If a request writes nothing but what looks like a trace, that is its real work. */
+function mayLeaveTraces({ requests }: TrialEvent, serial: SerialRuns): boolean {
+  const states = requests.flatMap((one) => serial.find([one])).map(serial.stateOf);
+  const isRealWork = states.some((state) => state.size > 0 && areAttemptTraces(subtractStates(state), state));
+  return serial.settings.strict !== true && !isRealWork;
+}
+
+/** Returns the last state of a trial before any request was sent again. */
+export function findFinalLook(looks: readonly TrialEvent[]): TrialEvent {
+  return looks.findLast(({ stage }) => stage !== 'resent')!;
+}
+
+/** A trace must not keep a further attempt from doing all of the work, as a guard key or a `shipped_at` would. */
+function leavesOnlyTraces(looks: readonly TrialEvent[], serial: SerialRuns): boolean {
+  const last = findFinalLook(looks);
+  if (findAttemptTraces(last, serial) === undefined) return false;
+  if (last.requests.every(isAcknowledged)) return last.requests.length === 1;
+  const resent = looks.find(({ stage }) => stage === 'resent');
+  const complete = listAllowedOrders(last.requests).filter(({ length }) => length === last.requests.length);
+  return resent !== undefined && findAttemptTraces(resent, serial, complete) !== undefined;
 }
 
 function reviewReplies(
@@ -77,44 +128,13 @@ function reviewReplies(
   return alike.length > 0 ? 'refused-under-conflict' : 'replies';
 }
 
-/**
- * Both requests have succeeded, but each serial run with this state refuses one. Two deletions of one row are harmless. It is a
- * bug if they asked for different things, if each got something of its own, or if a request spends a number.
- */
-function isSurplusHarmful(
-  [a, b]: readonly TrialRequest[],
-  refusals: readonly TrialRequest[],
-  serial: SerialRuns,
-): boolean {
-  if (a.id !== b.id && refusals.every(({ outcome }) => outcome !== 'not-found')) return true;
-  const [first, second] = [a, b].map((one) => listGeneratedValues(one, serial).join());
-  if (first !== '' && second !== '' && first !== second) return true;
-  return [a, b].some((one) => serial.find([one]).some((run) => changesNumber(run, serial)));
-}
-
-function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {
-  const masked = subtractStates(serial.replyOf(request)).flatMap(({ cells }) => cells);
-  const generated = masked.filter(({ value }) => value === VALUE_MASK || String(value).includes(ID_MASK));
-  const { cells } = flattenReply(request.operation, request.reply);
-  return cells.flatMap(({ column, value }) => (generated.some((one) => one.column === column) ? value : []));
-}
-
-/** Redis stores its numbers as text. */
-function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
-  return [...groupByKey(subtractStates(serial.stateOf(run)), ({ table }) => table).values()].some(
-    (rows) =>
-      sum(rows.map(({ sign }) => sign)) === 0 &&
-      listChangedCells(rows).some(({ value }) => /^-?\d+(?:\.\d+)?$/.test(String(value))),
-  );
-}
-
 /** Returns for each allowed order the serial run that differs least from the trial, with those rows. The nearest comes first. */
 export function listNearestRuns(looks: readonly TrialEvent[], serial: SerialRuns) {
-  const trial = looks.findLast(({ stage }) => stage !== 'resent')!;
+  const trial = findFinalLook(looks);
   const nearest = listAllowedOrders(trial.requests).flatMap((order) =>
     serial
       .find(order)
-      .map((run) => ({ run, rows: subtractStates(serial.stateOf(trial), serial.stateOf(run)) }))
+      .map((run) => ({ run, rows: serial.differenceOf(trial, run) }))
       .sort((a, b) => a.rows.length - b.rows.length)
       .slice(0, 1),
   );
@@ -123,6 +143,10 @@ export function listNearestRuns(looks: readonly TrialEvent[], serial: SerialRuns
 
 export function listDifferingTables(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
   return [...new Set(listNearestRuns(looks, serial)[0]?.rows.map(({ table }) => table))];
+}
+
+export function listDifferingPaths(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
+  return listChangedPaths(listNearestRuns(looks, serial)[0]?.rows ?? []).map(({ path }) => path);
 }
 
 /** The key in which Celery lists the jobs that workers have taken. Unlike a service's own leases, these are known to expire. */

@@ -18,14 +18,23 @@ export function trialEventSchemas(length: number) {
   });
   const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
   const common = { number: COUNT, series: COUNT, since: row, stage: TEXT, changes: listOf(change) };
+  const flag = { type: 'boolean' };
+  const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
   return {
     trial: {
       anyOf: [
-        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }),
+        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenValues: listOf(TEXT) }),
         closedRecord(
           { ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) },
-          { problem: TEXT, wasSentInTurn: { type: 'boolean' } },
+          {
+            clock,
+            problem: TEXT,
+            wasSentInTurn: flag,
+            outlastsLock: flag,
+            losesAwaitedStep: flag,
+            skipsLocked: listOf(TEXT),
+          },
         ),
       ],
     },

@@ -2,26 +2,31 @@ import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { clipWireText } from '../../src/history/traffic/masking.js';
 import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { type Diagnosis, failingStep, step } from '../core/findings.js';
 import type { Verdict, Violation } from '../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
-import { listNearestRuns } from './compare-trial.js';
+import { isAttemptTrace } from './attempt-traces.js';
+import { findFinalLook, listNearestRuns } from './compare-trial.js';
+import { LINK_TABLE } from './id-links.js';
 import type { ChangedRow } from './rows.js';
-import { isAcknowledged, listChangedPaths } from './serial-runs.js';
-import { describeStateDifferences } from './states.js';
+import { isAcknowledged, type SerialRuns } from './serial-runs.js';
+import { describeStateDifferences, listChangedPaths, type NetState } from './states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from './trial-results.js';
 
 const MAX_DIFFERENCES = 20;
 const MAX_STATED_DIFFERENCES = 3;
 const MAX_ARGUMENTS_LENGTH = 100;
 
+/** `all` are the failing trials of its subject. */
 export function explainFinding(
   result: TrialResult,
+  all: readonly TrialResult[],
   { serial, rows }: TrialResults,
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
   const { subject, looks } = result;
-  const trial = looks.findLast(({ stage }) => stage !== 'resent')!;
+  const trial = findFinalLook(looks);
   const nearest = listNearestRuns(looks, serial);
   const [a, b] = trial.requests;
   const areNamesakes = a.operation === b?.operation && a.id !== b.id;
@@ -42,6 +47,7 @@ export function explainFinding(
 
   /** A line that ignored `job:b.attempts` would not cover the next argument. */
   function generalizePath({ path, row }: { path: string; row: ChangedRow }): string {
+    if (row.table.startsWith(LINK_TABLE)) return row.table.slice(LINK_TABLE.length);
     if (row.source.kind !== 'key') return path;
     const values = trial.requests.flatMap(({ events }) =>
       Object.values<unknown>({ ...history.body(events[0]), do: undefined }),
@@ -52,16 +58,21 @@ export function explainFinding(
     );
   }
 
+  const listPaths = (rows: readonly ChangedRow[]) => [...new Set(listChangedPaths(rows).map(generalizePath))];
+
   const details: ComparisonDetails = {
     kind: 'comparison',
     test: trial.test!,
     trial: describeRun(trial),
     serial: nearest.map(({ run, rows }) => {
-      const all = describeStateDifferences(rows);
-      const differences = all.slice(0, MAX_DIFFERENCES);
-      return { ...describeRun(run), differences, omittedDifferences: all.length - differences.length };
+      const described = describeStateDifferences(rows);
+      const differences = described.slice(0, MAX_DIFFERENCES);
+      return { ...describeRun(run), differences, omittedDifferences: described.length - differences.length };
     }),
-    paths: [...new Set(listChangedPaths(nearest[0].rows).map(generalizePath))],
+    paths: listPaths(nearest[0].rows),
+    allPaths: [...new Set(all.flatMap((one) => listPaths(listNearestRuns(one.looks, serial)[0].rows)))].sort(),
+    ignorable: listPaths(findIgnorableRows(looks, serial)),
+    repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(looks, serial),
     waiver: formatWaiver('allow', [subject]),
   };
   const diagnosis: Diagnosis = [
@@ -70,6 +81,37 @@ export function explainFinding(
     ...details.serial.map((run) => failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), rows.get(trial))),
   ];
   return { diagnosis, details };
+}
+
+/** How logs, statistics and the records of job queues tend to be named. This only selects a hint. */
+const BOOKKEEPING_NAME =
+  /(?<![a-z])(?:logs?|audits?|history|activity|analytics|metrics?|snapshots?|stats|attempts?\w*|retr(?:y|ies)|tries|errors?|rate|throttle|seen|locks?|leases?|bull|celery|sidekiq|unacked|rq|arq)(?![a-z])/i;
+
+/**
+ * A waiver for business data would hide the very bug that was found, so only bookkeeping is suggested. What keeps a further attempt
+ * from doing its work is none, whatever it looks like.
+ */
+function findIgnorableRows(looks: readonly TrialEvent[], serial: SerialRuns): ChangedRow[] {
+  const resent = looks.find(({ stage }) => stage === 'resent');
+  const isComplete = (run: TrialEvent) =>
+    looksLikeBookkeeping(serial.differenceOf(resent!, run), serial.stateOf(resent!));
+  if (resent !== undefined && !serial.find(resent.requests).some(isComplete)) return [];
+  const written = serial.stateOf(findFinalLook(looks));
+  return listNearestRuns(looks, serial).find(({ rows }) => looksLikeBookkeeping(rows, written))?.rows ?? [];
+}
+
+function looksLikeBookkeeping(difference: readonly ChangedRow[], written: NetState): boolean {
+  const tables = [...groupByKey(difference, ({ table }) => table).values()];
+  const isNamedSo = (rows: ChangedRow[]) => listChangedPaths(rows).every(({ path }) => BOOKKEEPING_NAME.test(path));
+  return tables.every((rows) => isAttemptTrace(rows, written) || isNamedSo(rows));
+}
+
+/** Returns the routes of stubs that were called more often than by the complete request. */
+function listRepeatedCalls(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
+  const rows = serial.differenceOf(looks.at(-1)!, serial.find(looks[0].requests)[0]);
+  return listChangedPaths(rows).flatMap(({ path, growth, row }) =>
+    row.source.kind === 'call' && growth > 0 ? path : [],
+  );
 }
 
 function describeAnomaly({ anomaly, looks: [{ requests, test }] }: TrialResult): string {
@@ -105,9 +147,13 @@ export function listRunDifferences({ requests, differences, omittedDifferences }
 const TAKEN_JOB =
   /(?<![a-z])(?:unacked|leased?|locked_(?:at|by|until)|processing|running|wip)(?![a-z])|:(?:active|reserved)\b/i;
 
+const REPEATED_CALL =
+  'A call was repeated. Send the same Idempotency-Key with each attempt or, if a repetition is harmless, add:';
+
 export function listWaiverChoices({
   waiver,
-  paths,
+  ignorable,
+  repeated,
   test,
   serial,
 }: ComparisonDetails): { when: string; line: string }[] {
@@ -125,8 +171,11 @@ export function listWaiverChoices({
           },
         ]
       : []),
+    ...(repeated.length > 0 ? [{ when: REPEATED_CALL, line: formatWaiver('repeatable', repeated) }] : []),
     { when: 'If that is intended, add to the system file:', line: waiver },
-    ...(paths.length > 0 ? [{ when: 'Or, if that data never matters:', line: formatWaiver('ignore', paths) }] : []),
+    ...(ignorable.length > 0
+      ? [{ when: 'Or, if this is only bookkeeping:', line: formatWaiver('ignore', ignorable) }]
+      : []),
   ];
 }
 
@@ -138,6 +187,8 @@ export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFin
 }
 
 function formatStateDifference({ table, column, row, observed, expected }: StateDifference): string {
+  if (column !== undefined && table.startsWith(LINK_TABLE))
+    return `for one ID in ${table.slice(LINK_TABLE.length)}, ${column} is ${observed} instead of ${expected}`;
   if (column !== undefined) return `${table}.${column}${row ? ` (${row})` : ''} is ${observed} instead of ${expected}`;
   return observed === undefined ? `${table} lacks a row (${expected})` : `${table} has an extra row (${observed})`;
 }

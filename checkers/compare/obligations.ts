@@ -1,5 +1,12 @@
 import type { History } from '../../src/history/history.js';
-import { findWaiver, hasOverlap, nameTrialSubject, type TrialRequest } from '../../src/history/trials.js';
+import {
+  findWaiver,
+  hasOverlap,
+  nameTrialSubject,
+  operationOfRequest,
+  type TrialRequest,
+  type WrittenRequest,
+} from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { findGivenFailure } from '../analysis/operations.js';
 import { type MergedObligations, mergeObligations } from '../core/obligations/merge.js';
@@ -78,9 +85,9 @@ function requireEffects(history: History): Obligation[] {
 }
 
 function requireBrokenRequests(history: History): Obligation[] {
-  const { breaks = [] }: { breaks?: { do: string | object }[] } = Object(history.header.scenario).trials;
-  return breaks.map(({ do: request }) => {
-    const subject = nameTrialSubject(typeof request === 'string' ? [request] : Object.keys(request));
+  const { breaks = [] }: { breaks?: WrittenRequest[] } = Object(history.header.scenario).trials;
+  return breaks.map((request) => {
+    const subject = nameTrialSubject([operationOfRequest(request)]);
     const obligation = obligate('effect', `"${subject}" has a trial`, 'trials', !isWaived(history, subject));
     const why = `"${subject}" had no trial, because the request changed nothing, or had no decoded step for the faults under "tolerates". To do without, add: ${formatWaiver('allow', [subject])}`;
     const hasTrial = trialResultsOf(history).tests.some((test) => test.subject === subject);

@@ -81,3 +81,19 @@ function isRandomName(name: string): boolean {
 export function pathOfCell({ table }: ChangedRow, { column }: Cell): string {
   return `${table}.${column}`;
 }
+
+/** Returns the integer primary keys of the rows that are added, and not merely updated. */
+export function listNewKeys(rows: readonly ChangedRow[]): CellValue[] {
+  const keysOf = (sign: number) =>
+    rows.flatMap(({ table, source: { kind, primaryKey = [] }, cells, sign: own }) =>
+      own === sign && kind === 'table' && primaryKey.length === 1
+        ? cells.flatMap(({ column, value }) =>
+            column === primaryKey[0] && Number.isInteger(value) ? { table, value } : [],
+          )
+        : [],
+    );
+  const removed = keysOf(-1);
+  return keysOf(1).flatMap(({ table, value }) =>
+    removed.some((old) => old.table === table && old.value === value) ? [] : value,
+  );
+}

@@ -1,11 +1,24 @@
 import type { Header } from '../../src/history/header.js';
-import { matchesIgnored, type TrialEvent, type TrialRequest } from '../../src/history/trials.js';
+import type { StoreChange } from '../../src/history/store-changes.js';
+import {
+  type CompareSettings,
+  matchesIgnored,
+  operationOfRequest,
+  type TrialEvent,
+  type TrialRequest,
+  type WrittenRequest,
+} from '../../src/history/trials.js';
 import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
-import { type ChangedRow, flattenChanges, flattenReply, pathOfCell } from './rows.js';
-import { listChangedCells, type NetState, subtractStates, toNetState } from './states.js';
-import { learnVariation } from './variation.js';
+import { learnBookkeeping, listBookkeeping } from './bookkeeping.js';
+import { omitHarmlessRows } from './differences.js';
+import { findDurations, maskDurations } from './durations.js';
+import { learnFutureTimes } from './future-times.js';
+import { learnIdBlocks } from './id-blocks.js';
+import { learnIdLinks } from './id-links.js';
+import { type Cell, type ChangedRow, flattenChanges, flattenReply } from './rows.js';
+import { listChangedPaths, type NetState, subtractStates, toNetState } from './states.js';
+import { learnVariation, type Mask } from './variation.js';
 
 /**
  * What a service does with one request at a time, and without faults. That is its specification. Three things are taken out of
@@ -19,7 +32,10 @@ export interface SerialRuns {
    * such a run is no reference, because that work may race.
    */
   succeedBackToBack(pair: readonly TrialRequest[]): boolean;
+  settings: CompareSettings;
   stateOf(trial: TrialEvent): NetState;
+  /** Returns the rows that only the trial has with the sign 1, and those that only the run has with -1, except harmless ones. */
+  differenceOf(trial: TrialEvent, run: TrialEvent): ChangedRow[];
   replyOf(request: TrialRequest): NetState;
   /** Returns whether a trial was acknowledged and has changed something, even if that is ignored or masked. */
   hasEffect(trial: TrialEvent): boolean;
@@ -32,18 +48,24 @@ export interface SerialRuns {
   /** Tables and columns. */
   bookkeeping: string[];
   varying: string[];
-  /** Returns the entries of `ignore` that have matched so far. */
-  listIgnored(): string[];
+  /** The calls and answers, or their fields, that differ between equal runs and are therefore left out. */
+  erratic: string[];
+  /** Returns the entries of `ignore` and `repeatable` that have matched so far. */
+  listUsedWaivers(): string[];
 }
 
 export interface Unsteadiness {
   /** The tables or columns that differ. */
   paths: string[];
+  /** The rows that differ. */
+  rows?: ChangedRow[];
   /** The same request with two outcomes. */
   requests?: [TrialRequest, TrialRequest];
 }
 
-type ComparedSystem = Pick<Header, 'nodes'> & { spec: Pick<Header['spec'], 'compare' | 'readOnly' | 'members'> };
+type ComparedSystem = Pick<Header, 'nodes' | 'scenario'> & {
+  spec: Pick<Header['spec'], 'compare' | 'readOnly' | 'members'>;
+};
 
 const orderOf = (requests: readonly Pick<TrialRequest, 'id'>[]) => requests.map(({ id }) => id).join();
 
@@ -54,26 +76,128 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
 }
 
 export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedSystem): SerialRuns {
+  const settings = system.spec.compare || {};
   const serial = trials.filter(({ test, stage }) => test === undefined && (stage === 'settled' || stage === 'late'));
   const backToBack = trials.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const byOrder = groupByKey(serial, ({ requests }) => orderOf(requests));
+  const find: SerialRuns['find'] = (order) => byOrder.get(orderOf(order)) ?? [];
   const [settled, late] = ['settled', 'late'].map((wanted) =>
     [...byOrder.values()]
       .map((runs) => runs.filter(({ stage }) => stage === wanted))
       .filter(({ length }) => length > 0),
   );
   const { readRows, listIgnored } = createRowReader(system);
-  const bookkeeping = new Set(
-    [...settled, ...late]
-      .filter(([{ requests }]) => !requests.some((one) => isUpdateRequest(system, one)))
-      .flatMap((runs) =>
-        runs.map((run) => listBookkeeping(run, readRows(run))).reduce((a, b) => a.filter((one) => b.includes(one))),
-      ),
+  const hasUpdate = ({ requests }: TrialEvent) => requests.some((one) => isUpdateRequest(system, one));
+  const groups = { all: [...settled, ...late], settled, hasUpdate, readRows, find };
+  const { bookkeeping, usedTables, isAlwaysChanged } = findBookkeeping(trials, groups, listSelfRaced(system));
+  const slowed = groupByKey(
+    trials.filter(({ stage }) => stage === 'slowed'),
+    ({ requests }) => orderOf(requests),
   );
-  const rowsOf = (trial: TrialEvent) => omitPaths(readRows(trial), (path) => bookkeeping.has(path));
+  const durations = new Set(
+    [...slowed.values()].flatMap((runs) => findDurations(runs, find(runs[0].requests), readRows)),
+  );
+  const omitIdBlocks = learnIdBlocks(settled.map((runs) => runs.map(readRows)));
+  const withoutBookkeeping = (trial: TrialEvent) =>
+    maskDurations(
+      omitPaths(omitIdBlocks(readRows(trial)), (path) => bookkeeping.has(path)),
+      durations,
+    );
+
+  const toRows = (all: TrialEvent[][]) => all.map((runs) => runs.map(withoutBookkeeping));
+  const variation = learnVariation(toRows(settled), toRows(late));
+  const erratic = findErraticObservations(toRows(settled), variation.mask);
+  const listTables = (runs: TrialEvent[], kind: StoreChange['kind']) =>
+    runs.flatMap(readRows).flatMap(({ table, source, sign }) => (source.kind === kind && sign > 0 ? table : []));
+  // A call that only a fault causes may fetch a token again, or raise an alert.
+  const routes = new Set(listTables(serial, 'call'));
+  const rowsOf = (trial: TrialEvent) =>
+    omitPaths(withoutBookkeeping(trial), (path) => erratic.has(path)).filter(
+      ({ table, source }) => source.kind !== 'call' || routes.has(table),
+    );
+  const lone = serial.filter(({ requests }) => requests.length === 1);
+  const [filled, written] = [false, true].map((isUpdate) =>
+    listTables(
+      lone.filter((run) => hasUpdate(run) === isUpdate),
+      'key',
+    ),
+  );
+  const caches = new Set(filled.filter((table) => !written.includes(table)));
+  const tolerances = { caches, routes, repeatable: settings.repeatable ?? [] };
+
+  const storedRowsOf = (trial: TrialEvent) =>
+    rowsOf(trial).filter((row) => !isObservation(row) && !caches.has(row.table));
+  const linksOf = learnIdLinks(settled, storedRowsOf, variation.mask);
+  const maskOf = learnFutureTimes(settled, rowsOf, variation.mask);
+  const states = new Map<TrialEvent, NetState>();
+  const stateOf = (trial: TrialEvent) =>
+    getOrCreate(states, trial, () => toNetState([...rowsOf(trial), ...linksOf(trial)], maskOf(trial)));
+  const toReplyRow = ({ operation, reply }: TrialRequest) => flattenReply(operation, reply);
+  const replies = learnVariation(settled.map((runs) => runs.map(({ requests }) => requests.map(toReplyRow))));
+
+  return {
+    find,
+    succeedBackToBack: (pair) =>
+      backToBack.some(({ requests }) => [pair, pair.toReversed()].map(orderOf).includes(orderOf(requests))),
+    settings,
+    stateOf,
+    differenceOf: (trial, run) =>
+      omitHarmlessRows(subtractStates(stateOf(trial), stateOf(run)), trial, run, tolerances),
+    replyOf: (request) =>
+      toNetState(
+        omitPaths([toReplyRow(request)], (path) => replies.unsteady.includes(path)),
+        replies.mask,
+      ),
+    hasEffect: (trial) =>
+      trial.requests.every(isAcknowledged) &&
+      toNetState(omitPaths(flattenChanges(trial.changes), (path) => bookkeeping.has(path))).size > 0,
+    unsteady: settled
+      .map((runs) => findUnsteadiness(runs, (run) => toNetState(rowsOf(run), variation.mask)))
+      .find(Boolean),
+    bookkeeping: [...bookkeeping],
+    usedTables,
+    isAlwaysChanged,
+    varying: [...variation.varying, ...durations],
+    erratic: [...erratic],
+    listUsedWaivers: () => [
+      ...listIgnored(),
+      ...tolerances.repeatable.filter((pattern) => [...routes].some((route) => matchesIgnored(pattern, route))),
+    ],
+  };
+}
+
+/** Returns the operations that the scenario races with themselves. */
+function listSelfRaced({ scenario }: ComparedSystem): string[] {
+  const { races = [] }: { races?: WrittenRequest[][] } = Object(scenario).trials ?? {};
+  return races.map((pair) => pair.map(operationOfRequest)).flatMap(([a, b]) => (a === b ? a : []));
+}
+
+/** The serial runs, grouped by their requests and their stage. */
+interface RunGroups extends Pick<SerialRuns, 'find'> {
+  all: TrialEvent[][];
+  settled: TrialEvent[][];
+  hasUpdate(run: TrialEvent): boolean;
+  readRows(run: TrialEvent): ChangedRow[];
+}
+
+function findBookkeeping(trials: readonly TrialEvent[], groups: RunGroups, selfRaced: readonly string[]) {
+  const { all, settled, hasUpdate, readRows, find } = groups;
+  const bookkeeping = new Set(
+    all.flatMap((runs) => {
+      const { requests } = runs[0];
+      if (requests.length > 1 || hasUpdate(runs[0])) return [];
+      const twice = requests.length > 0 ? find([...requests, ...requests])[0] : undefined;
+      return learnBookkeeping({ runs, twice, isRaced: selfRaced.includes(requests[0]?.operation) }, readRows);
+    }),
+  );
+  const changesOf = (run: TrialEvent) =>
+    subtractStates(toNetState(omitPaths(readRows(run), (path) => bookkeeping.has(path))));
   // A worker may register itself whenever it starts. What a start does to the requests' own data still counts.
   const usedTables = new Set(
-    serial.flatMap((run) => subtractStates(toNetState(rowsOf(run)))).map(({ table }) => table),
+    all
+      .flat()
+      .flatMap(changesOf)
+      .map(({ table }) => table),
   );
   for (const run of trials.filter(({ stage }) => stage === 'restarted'))
     for (const path of listBookkeeping(
@@ -87,50 +211,41 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
   function isAlwaysChanged(path: string): boolean {
     const overlaps = (other: string) => `${path}.`.startsWith(`${other}.`) || other.startsWith(`${path}.`);
     updated ??= settled.flatMap((runs) =>
-      runs[0].requests.length === 1 && isUpdateRequest(system, runs[0].requests[0]) ? [runs.map(pathsOf)] : [],
+      runs[0].requests.length === 1 && hasUpdate(runs[0]) ? [runs.map(pathsOf)] : [],
     );
     return updated.some((runs) => runs.every((paths) => paths.some(overlaps)));
   }
   // During a long watch, a timer may also let the requests' own data expire.
   for (const run of trials.filter(({ stage }) => stage === 'idle'))
     for (const path of pathsOf(run)) if (!isAlwaysChanged(path)) bookkeeping.add(path);
-  const toRows = (groups: TrialEvent[][]) => groups.map((runs) => runs.map(rowsOf));
-  const variation = learnVariation(toRows(settled), toRows(late));
-  const toReplyRow = ({ operation, reply }: TrialRequest) => flattenReply(operation, reply);
-  const replies = learnVariation(settled.map((runs) => runs.map(({ requests }) => requests.map(toReplyRow))));
-  const states = new Map<TrialEvent, NetState>();
-  const stateOf = (trial: TrialEvent) => getOrCreate(states, trial, () => toNetState(rowsOf(trial), variation.mask));
+  return { bookkeeping, usedTables, isAlwaysChanged };
+}
 
-  function findUnsteadiness([first, ...others]: readonly TrialEvent[]): Unsteadiness | undefined {
+/** No restore brings back a member's memory, so calls and answers need not repeat as stored data must. */
+const isObservation = ({ source }: ChangedRow) => source.kind === 'call' || source.kind === 'answer';
+
+/** Returns the calls and answers that differ between equal runs, such as a duration in a metric, or a token that is fetched once. */
+function findErraticObservations(repetitions: readonly ChangedRow[][][], mask: Mask): Set<string> {
+  const erratic = new Set<string>();
+  for (const [first, ...others] of repetitions)
     for (const other of others) {
-      const i = other.requests.findIndex((one, k) => isAcknowledged(one) !== isAcknowledged(first.requests[k]));
-      if (i >= 0) return { paths: [], requests: [first.requests[i], other.requests[i]] };
-      const rows = subtractStates(stateOf(first), stateOf(other));
-      if (rows.length > 0) return { paths: listChangedPaths(rows).map(({ path }) => path) };
+      const [a, b] = [first, other].map((rows) => toNetState(rows.filter(isObservation), mask));
+      for (const { path } of listChangedPaths(subtractStates(a, b))) erratic.add(path);
     }
-    return undefined;
-  }
+  return erratic;
+}
 
-  return {
-    find: (order) => byOrder.get(orderOf(order)) ?? [],
-    succeedBackToBack: (pair) =>
-      backToBack.some(({ requests }) => [pair, pair.toReversed()].map(orderOf).includes(orderOf(requests))),
-    stateOf,
-    replyOf: (request) =>
-      toNetState(
-        omitPaths([toReplyRow(request)], (path) => replies.unsteady.includes(path)),
-        replies.mask,
-      ),
-    hasEffect: (trial) =>
-      trial.requests.every(isAcknowledged) &&
-      toNetState(omitPaths(flattenChanges(trial.changes), (path) => bookkeeping.has(path))).size > 0,
-    unsteady: settled.map(findUnsteadiness).find(Boolean),
-    bookkeeping: [...bookkeeping],
-    usedTables,
-    isAlwaysChanged,
-    varying: variation.varying,
-    listIgnored,
-  };
+function findUnsteadiness(
+  [first, ...others]: readonly TrialEvent[],
+  stateOf: (run: TrialEvent) => NetState,
+): Unsteadiness | undefined {
+  for (const other of others) {
+    const i = other.requests.findIndex((one, k) => isAcknowledged(one) !== isAcknowledged(first.requests[k]));
+    if (i >= 0) return { paths: [], requests: [first.requests[i], other.requests[i]] };
+    const rows = subtractStates(stateOf(first), stateOf(other));
+    if (rows.length > 0) return { paths: listChangedPaths(rows).map(({ path }) => path), rows };
+  }
+  return undefined;
 }
 
 /** Applies `ignore`, and hides which member has done something. */
@@ -140,12 +255,18 @@ function createRowReader({ nodes, spec }: ComparedSystem) {
   const matches = new Map<string, string[]>();
   const isIgnored = (path: string) =>
     getOrCreate(matches, path, () => ignore.filter((pattern) => matchesIgnored(pattern, path))).length > 0;
+  const rows = new Map<TrialEvent, ChangedRow[]>();
+  const hideMember = (cell: Cell) => (members.has(cell.value) ? { ...cell, value: '<member>' } : cell);
+  // The reply to a call is recorded only to recognize a later call that takes it back.
+  const isReply = ({ source }: ChangedRow, { column }: Cell) => source.kind === 'call' && /^reply\b/.test(column);
   return {
-    readRows: ({ changes }: TrialEvent): ChangedRow[] =>
-      omitPaths(flattenChanges(changes), isIgnored).map((row) => ({
-        ...row,
-        cells: row.cells.map((cell) => (members.has(cell.value) ? { ...cell, value: '<member>' } : cell)),
-      })),
+    readRows: (trial: TrialEvent): ChangedRow[] =>
+      getOrCreate(rows, trial, () =>
+        omitPaths(flattenChanges(trial.changes), isIgnored).map((row) => ({
+          ...row,
+          cells: row.cells.filter((cell) => !isReply(row, cell)).map(hideMember),
+        })),
+      ),
     listIgnored: () => [...new Set([...matches.values()].flat())],
   };
 }
@@ -157,25 +278,5 @@ function omitPaths(rows: readonly ChangedRow[], isOmitted: (path: string) => boo
     if (names.some(isOmitted)) return [];
     const cells = row.cells.filter(({ column }) => !names.some((name) => isOmitted(`${name}.${column}`)));
     return cells.length === 0 && row.cells.length > 0 ? [] : { ...row, cells };
-  });
-}
-
-/** Names a table if its number of rows has changed, and otherwise its columns that have. */
-export function listChangedPaths(rows: readonly ChangedRow[]): { path: string; growth: number; row: ChangedRow }[] {
-  return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
-    const [row, growth] = [own[0], sum(own.map(({ sign }) => sign))];
-    const columns = growth === 0 ? listChangedCells(own).map((cell) => pathOfCell(row, cell)) : [];
-    return (columns.length > 0 ? [...new Set(columns)] : [table]).map((path) => ({ path, growth, row }));
-  });
-}
-
-/**
- * Returns what a run without updates has changed, such as a heartbeat or an access log. A key that a read has added is a cache,
- * which must not become stale. During a long wait real data may expire, so only the tables that grow count then.
- */
-function listBookkeeping({ stage, requests }: TrialEvent, rows: readonly ChangedRow[]): string[] {
-  return listChangedPaths(subtractStates(toNetState(rows))).flatMap(({ path, growth, row }) => {
-    const isCache = requests.length > 0 && growth > 0 && row.source.kind === 'key';
-    return isCache || growth < (stage === 'late' ? 1 : 0) ? [] : path;
   });
 }

@@ -1,6 +1,7 @@
 import { maskQuotedData, nameStoredField } from '../../src/history/output-masking.js';
 import { clipWireText } from '../../src/history/traffic/masking.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import type { StateDifference } from '../core/violation-details.js';
 import { type Cell, type CellValue, type ChangedRow, KEY_COLUMN, pathOfCell } from './rows.js';
 
@@ -35,10 +36,19 @@ export function subtractStates(state: NetState, other: NetState = new Map()): Ch
   });
 }
 
-/** Returns the cells whose values the rows of one table do not both remove and add. */
-export function listChangedCells(rows: readonly ChangedRow[]): Cell[] {
+/** Returns the cells whose values the rows of one table do not both remove and add. `count` is negative for a removed one. */
+export function listChangedCells(rows: readonly ChangedRow[]): (Cell & { count: number })[] {
   const single = rows.flatMap((row) => row.cells.map((cell) => ({ ...row, cells: [cell] })));
-  return [...toNetState(single).values()].map(({ row }) => row.cells[0]);
+  return [...toNetState(single).values()].map(({ row, count }) => ({ ...row.cells[0], count }));
+}
+
+/** Names a table if its number of rows has changed, and otherwise its columns that have. */
+export function listChangedPaths(rows: readonly ChangedRow[]): { path: string; growth: number; row: ChangedRow }[] {
+  return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
+    const [row, growth] = [own[0], sum(own.map(({ sign }) => sign))];
+    const columns = growth === 0 ? listChangedCells(own).map((cell) => pathOfCell(row, cell)) : [];
+    return (columns.length > 0 ? [...new Set(columns)] : [table]).map((path) => ({ path, growth, row }));
+  });
 }
 
 /** Pairing rows takes quadratic time, and a report shows only a few. */

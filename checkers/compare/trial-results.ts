@@ -74,6 +74,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
     if (number > lastSerial) return { problem: 'no serial run followed it, so the service may have stopped working' };
     if (
       requests.length > 1 &&
+      !last.outlastsLock &&
       requests.every(({ outcome }) => outcome === 'timeout') &&
       serial.stateOf(last).size === 0
     )
@@ -117,7 +118,7 @@ export function describeTrialReply({ reply }: TrialRequest): string {
 }
 
 /** Returns a line for the system file. */
-export function formatWaiver(key: 'ignore' | 'allow', entries: readonly string[]): string {
+export function formatWaiver(key: 'ignore' | 'allow' | 'repeatable', entries: readonly string[]): string {
   const quoted = entries.map((entry) => (/^[a-z_][\w.+ -]*$/i.test(entry) ? entry : JSON.stringify(entry)));
   return `compare: {${key}: [${quoted.join(', ')}]}`;
 }

@@ -1,5 +1,5 @@
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
-import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
+import { type CellValue, type ChangedRow, listNewKeys, pathOfCell } from './rows.js';
 
 /**
  * Learns what varies by itself. The same requests, sent again from the same state, should leave the same values. Each column in
@@ -16,8 +16,10 @@ import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
 /** The rows of several runs of the same requests. */
 export type Repetitions = readonly (readonly ChangedRow[])[];
 
+export type Mask = (path: string, value: CellValue) => CellValue;
+
 export interface Variation {
-  mask(path: string, value: CellValue): CellValue;
+  mask: Mask;
   /** The columns that have a mask. */
   varying: string[];
   /** The columns that differ in a way that no mask may hide, and have none. */
@@ -27,7 +29,9 @@ export interface Variation {
 const TIME =
   /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*(?:Z| ?[+-]\d\d:?\d*)?)?|\d\d:\d\d:\d\d[\d.]*|(?<![a-z\d])\d{10,}(?:[.-]\d+)?(?![a-z\d])/gi;
 const GENERATED_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\d.])\d{8,9}(?!\d)/gi;
-export const [ID_MASK, VALUE_MASK] = ['<id>', '<generated>'];
+export const ID_MASK = '<id>';
+export const TIME_MASK = '<time>';
+export const VALUE_MASK = '<generated>';
 const LEVELS = [0, 1, 2, 3];
 
 /** `late` are second looks at some of the same runs. They add masks, but nothing in them is unsteady. */
@@ -38,7 +42,7 @@ export function learnVariation(settled: readonly Repetitions[], late: readonly R
     if (level === 3) return VALUE_MASK;
     const text = String(value);
     if (level === 2) return known.has(text) ? value : VALUE_MASK;
-    const masked = text.replace(GENERATED_ID, (id) => (known.has(id) ? id : ID_MASK)).replace(TIME, '<time>');
+    const masked = text.replace(GENERATED_ID, (id) => (known.has(id) ? id : ID_MASK)).replace(TIME, TIME_MASK);
     return masked === text ? value : masked;
   }
 
@@ -60,6 +64,13 @@ export function learnVariation(settled: readonly Repetitions[], late: readonly R
     // Two runs may be too few to show what further runs of other requests have shown.
     unsteady: [...unsteady].filter((path) => !levels.has(path)),
   };
+}
+
+/** Returns the IDs that a mask has hidden in a value. A short one is left out, because two columns may share it by chance. */
+export function listMaskedIds(value: CellValue, masked: CellValue): string[] {
+  const text = String(value);
+  if (masked === VALUE_MASK) return isToken(text) && text.replace(TIME, '') !== '' ? [text] : [];
+  return masked === value ? [] : (text.match(GENERATED_ID) ?? []).filter((id) => !String(masked).includes(id));
 }
 
 function findRecurringValues(runs: Repetitions): Set<string> {
@@ -104,20 +115,7 @@ function looksGenerated(lists: readonly ColumnValues[]): boolean {
  * a column differs only by such keys, as the key itself and the references to it do.
  */
 function createNewKeyTest(runs: Repetitions): (lists: readonly ColumnValues[]) => boolean {
-  const keysOf = (rows: readonly ChangedRow[], sign: number) =>
-    rows.flatMap(({ table, source: { kind, primaryKey = [] }, cells, sign: own }) =>
-      own === sign && kind === 'table' && primaryKey.length === 1
-        ? cells.flatMap(({ column, value }) =>
-            column === primaryKey[0] && Number.isInteger(value) ? { table, value } : [],
-          )
-        : [],
-    );
-  const newKeys = runs.map((rows) => {
-    const removed = keysOf(rows, -1);
-    const isNew = ({ table, value }: (typeof removed)[number]) =>
-      !removed.some((old) => old.table === table && old.value === value);
-    return new Set(keysOf(rows, 1).flatMap((key) => (isNew(key) ? key.value : [])));
-  });
+  const newKeys = runs.map((rows) => new Set(listNewKeys(rows)));
   const isInAllRuns = (value: CellValue, lists: readonly ColumnValues[]) =>
     lists.every((list) => list.some((one) => one.value === value));
   return (lists) =>

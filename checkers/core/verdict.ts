@@ -93,7 +93,7 @@ export interface CoverageFacts {
 
 /** What `compare` has left out or let pass. */
 export interface ComparisonFacts {
-  /** The entries of `ignore` and `allow` that have matched something. */
+  /** The entries of `ignore`, `allow` and `repeatable` that have matched something. */
   usedWaivers: string[];
   /** The tables and columns that change without any update. */
   bookkeeping: string[];
@@ -102,6 +102,16 @@ export interface ComparisonFacts {
   omissions: string[];
   /** The operations and pairs that each key of COMPARISON_NOTES applies to. */
   notes: Record<string, string[]>;
+}
+
+/** The kinds of note that are warnings, because a request ended with a server error. */
+export const SERVER_ERROR_NOTES: readonly string[] = ['error-under-conflict', 'error-in-serial-run'];
+
+/** Returns each such kind with its operations and pairs. */
+export function listServerErrorNotes(checks: readonly Verdict[]): [kind: string, subjects: string[]][] {
+  return checks
+    .flatMap(({ coverage }) => Object.entries(coverage.comparison?.notes ?? {}))
+    .filter(([kind]) => SERVER_ERROR_NOTES.includes(kind));
 }
 
 export interface Coverage extends CoverageFacts {

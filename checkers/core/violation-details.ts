@@ -52,6 +52,12 @@ export interface ComparisonDetails {
   serial: (ComparedRun & { differences: StateDifference[]; omittedDifferences: number })[];
   /** The tables and columns in which that one differs, as `compare.ignore` names them. */
   paths: string[];
+  /** The same for all failing trials of the subject, sorted. */
+  allPaths: string[];
+  /** What an `ignore` would need to accept this trial, if all of that looks like bookkeeping. */
+  ignorable: string[];
+  /** The routes of stubs that a fault has made the service call again. */
+  repeated: string[];
   /** The line of the system file that accepts the finding. */
   waiver: string;
 }

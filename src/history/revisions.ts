@@ -114,6 +114,10 @@ export const REVISION_CHANGES = {
     7,
     'Trials watch the idle members for longer if a table differs that the requests do not always change.',
   ],
+  widerTrials: [
+    7,
+    'Trials also lose requests, hold replies and outlast locks. They record the calls to stubs, and put ID counters back if a serial run fails.',
+  ],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

@@ -4,7 +4,8 @@ import type { StoreChange } from './store-changes.js';
 export interface CompareSettings {
   ignore?: string[];
   allow?: string[];
-  strict?: boolean;
+  repeatable?: string[];
+  strict?: boolean | 'errors';
 }
 
 /** The body of the event `trial`: one look at the state after a trial. */
@@ -22,13 +23,24 @@ export interface TrialEvent {
   /**
    * `late` follows a long wait, and `resent` a repetition of the request. A `back-to-back` run settles only after both requests.
    * A `restarted` one has a crash, but no request. An `idle` one has neither, and is long enough for the members' own timers.
+   * In a `slowed` one, the members' own requests are delayed.
    */
-  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle';
+  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle' | 'slowed';
   changes: StoreChange[];
+  /** When the trial began and when its state was read, in ms since 1970 on the members' clock. */
+  clock?: [start: number, end: number];
+  /** For a serial run, those values in `changes` that a request of `given` has sent or received, such as the user's name. */
+  givenValues?: string[];
+  /** The tables that a test has read with SKIP LOCKED. */
+  skipsLocked?: string[];
   /** Why the trial proves nothing. */
   problem?: string | undefined;
   /** Set in a race if the traffic shows that the adapter sent each request only after the previous reply. */
   wasSentInTurn?: true;
+  /** Set if a hold was long enough for a lock to expire. It may also make a correct service time out or give up. */
+  outlastsLock?: true;
+  /** Set if the fault has lost a statement for which the client's request waited, so that the service saw it fail. */
+  losesAwaitedStep?: true;
 }
 
 /** Returns whether both requests of a race were in progress at some moment. */
@@ -75,6 +87,15 @@ export interface TrialsEvent {
   /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;
   lastTest?: string | undefined;
+}
+
+/** A request of `trials`, as the scenario in a history's header has it. */
+export interface WrittenRequest {
+  do: string | object;
+}
+
+export function operationOfRequest({ do: request }: WrittenRequest): string {
+  return typeof request === 'string' ? request : Object.keys(request)[0];
 }
 
 /** In the name of a finding, this takes the place of the second operation. */

@@ -1,0 +1,65 @@
+import { matchesIgnored, type TrialEvent } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { LINK_TABLE } from './id-links.js';
+import { type ChangedRow, flattenChanges } from './rows.js';
+import { listChangedCells } from './states.js';
+
+/** Removes the harmless rows from the difference between a trial and a serial run. */
+
+export interface Tolerances {
+  /** The keys that only reads add. */
+  caches: ReadonlySet<string>;
+  /** The routes of stubs that are compared, because serial runs call them and agree on the calls. */
+  routes: ReadonlySet<string>;
+  /** The entries of `compare.repeatable`. */
+  repeatable: readonly string[];
+}
+
+export function omitHarmlessRows(
+  difference: readonly ChangedRow[],
+  trial: TrialEvent,
+  run: TrialEvent,
+  { caches, routes, repeatable }: Tolerances,
+): ChangedRow[] {
+  const mayRepeat = (route: string) =>
+    trial.requests.length === 1 &&
+    run.changes.some(({ name }) => name === route) &&
+    repeatable.some((pattern) => matchesIgnored(pattern, route));
+  const rows = [...groupByKey(difference, ({ table }) => table)].flatMap(([table, own]) => {
+    // The next read fills a cache again.
+    if (caches.has(table) && own.every(({ sign }) => sign < 0)) return [];
+    // The same values are in other rows, and SKIP LOCKED asks for any row that is free.
+    if (trial.skipsLocked?.some((name) => isSameTable(name, table)) && listChangedCells(own).length === 0) return [];
+    if (own[0].source.kind !== 'call' || own.some(({ sign }) => sign < 0)) return own;
+    return mayRepeat(table) ? [] : own.slice(countCompensations(trial, table, routes));
+  });
+  // A link repeats the cells of its rows, so it says nothing new if those differ.
+  const plain = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
+  return plain.length > 0 ? plain : rows;
+}
+
+/** A statement may name a table with or without its schema, and in any case. */
+function isSameTable(a: string, b: string): boolean {
+  const [first, second] = [a, b].map((name) => name.split('.').at(-1)!.toLowerCase());
+  return first === second;
+}
+
+/**
+ * A service that loses a race may take its call back, as with a refund. That is a call to the same stub, on a route that no serial
+ * run needs, with a value of the first call or of its reply.
+ */
+function countCompensations({ changes }: TrialEvent, route: string, routes: ReadonlySet<string>): number {
+  const stubOf = (name: string) => name.split(' ', 1)[0];
+  const calls = changes.filter(({ kind, name }) => kind === 'call' && stubOf(name) === stubOf(route));
+  const known = new Set(flattenChanges(calls.filter(({ name }) => name === route)).flatMap(listValues));
+  const others = flattenChanges(calls.filter(({ name }) => !routes.has(name)));
+  return others.filter((row) => listValues(row).some((value) => known.has(value))).length;
+}
+
+/** Of a path, only the parts with a digit may be an ID. */
+function listValues({ cells }: ChangedRow): string[] {
+  return cells.flatMap(({ column, value }) => {
+    if (typeof value === 'boolean') return [];
+    return column === 'path' ? `${value}`.split(/[/?&=]/).filter((part) => /^(?!v\d+$).*\d/.test(part)) : `${value}`;
+  });
+}
