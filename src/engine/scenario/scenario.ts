@@ -86,6 +86,7 @@ export interface ScenarioTrials {
   races: OperationStep[][];
   breaks: OperationStep[];
   reads: OperationStep[];
+  readsAfter?: OperationStep[];
   wait?: number;
   first?: string;
   fresh?: boolean;
@@ -97,7 +98,7 @@ export interface ScenarioTrials {
 }
 
 export function listTrialRequests(trials: ScenarioTrials | undefined): OperationStep[] {
-  return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads] : [];
+  return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads, ...(trials.readsAfter ?? [])] : [];
 }
 
 export interface PlannedNode {

@@ -61,6 +61,8 @@ const SIMULATED = {
   idle: 3 * SECOND,
   /** The first of the growing waits in which a differing state is watched. */
   firstRecheck: SECOND,
+  /** The longest delay of each request in a run that shows which stored numbers are durations. */
+  slowdown: 100 * MS,
   /** By how much a race with a hold may outlast a serial run. */
   raceLead: 3 * SECOND,
   /** A member may repeat a step whose reply was lost after a back-off, when the state already looks right. */

@@ -21,6 +21,8 @@ export interface EarlierResults {
   recordMissing(missing: MissingValue, client?: string): void;
   /** Returns a function that forgets all later results. */
   save(): () => void;
+  /** The arguments and the result of each request of `given`. */
+  given: unknown[];
 }
 
 export interface MissingValue extends UnresolvedEvent {
@@ -37,6 +39,7 @@ export function createEarlierResults(
   let bySource = new Map<string, OperationCompletion[]>();
   const recorded = new Set<string>();
   return {
+    given: [],
     remember(operation, completion, source = operation) {
       if (completion === undefined || !isAcknowledged(operation, completion)) return;
       const results = getOrCreate(bySource, source, () => []);

@@ -3,16 +3,19 @@ import { ADAPTER_NAME } from '../../../src/history/event.js';
 import type { WireMessage } from '../../../src/history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../src/history/traffic/exchange.js';
 import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
+import { EPOCH_SECONDS } from '../../../src/runtime/hosts/sim/clock.js';
 import { type DurationDistribution, sampleDuration } from '../../../src/runtime/node-api/duration.js';
-import type { FakeMember, FakeService, FakeTask, StoreCommand } from './program.js';
+import type { FakeMember, FakeOperation, FakeReply, FakeService, FakeTask, StoreCommand, StubCall } from './program.js';
+import { createFakeStore } from './store.js';
 
 /**
- * The member, the store and the network of a fake service, in virtual time. Each task has a connection of its own, and each message
+ * The member, the store, the stub and the network of a fake service, in virtual time. Each task has a connection of its own, and each message
  * takes a millisecond. A fault that begins while the wire shows a request hits that request, as it does on the real hosts.
  */
 
 export const MEMBER = 'n1';
 const STORE = 'store1';
+const STUB = 'provider1';
 const LATENCY = 1e6;
 
 export interface FakeClock {
@@ -21,12 +24,16 @@ export interface FakeClock {
 }
 
 /** Undefined stands for a connection that was reset. */
-type OnReply = (reply: number | undefined) => void;
-type Request = Pick<TrafficExchange, 'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources'>;
+type OnReply<Reply> = (reply: Reply | undefined) => void;
+/** Its text is the same as its `message`, unless it has a `request`. */
+type Request = Pick<TrafficExchange, 'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources'> & {
+  message: string;
+  request?: string;
+};
 
 interface Incarnation extends FakeMember {
   /** The requests of clients that it has not answered. */
-  open: Set<OnReply>;
+  open: Set<OnReply<FakeReply>>;
 }
 
 /** A hold always lasts until its limit here, by when the other request has ended. */
@@ -37,14 +44,15 @@ function limitOf({ options }: PlannedFault): number {
 
 export function createFakeMachines(service: FakeService, { now, schedule }: FakeClock) {
   const wire = createWireWatch();
-  const store = new Map<string, number>();
+  const store = createFakeStore(now);
   const firedFaults = new Set<number>();
-  /** What lets each held request go on, by the number of its fault. */
+  /** What lets each held message go on, by the number of its fault. */
   const held = new Map<number, () => void>();
   let member: Incarnation | undefined;
   let aimed: PlannedFault | undefined;
   let hasExit = false;
   let connections = 0;
+  let stubCalls = 0;
   let messagesInFlight = 0;
 
   function travel(arrive: () => void): void {
@@ -63,38 +71,46 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
     return aimed;
   }
 
-  function call(request: Request, message: string, serve: (reply: OnReply) => void, onReply: OnReply): void {
+  function call<Reply>(request: Request, serve: (reply: OnReply<Reply>) => void, onReply: OnReply<Reply>): void {
+    const { message } = request;
     const exchange: TrafficExchange = {
-      ...request,
       request: message,
-      message,
+      ...request,
       label: message,
       start: now(),
       outcome: 'unanswered',
     };
+    const reset = () => travel(() => onReply(undefined));
     const fault = show(exchange, false);
-    function reply(value: number | undefined): void {
-      if (value === undefined) return travel(() => onReply(undefined));
-      Object.assign(exchange, { replied: now(), reply: String(value), outcome: 'ok' });
-      show(exchange, true);
+    function reply(value: Reply | undefined): void {
+      if (value === undefined) return reset();
+      const text = request.to === STUB ? `201 {"id":${value}}` : JSON.stringify(value);
+      Object.assign(exchange, { replied: now(), reply: text, outcome: 'ok' });
+      const faultAtReply = show(exchange, true);
       if (fault?.fault === 'lose-reply') {
         exchange.outcome = 'reply-lost';
         wire.noteLostReply();
-        return travel(() => onReply(undefined));
+        return reset();
       }
-      travel(() => {
+      travelAfterHold(faultAtReply, () => {
         exchange.end = now();
         onReply(value);
       });
     }
-    const send = () =>
-      travel(() => {
-        exchange.arrival = now();
-        serve(reply);
-        if (fault?.fault === 'crash') crash();
-      });
-    if (fault?.fault !== 'hold' && fault?.fault !== 'delay') return send();
-    held.set(fault.number, send);
+    if (fault?.fault === 'lose-request') {
+      wire.noteLostReply();
+      return reset();
+    }
+    travelAfterHold(fault, () => {
+      exchange.arrival = now();
+      serve(reply);
+      if (fault?.fault === 'crash') crash();
+    });
+  }
+
+  function travelAfterHold(fault: PlannedFault | undefined, arrive: () => void): void {
+    if (fault?.fault !== 'hold' && fault?.fault !== 'delay') return travel(arrive);
+    held.set(fault.number, () => travel(arrive));
     schedule(now() + limitOf(fault), () => release(fault.number));
   }
 
@@ -104,12 +120,31 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
     send?.();
   }
 
-  function execute({ command, key, value }: StoreCommand): number {
-    if (command !== 'GET') store.set(key, command === 'SET' ? value : (store.get(key) ?? 0) + value);
-    return store.get(key) ?? 0;
+  function callStore(connection: number, wanted: StoreCommand, onReply: OnReply<number>): void {
+    const { command, key } = wanted;
+    const { protocol = 'redis' } = service;
+    const role = command === 'GET' ? 'read' : 'write';
+    // Like the decoders, this gives the keys that differ only in their IDs one name.
+    const name = key.replace(/\d+$/, '*');
+    const message = `${command} ${name}`;
+    call(
+      { protocol, connection, from: MEMBER, to: STORE, role, resources: [name], message },
+      (reply) => reply(store.execute(wanted)),
+      onReply,
+    );
   }
 
-  function runTask(owner: Incarnation, task: FakeTask<unknown>, onEnd: (status: number) => void): void {
+  function callStub({ path, body, idempotencyKey }: StubCall, onReply: OnReply<number>): void {
+    const message = `POST ${path}`;
+    const request = `${message}${idempotencyKey ? ` (idempotency-key: ${idempotencyKey})` : ''} ${JSON.stringify(body)}`;
+    call(
+      { protocol: 'http', connection: ++connections, from: MEMBER, to: STUB, role: 'write', message, request },
+      (reply) => reply(2e7 + ++stubCalls),
+      onReply,
+    );
+  }
+
+  function runTask(owner: Incarnation, task: FakeTask<unknown>, onEnd: (reply: FakeReply) => void): void {
     const connection = ++connections;
     function resume(input: number | undefined): void {
       if (member !== owner) return;
@@ -117,21 +152,14 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
       try {
         step = input === undefined ? task.throw(new Error('connection reset')) : task.next(input);
       } catch {
-        return onEnd(500);
+        return onEnd({ status: 500 });
       }
-      if (step.done) return onEnd(typeof step.value === 'number' ? step.value : 200);
+      if (step.done)
+        return onEnd(typeof step.value === 'number' ? { status: step.value } : { status: 200, ...Object(step.value) });
       const wanted = step.value;
       if ('sleepMs' in wanted) return void schedule(now() + wanted.sleepMs * 1e6, () => resume(0));
-      const role = wanted.command === 'GET' ? 'read' : 'write';
-      const request = {
-        protocol: 'redis',
-        connection,
-        from: MEMBER,
-        to: STORE,
-        role,
-        resources: [wanted.key],
-      } satisfies Request;
-      call(request, `${wanted.command} ${wanted.key}`, (reply) => reply(execute(wanted)), resume);
+      if ('path' in wanted) callStub(wanted, resume);
+      else callStore(connection, wanted, resume);
     }
     resume(0);
   }
@@ -142,6 +170,8 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
       memory: {},
       open: new Set(),
       spawn: (task) => schedule(now(), () => runTask(started, task, () => {})),
+      readClock: () => Math.round(1000 * EPOCH_SECONDS + now() / 1e6),
+      generateId: store.generateId,
       exit() {
         hasExit = true;
         crash();
@@ -156,12 +186,12 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
     member = undefined;
   }
 
-  function handle(operation: 'pay' | 'cancel', reply: OnReply): void {
+  function handle(operation: FakeOperation, args: Record<string, unknown>, reply: OnReply<FakeReply>): void {
     const owner = member;
     if (owner === undefined) return reply(undefined);
     owner.open.add(reply);
-    runTask(owner, service[operation]!(owner), (status) => {
-      if (member === owner && owner.open.delete(reply)) reply(status);
+    runTask(owner, service[operation]!(owner, args), (result) => {
+      if (member === owner && owner.open.delete(reply)) reply(result);
     });
   }
 
@@ -172,15 +202,14 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
     firedFaults,
     hasExit: () => hasExit,
     isBusy: () => messagesInFlight > 0 || held.size > 0,
-    send(operation: 'pay' | 'cancel', onReply: OnReply): void {
-      const request = {
-        protocol: 'http',
-        connection: ++connections,
-        from: ADAPTER_NAME,
-        to: MEMBER,
-        role: 'write',
-      } satisfies Request;
-      call(request, `POST /${operation}`, (reply) => handle(operation, reply), onReply);
+    send(operation: FakeOperation, args: Record<string, unknown>, onReply: OnReply<FakeReply>): void {
+      const [method, role] = operation === 'show' ? (['GET', 'read'] as const) : (['POST', 'write'] as const);
+      const message = `${method} /${operation}`;
+      call(
+        { protocol: 'http', connection: ++connections, from: ADAPTER_NAME, to: MEMBER, role, message },
+        (reply) => handle(operation, args, reply),
+        onReply,
+      );
     },
     beginFault(fault: PlannedFault): void {
       firedFaults.add(fault.number);

@@ -8,12 +8,20 @@
  */
 export type FakeTask<Result = void> = Generator<FakeStep, Result, number>;
 
-export type FakeStep = StoreCommand | { sleepMs: number };
+export type FakeStep = StoreCommand | StubCall | { sleepMs: number };
 
 export interface StoreCommand {
-  command: 'GET' | 'SET' | 'INCRBY';
+  command: 'GET' | 'SET' | 'SETNX' | 'INCRBY' | 'DEL';
   key: string;
   value: number;
+  ttlMs?: number | undefined;
+}
+
+/** A POST to the group `provider`, which accepts every call. */
+export interface StubCall {
+  path: string;
+  body: object;
+  idempotencyKey?: string | undefined;
 }
 
 /** One incarnation of the member. */
@@ -24,30 +32,66 @@ export interface FakeMember {
   spawn(task: FakeTask<unknown>): void;
   /** Ends the member for good, as an uncaught exception does. */
   exit(): void;
+  /** Returns the ms since 1970. */
+  readClock(): number;
+  /** The ID has eight digits, unless the trials have left its counter unmoved. A standalone sequence fills no column. */
+  generateId(isStandalone?: boolean): number;
 }
 
-/** Returns an HTTP status, by default 200. If it throws, the status is 500. */
-type Handler = (member: FakeMember) => FakeTask<number | undefined> | FakeTask;
+export interface FakeReply {
+  status: number;
+  body?: unknown;
+}
+
+/** Returns a reply or only its status, by default 200. If it throws, the status is 500. */
+type Handler = (
+  member: FakeMember,
+  args?: Record<string, unknown>,
+) => FakeTask<FakeReply | number | undefined> | FakeTask;
+
+export type FakeOperation = 'pay' | 'cancel' | 'show' | 'deposit';
 
 export interface FakeService {
   pay: Handler;
   cancel?: Handler;
+  /** The only read. */
+  show?: Handler;
+  /** It has an idempotency key, as the argument `key`. */
+  deposit?: Handler;
+  /** What the requests of `given` have sent and received. */
+  given?: unknown[];
+  /** What the store's traffic looks like. By default it is Redis. */
+  protocol?: 'postgresql';
   /** Runs in the background of each incarnation. */
   start?(member: FakeMember): FakeTask;
 }
 
-/** A missing key is 0. Like the other commands, it throws if its reply is lost. */
+/** A missing key is 0. Like the other commands, it throws if its request or its reply is lost. */
 export function* get(key: string): FakeTask<number> {
   return yield { command: 'GET', key, value: 0 };
 }
 
-export function* set(key: string, value: number): FakeTask {
-  yield { command: 'SET', key, value };
+export function* set(key: string, value: number, ttlMs?: number): FakeTask {
+  yield { command: 'SET', key, value, ttlMs };
 }
 
-/** Adds atomically, and returns the sum. */
-export function* add(key: string, value: number): FakeTask<number> {
-  return yield { command: 'INCRBY', key, value };
+/** Returns whether it has set the key. */
+export function* setIfAbsent(key: string, value: number, ttlMs?: number): FakeTask<boolean> {
+  return (yield { command: 'SETNX', key, value, ttlMs }) === 1;
+}
+
+/** Adds atomically, and returns the sum. The TTL applies only to a new key. */
+export function* add(key: string, value: number, ttlMs?: number): FakeTask<number> {
+  return yield { command: 'INCRBY', key, value, ttlMs };
+}
+
+export function* remove(key: string): FakeTask {
+  yield { command: 'DEL', key, value: 0 };
+}
+
+/** Returns the ID that the provider has given to the call. */
+export function* post(path: string, body: object, idempotencyKey?: string): FakeTask<number> {
+  return yield { path, body, idempotencyKey };
 }
 
 export function* sleep(sleepMs: number): FakeTask {

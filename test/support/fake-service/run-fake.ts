@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { compare } from '../../../checkers/compare/checker.js';
+import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
+import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/engine/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
@@ -18,43 +20,54 @@ import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import type { StoreChange } from '../../../src/history/store-changes.js';
+import type { CompareSettings } from '../../../src/history/trials.js';
 import type { ClientSession, OperationCompletion } from '../../../src/runtime/clients/session.js';
 import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
 import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { createFakeMachines, type FakeClock, MEMBER } from './machines.js';
-import type { FakeService } from './program.js';
+import type { FakeOperation, FakeService } from './program.js';
+import type { StateHookCall } from './store.js';
 
 /** Runs the real trials and their checker on a fake service, in milliseconds. It stands in for the parts of a run that trials use. */
 
 type FakeMachines = ReturnType<typeof createFakeMachines>;
-type Operation = 'pay' | 'cancel';
+/** An operation, alone or with its arguments. */
+type Request = FakeOperation | Partial<Record<FakeOperation, object>>;
+
+/** The section `compare` of the system file, and any keys of the scenario's `trials`. */
+interface FakeSettings extends Record<string, unknown> {
+  compare?: CompareSettings;
+  reads?: FakeOperation[];
+  readsAfter?: FakeOperation[];
+}
 
 const SYSTEM = openSystemFile(join(PACKAGE_ROOT, 'test/support/fake-service/system.yaml'));
 const CLIENTS = ['c1', 'c2'];
 
 /** Returns a scenario that races two operations, or breaks one. The operations `after` prepare its state. */
 export function createFakeScenario(
-  operations: readonly Operation[],
-  settings: object = {},
-  after: readonly Operation[] = [],
+  operations: readonly Request[],
+  { compare, reads, readsAfter, ...settings }: FakeSettings = {},
+  after: readonly FakeOperation[] = [],
 ): Scenario {
   const requests = operations.map((name, i) => ({ client: CLIENTS[i], at: MEMBER, do: name }));
   const tested = requests.length > 1 ? { races: [requests] } : { breaks: requests };
-  const steps = after.map((name) => ({ client: CLIENTS[0], at: MEMBER, do: name }));
+  const toStep = (name: FakeOperation) => ({ client: CLIENTS[0], at: MEMBER, do: name });
   const source = {
     scenario: 'fake',
     system: SYSTEM.name,
-    ...(after.length > 0 && { steps }),
-    trials: { ...tested, wait: '100ms', ...settings },
+    ...(after.length > 0 && { steps: after.map(toStep) }),
+    trials: { ...tested, reads: reads?.map(toStep), readsAfter: readsAfter?.map(toStep), wait: '100ms', ...settings },
   };
-  return parseScenario(JSON.stringify(source), 'fake.yaml', SCENARIO_CONTEXT, SYSTEM);
+  const system = compare ? { ...SYSTEM, spec: { ...SYSTEM.spec, compare } } : SYSTEM;
+  return parseScenario(JSON.stringify(source), 'fake.yaml', SCENARIO_CONTEXT, system);
 }
 
 /** With the host `nats`, the trials wait as they do in real time. */
 export function runFakeService(service: FakeService, scenario: Scenario, host: RunResult['host'] = 'sim'): RunResult {
   const { ports, header, events, runUntil } = deployFakeService(service, scenario, host);
+  if (scenario.steps?.length) runUntil((done) => createScenarioDriver(scenario).start(ports.context, done));
   runUntil((done) => runTrials(ports, done));
   return checkFakeRun(
     scenario,
@@ -117,7 +130,7 @@ function deployFakeService(service: FakeService, scenario: Scenario, host: RunRe
       nodes: [MEMBER],
       operations: system.operations,
       clients: new Map(CLIENTS.map((name) => [name, createClient(name, machines, clock, scenario, record)])),
-      results: { fill: (request: object) => request, save: () => () => {} },
+      results: { given: service.given ?? [], fill: (request: object) => request, save: () => () => {} },
       eventCount: () => events.length,
       addFault: (fault: PlannedFault) => faults.set(fault.number, fault),
       toggleFault(change: 'begin' | 'end', number: number) {
@@ -152,6 +165,20 @@ export function describeFakeRun({ verdict, checks }: RunResult): string {
   return [verdict.verdict === 'pass' ? 'pass' : `${verdict.verdict}: ${verdict.because}`, ...remarks].join('; ');
 }
 
+/** Runs the trials, and returns the facts that tests compare. `rule` and the details of the finding are absent without one. */
+export function compareFakeService(service: FakeService, scenario: Scenario) {
+  const result = runFakeService(service, scenario);
+  const finding = findComparisonFinding(result.checks);
+  const { verdict } = result.verdict;
+  return {
+    verdict,
+    rule: finding?.rule,
+    text: describeFakeRun(result),
+    ...result.checks[0].coverage.comparison!,
+    ...finding?.details,
+  };
+}
+
 function createClient(
   node: string,
   machines: FakeMachines,
@@ -161,9 +188,9 @@ function createClient(
 ): Pick<ClientSession, 'perform'> {
   let op = 0;
   return {
-    perform({ name }, done) {
+    perform({ name, arguments: args }, done) {
       const who = { node, life: 1, op: ++op };
-      const invoke = record({ v: 'client', k: 'invoke', ...who, body: JSON.stringify({ do: name }) });
+      const invoke = record({ v: 'client', k: 'invoke', ...who, body: JSON.stringify({ do: name, ...args }) });
       let hasEnded = false;
       function end(ending: Pick<OperationCompletion, 'kind' | 'result' | 'why' | 'timedOut'>): void {
         if (hasEnded) return;
@@ -172,11 +199,11 @@ function createClient(
         done({ ...ending, invoke, row: record({ v: 'client', k: 'ok', ...who, body: '{}' }), tx: undefined });
       }
       schedule(now() + limits.timeout, () => end({ kind: 'info', result: {}, why: 'timeout', timedOut: true }));
-      machines.send(name as Operation, (status) =>
+      machines.send(name as FakeOperation, args, (reply) =>
         end(
-          status === undefined
+          reply === undefined
             ? { kind: 'info', result: {}, why: 'connection reset' }
-            : { kind: 'ok', result: { status } },
+            : { kind: 'ok', result: { ...reply } },
         ),
       );
     },
@@ -184,34 +211,7 @@ function createClient(
 }
 
 function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) {
-  const { store } = machines;
-  let saved = new Map<string, number>();
-  const rowsOf = (value: number | undefined) => (value === undefined ? [] : [{ value }]);
-  const marks: (typeof saved)[] = [];
-  function restore(): void {
-    store.clear();
-    for (const [key, value] of saved) store.set(key, value);
-  }
-  const hooks = {
-    'mark-state'() {
-      saved = new Map(store);
-      marks.push(saved);
-    },
-    'rewind-state'({ mark = 0 }) {
-      marks.length = mark + 1;
-      saved = marks[mark];
-      restore();
-    },
-    'save-state'() {
-      saved = new Map(store);
-      return { omissions: [] };
-    },
-    'read-state': (): StoreChange[] =>
-      [...store]
-        .filter(([name, value]) => value !== saved.get(name))
-        .map(([name, value]) => ({ name, kind: 'key', added: rowsOf(value), removed: rowsOf(saved.get(name)) })),
-    'restore-state': restore,
-  };
+  const { hooks } = machines.store;
   function waitBetweenRequests(then: () => void): void {
     if (machines.isBusy()) schedule(now() + 1e6, () => waitBetweenRequests(then));
     else then();
@@ -221,8 +221,11 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
     hasExit: machines.hasExit,
     reviewAdapter() {},
     settling: { waitBetweenRequests, listAbandoned: () => [], setPatience() {} },
-    callAdapter: (call: { hook: keyof typeof hooks; mark?: number }, _timeout: number, then: (reply: object) => void) =>
-      then({ value: hooks[call.hook](call) }),
+    callAdapter: (
+      call: StateHookCall & { hook: keyof typeof hooks },
+      _timeout: number,
+      then: (reply: object) => void,
+    ) => then({ value: hooks[call.hook](call) }),
     restartAll(then: () => void) {
       machines.restartWithEmptyStore();
       then();

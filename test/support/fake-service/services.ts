@@ -1,4 +1,4 @@
-import { add, type FakeService, type FakeTask, get, set, sleep } from './program.js';
+import { add, type FakeService, type FakeStep, type FakeTask, get, set, sleep } from './program.js';
 
 /** The fake services that several test files use. */
 
@@ -14,19 +14,22 @@ export const LOST_UPDATE: FakeService = {
   },
 };
 
-/** A command whose reply is lost has taken effect, so a program that knows that may go on. */
-export function* ignoreLostReply(command: FakeTask<unknown>): FakeTask {
+/** Sends a single command again if its connection breaks. The store recognizes the repetition, so it takes effect once. */
+export function* exactlyOnce(command: FakeTask<unknown>): FakeTask {
+  const step = command.next().value as FakeStep;
   try {
-    yield* command;
-  } catch {}
+    yield step;
+  } catch {
+    yield step;
+  }
 }
 
 /** A crash may come between its two writes. It adds the missing receipt this long after its restart. */
 export function createRepairingService(repairsAfterMs: number): FakeService {
   return {
     *pay() {
-      yield* ignoreLostReply(add('total', 5));
-      yield* ignoreLostReply(add('receipts', 1));
+      yield* exactlyOnce(add('total', 5));
+      yield* exactlyOnce(add('receipts', 1));
     },
     *start() {
       const missing = (yield* get('total')) / 5 - (yield* get('receipts'));

@@ -3,9 +3,13 @@ name: fake
 operations:
   pay: {http: POST /pay}
   cancel: {http: POST /cancel}
+  show: {http: GET /show}
+  deposit: {http: POST /deposit, args: {key: tx}}
 tolerates: {crashes: true, loss: true}
 limits: {patience: 20s, timeout: 2s}
 members:
   ports: [http]
   command: "false"
-  groups: {store: {use: redis}}
+  groups:
+    store: {use: redis}
+    provider: {command: "false", ports: [http]}

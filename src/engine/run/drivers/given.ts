@@ -66,6 +66,7 @@ export function runGiven(
       const isRedirected = found.class === 'redirected' && kind !== 'info';
       if (found.class === 'acknowledged') {
         results.remember(request.name, completion, `${GIVEN_CLIENT}-${ordinal + 1}`);
+        results.given[ordinal] = [request.arguments, completion!.result];
         schedule(now(), () => start(ordinal + 1));
       } else if ((isUnavailable || isRedirected) && now() < deadline) {
         const pause = (attempt + 1) % serving.length === 0 ? RETRY_PAUSE : 0;

@@ -7,7 +7,7 @@ import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
 
 type RawMap = Record<string, unknown>;
-type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; wait?: string };
+type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; readsAfter?: RawMap[]; wait?: string };
 
 export function resolveTrials(
   document: ScenarioDocument,
@@ -15,7 +15,7 @@ export function resolveTrials(
   resolveRequest: (step: RawMap, path: FieldPath) => OperationStep,
 ): ScenarioTrials {
   const { value } = document;
-  const { races = [], breaks = [], reads = [], wait, ...settings } = value.trials as RawTrials;
+  const { races = [], breaks = [], reads = [], readsAfter, wait, ...settings } = value.trials as RawTrials;
   const reject = (path: FieldPath, message: string, expected: string) => document.report({ path, message, expected });
   if (system !== undefined && !traitsOf(system.spec).repliesOnConnections)
     reject(['trials'], 'trials need a service', 'a system file with "members"');
@@ -35,6 +35,7 @@ export function resolveTrials(
     races: races.map((pair, i) => resolveAll(pair, 'races', i)),
     breaks: resolveAll(breaks, 'breaks'),
     reads: resolveAll(reads, 'reads'),
+    ...(readsAfter !== undefined && { readsAfter: resolveAll(readsAfter, 'readsAfter') }),
     ...(wait !== undefined && { wait: resolveDuration(document, ['trials', 'wait'], wait) }),
   };
 }

@@ -158,9 +158,14 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
       breaks: {
         ...listSchema(request),
         description:
-          'Requests that get a crash and a lost reply at each step: of each operation, the first that changes the state. The others get them only at their reply.',
+          'Requests that get a crash, a lost reply or a lost request at each step: of each operation, the first that changes the state. The others get them only at their reply.',
       },
       reads: { ...listSchema(request), description: 'Reads. What they change is bookkeeping, and is not compared.' },
+      readsAfter: {
+        ...listSchema(request),
+        description:
+          'Reads whose answers after each trial are part of the state, for data in the memory of a member. Each trial then gets fresh members.',
+      },
       wait: {
         ...schemaRef('duration'),
         description: 'How long a request may cause work that no traffic announces. Default: the patience, at most 35s.',

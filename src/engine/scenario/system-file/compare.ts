@@ -15,9 +15,13 @@ export const COMPARE_SCHEMA: GrammarSchema = {
       {
         ignore: names('The tables, columns, keys and streams that are not compared. `*` stands for any text.'),
         allow: names('The findings that are accepted, each as OPERATION + OPERATION or OPERATION + fault.'),
+        repeatable: names(
+          'The calls to a group without `state` that a fault may repeat, each as GROUP METHOD PATH. `*` stands for any text.',
+        ),
         strict: {
-          description: 'Also fails replies that no serial order gives, and server errors under conflict.',
-          type: 'boolean',
+          description:
+            '`errors` also fails server errors under conflict. `true` adds replies that no serial order gives, and the traces of attempts.',
+          enum: [true, false, 'errors'],
           default: false,
         },
       },
@@ -25,6 +29,9 @@ export const COMPARE_SCHEMA: GrammarSchema = {
     ),
   ],
 };
+
+/** A wildcard may stand for several parts. */
+const CALL_PATTERN = /^\S+ [A-Z]+ \/\S*$|\*/;
 
 /** A waiver for an operation that no longer exists is left to the report, like any other that matches nothing. */
 export function compileCompare(
@@ -56,6 +63,13 @@ export function compileCompare(
         path: ['compare', 'allow', i],
         message: `"${waiver}" is not the name of a finding`,
         expected: `${example} + ${example}, or ${example} + ${FAULT_PARTNER}`,
+      });
+  for (const [i, call] of (settings.repeatable ?? []).entries())
+    if (!CALL_PATTERN.test(call))
+      source.report({
+        path: ['compare', 'repeatable', i],
+        message: `"${call}" is not the name of a call`,
+        expected: 'a group, a method and a path, as in "mail POST /send"',
       });
   return { compare: settings };
 }

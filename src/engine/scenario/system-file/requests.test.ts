@@ -46,6 +46,16 @@ test('an operation overrides the defaults, and clients wait for all its attempts
   expect(() => load(operation, 'requests: {timeout: 4s}\nlimits: {timeout: 5s}')).toThrow('would give up');
 });
 
+test('a call that may be repeated needs its group, and strict takes "errors"', () => {
+  const loadCompare = (text: string) => load('http: GET /', `compare: {${text}}`).spec.compare;
+  expect(loadCompare('strict: errors, repeatable: ["billing POST /send", "billing *"]')).toEqual({
+    strict: 'errors',
+    repeatable: ['billing POST /send', 'billing *'],
+  });
+  expect(() => loadCompare('repeatable: ["POST /send"]')).toThrow(/not the name of a call/);
+  expect(() => loadCompare('strict: error')).toThrow(/errors/);
+});
+
 test('the value of a secret header is masked', () => {
   load('http: GET /, headers: {Authorization: Token abc123def456}');
   expect(maskSecrets('unknown: abc123def456')).toBe('unknown: ***');

@@ -26,3 +26,9 @@ export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequest
   if (own.some(({ message, protocol }) => message === undefined || serverKindOf(protocol) === 'database')) return false;
   return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));
 }
+
+/** Which rows such a statement gets depends on what the other request has locked, and the service accepts any. */
+export function listTablesReadSkippingLocks(exchanges: readonly TrafficExchange[]): string[] {
+  const statements = exchanges.filter(({ request, topic = request }) => /\bSKIP LOCKED\b/i.test(topic));
+  return [...new Set(statements.flatMap(({ resources = [] }) => resources))];
+}

@@ -179,7 +179,7 @@ export function scriptSingleRequests(inputs: ScriptInputs, name: string): Meetin
   });
 }
 
-function scriptMeeting(
+export function scriptMeeting(
   inputs: ScriptInputs,
   names: string[],
   at: string[],
@@ -191,8 +191,13 @@ function scriptMeeting(
   const together = names.map((name, i) =>
     request(name, at[i], `c${i + 1}`, i === 1 || changed === ALL_DRAWS ? changed : undefined),
   );
-  const read = listAllReads(inputs).find((name) => !inputs.pilot.definition.operations[name].references);
+  const read = findWarmingRead(inputs);
   return { preparing, together, reads: read === undefined ? [] : [request(read, at[0])] };
+}
+
+/** Returns the read that is sent before the trials, so that the usual state is that of a service in use. */
+export function findWarmingRead(inputs: ScriptInputs): string | undefined {
+  return listAllReads(inputs).find((name) => !inputs.pilot.definition.operations[name].references);
 }
 
 /** The two meet at two members, and then at one. The second gets another number for the draw with the purpose `changed`. */
@@ -287,7 +292,7 @@ export function listScriptedOperations({ pilot: { workload, definition } }: Scri
 }
 
 /** The final reads need not be in the mix. */
-function listAllReads(inputs: ScriptInputs): string[] {
+export function listAllReads(inputs: ScriptInputs): string[] {
   return [
     ...new Set([...listScriptedOperations(inputs).reads, ...(inputs.pilot.definition.finalRead?.operations ?? [])]),
   ];

@@ -12,6 +12,9 @@ const MAX_MEMBERS = 3;
 /** In place of a purpose, this changes every draw. The first argument then gets the first of a few values. */
 export const ALL_DRAWS = '*';
 
+/** The purpose of a draw that gets another number, or such a purpose with its number. */
+type ChangedDraw = string | { purpose: string; number: number };
+
 /** A second request may take another path, so a single member is named twice. */
 export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): string[] {
   const members = nodes.slice(0, hasLeader ? undefined : MAX_MEMBERS).map(({ id }) => id);
@@ -33,11 +36,12 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
   // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
   const mayMove = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
 
-  function drawArguments(name: string, at: string, client: string, changed?: string) {
+  function drawArguments(name: string, at: string, client: string, changed?: ChangedDraw) {
     const [ordinal, drawShared] = [count++, createSharedDraw()];
     const purposes: string[] = [];
     const use = (purpose: string, number: number) => {
       purposes.push(purpose);
+      if (typeof changed === 'object') return changed.purpose === purpose ? changed.number : number;
       return changed === purpose || changed === ALL_DRAWS ? (number + 0.5) % 1 : number;
     };
     const args = operations[name].draw({
@@ -49,7 +53,12 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
     return { args, purposes };
   }
 
-  function request(name: string, at: string, client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`, changed?: string) {
+  function request(
+    name: string,
+    at: string,
+    client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`,
+    changed?: ChangedDraw,
+  ) {
     const { args } = drawArguments(name, at, client, changed);
     const serving = nodesServing(operations[name], args, placement) ?? nodes;
     sent.add(name);

@@ -1,6 +1,6 @@
 import { add, type FakeService, get, set, sleep } from '../../../../test/support/fake-service/program.js';
 import { createFakeScenario, describeFakeRun, runFakeService } from '../../../../test/support/fake-service/run-fake.js';
-import { createRepairingService, ignoreLostReply } from '../../../../test/support/fake-service/services.js';
+import { createRepairingService, exactlyOnce } from '../../../../test/support/fake-service/services.js';
 
 // Each part of the follow-up prevents one false alarm. Its test has that correct service, and a similar one with a real bug.
 
@@ -30,7 +30,7 @@ test('a restart without a request shows what every start writes', () => {
     },
     start,
   });
-  expect(run(startingWith(() => ignoreLostReply(add('starts', 1))))).toBe('pass');
+  expect(run(startingWith(() => exactlyOnce(add('starts', 1))))).toBe('pass');
   expect(run(startingWith(() => set('total', 0)))).toMatch(/^fail: .*total/);
 });
 
@@ -41,7 +41,7 @@ test('the serial runs are watched too, because a restart may do at once what a t
     }
     return {
       *pay({ memory, spawn }) {
-        yield* ignoreLostReply(set('order', 1));
+        yield* exactlyOnce(set('order', 1));
         // Each order resets the timer.
         const order = (memory.order = (memory.order ?? 0) + 1);
         function* awaitTimer() {

@@ -1,12 +1,15 @@
 import {
   findAnomaly,
+  findAttemptTraces,
   isFailingAnomaly,
   listAllowedOrders,
+  listDifferingPaths,
   listDifferingTables,
   listNearestRuns,
 } from '../../../../checkers/compare/compare-trial.js';
-import { isAcknowledged, listChangedPaths } from '../../../../checkers/compare/serial-runs.js';
-import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
+import { mayDifferInDuration } from '../../../../checkers/compare/durations.js';
+import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
+import type { CompareSettings, TrialEvent, TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import type { SeriesLog, SeriesOptions } from './series-log.js';
 import type { TrialTask } from './task.js';
@@ -35,16 +38,30 @@ interface Inquiry {
 
 const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';
 
-export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: SeriesOptions, isStrict?: boolean) {
+export function createFollowUp(
+  runner: TrialRunner,
+  log: SeriesLog,
+  options: SeriesOptions,
+  strict: CompareSettings['strict'],
+) {
   const { pace } = options;
-  const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), isStrict);
+  const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), strict);
 
   /** Each step may clear the trial, and then the others are skipped. */
   function* investigate(trial: PerformedTrial, looks: TrialEvent[], plan: TrialPlan): TrialTask {
     const afterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
     const longWait = Math.max(pace.wait, Math.min(afterFault, pace.long));
     const inquiry = { trial, looks, plan, afterFault, longWait, changedAfter: 0 };
-    for (const step of [watchState, sendAgain, restartAlone, watchTimers, warmUpAgain, sendBackToBack, watchSerialRuns])
+    for (const step of [
+      watchState,
+      sendAgain,
+      restartAlone,
+      watchTimers,
+      warmUpAgain,
+      slowDown,
+      sendBackToBack,
+      watchSerialRuns,
+    ])
       if (isFailing(looks)) yield* step(inquiry);
   }
 
@@ -62,29 +79,38 @@ export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: Ser
 
   /** A client that got no acknowledgement may complete its request by sending it again. */
   function* sendAgain({ trial, looks, plan }: Inquiry): TrialTask {
-    if (plan.requests.length > 1 || isAcknowledged(trial.requests[0])) return;
-    yield* runner.send(plan.requests[0]);
-    yield* runner.settle();
+    const last = looks.at(-1)!;
+    const open = plan.requests.filter((_, i) => !isAcknowledged(last.requests[i]));
+    if (open.length === 0 || (plan.requests.length > 1 && findAttemptTraces(last, log.serial()) === undefined)) return;
+    for (const step of open) {
+      yield* runner.send(step);
+      yield* runner.settle();
+    }
     looks.push(yield* log.look(trial, 'resent', looks[0].test));
   }
 
   /** Every start of a member may write something, such as its registration. */
   function* restartAlone({ looks, plan }: Inquiry): TrialTask {
     const isUnused = (table: string) => !log.serial().usedTables.has(table);
-    if (plan.fault?.kind === 'crash' && listDifferingTables(looks, log.serial()).some(isUnused))
+    const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
+    if (hasCrash && listDifferingTables(looks, log.serial()).some(isUnused))
       yield* log.look(yield* runner.runRestart(), 'restarted');
   }
 
   /** A slow timer may have fired during the trial, or during a serial run. */
   function watchTimers({ looks }: Inquiry): TrialTask {
-    return log.watchTimers(
-      listChangedPaths(listNearestRuns(looks, log.serial())[0]?.rows ?? []).map(({ path }) => path),
-    );
+    return log.watchTimers(listDifferingPaths(looks, log.serial()));
   }
 
   /** The serial runs that follow must not meet a connection that the fault has broken. */
   function* warmUpAgain({ plan }: Inquiry): TrialTask {
     if (!options.restarts) yield* warmUp(plan.requests);
+  }
+
+  /** A hold or a fault makes a request take longer, and the service may have stored that time. */
+  function* slowDown({ looks, plan }: Inquiry): TrialTask {
+    if (listNearestRuns(looks, log.serial()).some(({ rows }) => mayDifferInDuration(rows)))
+      for (const step of plan.requests) yield* log.runSlowed(step);
   }
 
   /** A job can be cancelled only until a worker takes it, and a poll may come between any two requests. */
@@ -97,10 +123,11 @@ export function createFollowUp(runner: TrialRunner, log: SeriesLog, options: Ser
   }
 
   /** A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`. */
-  function* watchSerialRuns({ trial, looks, plan: { requests }, longWait, changedAfter }: Inquiry): TrialTask {
+  function* watchSerialRuns({ looks, plan: { requests }, longWait, changedAfter }: Inquiry): TrialTask {
     const leastWait = requests.length > 1 || options.isWatchedElsewhere ? options.wait + pace.raceLead : longWait;
-    for (const order of listAllowedOrders(trial.requests)) {
-      const own = order.map((request) => requests[trial.requests.indexOf(request)]);
+    const sent = looks[0].requests;
+    for (const order of listAllowedOrders(sent)) {
+      const own = order.map((request) => requests[sent.indexOf(request)]);
       if (isFailing(looks)) yield* log.runPatiently(own, Math.max(leastWait, changedAfter));
     }
   }

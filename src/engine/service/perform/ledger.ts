@@ -4,6 +4,7 @@ import type { StoreChange } from '../../../history/store-changes.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import type { TrialEvent } from '../../../history/trials.js';
+import type { UnmovedCounters } from '../../../runtime/members/api/adapter-protocol.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import type { OperationStep } from '../../scenario/scenario.js';
@@ -19,6 +20,8 @@ export interface TrialLedger {
   traffic: TrialTraffic;
   /** Set while the stores have a saved state that trials can start from. */
   saved?: SavedState | undefined;
+  /** See moved-counters.ts. */
+  unmoved?: UnmovedCounters | undefined;
   /** What the idle members have changed and sent in their longest watch, and how many ns that lasted. */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
   /** The serial runs from `saved` that the current scenario has used, which its excerpt must include. */

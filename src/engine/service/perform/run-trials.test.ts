@@ -1,6 +1,6 @@
 import { add, type FakeService, get, sleep } from '../../../../test/support/fake-service/program.js';
 import { createFakeScenario, describeFakeRun, runFakeService } from '../../../../test/support/fake-service/run-fake.js';
-import { ATOMIC, ignoreLostReply, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
+import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
 
 // These tests run whole trials on a fake service. follow-up.test.ts has what follows a trial that differs.
 
@@ -36,8 +36,8 @@ describe.each(['sim', 'nats'] as const)('with the waits of the host %s', (host) 
   test('a crash comes between two writes', () => {
     const service: FakeService = {
       *pay() {
-        yield* ignoreLostReply(add('total', 5));
-        yield* ignoreLostReply(add('receipts', 1));
+        yield* exactlyOnce(add('total', 5));
+        yield* exactlyOnce(add('receipts', 1));
       },
     };
     expect(run(service, FAULTS)).toMatch(/^fail: compare\/not-atomic.*crash after INCRBY total.*receipts lacks a row/);

@@ -5,6 +5,7 @@ import type { TrialsEvent } from '../../../history/trials.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { chooseTrialPace } from '../waits.js';
 import { createTrialLedger, type TrialLedger } from './ledger.js';
+import { MovedCountersError, UNMOVED_COUNTERS } from './moved-counters.js';
 import { createSeriesLog, UnsteadyError } from './series-log.js';
 import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
 import { runTask, type TrialTask } from './task.js';
@@ -44,7 +45,8 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
   const { scenario } = run;
   const pace = chooseTrialPace(scenario, run.host.kind);
   const { wait, slowWait } = pace;
-  const restarts = !hasSavedStore(scenario) || scenario.trials!.fresh === true;
+  const restarts =
+    !hasSavedStore(scenario) || scenario.trials!.fresh === true || scenario.trials!.readsAfter !== undefined;
   const attempts: Attempt[] = [
     { name: 'usual', restarts, wait },
     ...(prepareAnew ? [{ name: 'anew', restarts, wait } as const] : []),
@@ -53,6 +55,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
   ];
   let [mode] = attempts;
   let lastTest: string | undefined;
+  let series = 0;
   const runner = createTrialRunner(ports, ledger, pace, () => mode);
   const onTest = (name: string) => void (lastTest = name);
 
@@ -64,12 +67,25 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
 
   const common = { pace, ledger, onTest, onMeasured, isWatchedElsewhere: scenario.trials!.isWatchedElsewhere };
 
+  function* runNextSeries(): TrialTask<boolean> {
+    try {
+      return yield* runSeries(run, runner, { ...mode, ...common, series: ++series });
+    } catch (error) {
+      if (!(error instanceof MovedCountersError)) throw error;
+      ledger.saved?.serialRuns.clear();
+      return yield* runNextSeries();
+    }
+  }
+
   /** Returns why the trials have ended early. */
   function* tryAttempts(): TrialTask<string | undefined> {
     let mayWaitHelp = slowWait > wait;
     let cause: string | undefined;
-    for (const [i, next] of attempts.entries()) {
-      if ((next.name === 'slow' && !mayWaitHelp) || (next.name === 'anew' && cause === undefined)) continue;
+    for (const next of attempts) {
+      if ((next.name === 'slow' && !mayWaitHelp) || (next.name === 'anew' && cause === undefined)) {
+        series++;
+        continue;
+      }
       mode = next;
       try {
         if (mode.name === 'fresh')
@@ -80,7 +96,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
           yield* prepareAnew!();
           runner.state.forget();
         }
-        const hasEffect = yield* runSeries(run, runner, { ...mode, ...common, series: i + 1 });
+        const hasEffect = yield* runNextSeries();
         // The final read may show data that is in none of the stores.
         if (hasEffect || run.system.finalRead === undefined) break;
         mayWaitHelp = false;
@@ -99,10 +115,9 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
   function* perform(): TrialTask<TrialsEvent> {
     const firstNumber = ledger.trialCount + 1;
     const problem = yield* tryAttempts();
-    const borrowedRuns =
-      mode.name === 'usual' ? ledger.used.filter(({ event }) => event.number < firstNumber).length : 0;
+    const borrowedRuns = series === 1 ? ledger.used.filter(({ event }) => event.number < firstNumber).length : 0;
     const ending: TrialsEvent = {
-      omissions: [...runner.state.omissions],
+      omissions: [...runner.state.omissions, ...(ledger.unmoved ? [UNMOVED_COUNTERS] : [])],
       ...(mode.name === 'fresh' && { neededFreshMembers: true }),
       ...(borrowedRuns > 0 && { borrowedRuns }),
       ...(problem && { problem, lastTest }),
@@ -121,7 +136,8 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
       for (const order of orders) if (yield* log.runOnce(order, longWait)) return false;
       return true;
     } catch (error) {
-      if ([TrialError, UnsteadyError, RestoreError].some((kind) => error instanceof kind)) return false;
+      if ([TrialError, UnsteadyError, RestoreError, MovedCountersError].some((kind) => error instanceof kind))
+        return false;
       throw error;
     }
   }

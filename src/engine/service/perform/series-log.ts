@@ -1,12 +1,15 @@
-import { studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
+import { mayDifferInDuration } from '../../../../checkers/compare/durations.js';
+import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../checkers/compare/states.js';
+import { findReportedError } from '../../../history/error-table.js';
 import { revisionOf } from '../../../history/revisions.js';
-import type { TrialEvent, TrialTest } from '../../../history/trials.js';
-import { getOrCreate } from '../../../support/collections.js';
+import type { TrialEvent, TrialRequest, TrialTest } from '../../../history/trials.js';
+import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
 import type { RunContext } from '../../run/runner/run-context.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { limitTimerWatch, type TrialPace } from '../waits.js';
 import type { RecordedSerialRun, TrialLedger } from './ledger.js';
+import { blameMovedCounters } from './moved-counters.js';
 import type { TrialTask } from './task.js';
 import type { LoneTrace } from './trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
@@ -43,6 +46,8 @@ export function createSeriesLog(
   const traces = new Map<string, LoneTrace[]>();
   /** For how many ns each order has been watched. */
   const watched = new Map<string, number>();
+  const slowed = new Set<number>();
+  const { widerTrials } = revisionOf(run.scenario);
   const idleTime = Math.max(pace.idle, 2 * wait);
   let serial = studySerialRuns([], run.header);
   /** Retries stop at the first test, which may leave the service stuck, and at the first timeout that persists. */
@@ -66,7 +71,30 @@ export function createSeriesLog(
   }
 
   function* look(trial: PerformedTrial, stage: TrialEvent['stage'], test?: TrialTest): TrialTask<TrialEvent> {
-    return record({ ...trial, series, test, stage, changes: yield* runner.state.read() });
+    const changes = yield* runner.state.read();
+    if (!widerTrials) return record({ ...trial, clock: undefined, series, test, stage, changes });
+    const requests = trial.requests.map((request) =>
+      isRefusalInBody(request) ? { ...request, outcome: 'refused' as const } : request,
+    );
+    const givenValues = test === undefined && requests.length === 1 ? runner.findGivenValues(changes) : [];
+    const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
+    return record({
+      ...trial,
+      requests,
+      series,
+      test,
+      stage,
+      changes,
+      clock,
+      ...(givenValues.length > 0 && { givenValues }),
+    });
+  }
+
+  /** GraphQL and JSON-RPC refuse under status 200. An error that the request also has alone may be a mere warning. */
+  function isRefusalInBody(request: TrialRequest): boolean {
+    const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
+    const [alone] = serial.find([request]);
+    return isAcknowledged(request) && hasError(request) && alone !== undefined && !hasError(alone.requests[0]);
   }
 
   /** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials. */
@@ -88,6 +116,8 @@ export function createSeriesLog(
     const known = listKnown()[place];
     if (known !== undefined) study(known.event);
     const one = known ?? (yield* perform(order));
+    if (known === undefined && place === 0 && widerTrials)
+      yield* blameMovedCounters(order, { ...one.event, trace: one.trace }, runner, ledger);
     if (listKnown().length === place && !hasTimeout(one.event)) listKnown().push(one);
     ledger.used.push(one);
     return one;
@@ -101,9 +131,19 @@ export function createSeriesLog(
     const late = furtherWait === undefined ? settled : yield* look(settled, 'late');
     // It takes three runs to distinguish a short random value from a counter.
     if (serial.unsteady && count === 2) yield* runOnce(order, undefined, obtain);
+    if (mayDifferInDuration(serial.unsteady?.rows ?? [])) for (const step of order) yield* runSlowed(step);
     if (serial.unsteady) yield* watchTimers(serial.unsteady.paths);
     if (serial.unsteady) throw new UnsteadyError(serial.unsteady);
     return haveOtherStates(settled, late);
+  }
+
+  /** See durations.ts. It is done only once for each request. */
+  function* runSlowed(step: OperationStep): TrialTask {
+    const [{ exchanges, start }] = tracesOf([step]);
+    const count = exchanges.filter((one) => one.start >= start).length;
+    if (!widerTrials || count === 0 || !addIfAbsent(slowed, runner.idOf(step))) return;
+    for (const share of [0.4, 1]) yield* look(yield* runner.runSlowed(step, count, share), 'slowed');
+    yield* perform([step]);
   }
 
   /**
@@ -137,6 +177,7 @@ export function createSeriesLog(
   return {
     look,
     runOnce,
+    runSlowed,
     watchTimers,
     tracesOf,
     haveOtherStates,

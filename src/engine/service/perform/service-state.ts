@@ -15,6 +15,7 @@ import type { RunContext } from '../../run/runner/run-context.js';
 import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
 import type { SavedState, TrialLedger } from './ledger.js';
+import { listStubCalls } from './stub-calls.js';
 import { awaitCallback, type TrialTask } from './task.js';
 
 /** What trials need of a run, on any host. */
@@ -35,6 +36,7 @@ export interface ServiceState {
   reset(restarts: boolean): TrialTask;
   /** Call after `prepareAnew`. The next reset then saves the state as it is. */
   forget(): void;
+  /** Returns the changes in the stores, the calls to stubs, and what reads answer. */
   read(): TrialTask<StoreChange[]>;
   /** References are filled in from the state that the trial started from, because later results are rolled back. */
   requestOf(step: OperationStep): OperationRequest;
@@ -78,6 +80,9 @@ export function createServiceState(
   let requests: Map<OperationStep, OperationRequest> | undefined;
   let finalReads: OperationRequest[] = [];
   let initialRows = new Map<string, StoredRow[]>();
+  /** From the first serial run, which has no requests. Reading them before each trial would fill the caches. */
+  let initialAnswers: Map<string, StoredRow[]> | undefined;
+  const { readsAfter = [] } = scenario.trials!;
 
   function* startAnew(): TrialTask {
     yield* awaitCallback(members.restartAll);
@@ -116,13 +121,25 @@ export function createServiceState(
     });
   }
 
+  function* sendRead(request: OperationRequest): TrialTask<TrialRequest> {
+    const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
+      context.clients.get(steps[0].client)!.perform(request, then),
+    );
+    return toTrialRequest(0, request.name, completion!, run);
+  }
+
+  function* readAnswers(): TrialTask<StoreChange[]> {
+    const tables = new Map<string, StoredRow[]>();
+    for (const step of readsAfter)
+      addAsRows(tables, `reply of ${step.operation}`, (yield* sendRead(requests!.get(step)!)).reply);
+    initialAnswers ??= tables;
+    return listReplacements('answer', initialAnswers, tables);
+  }
+
   function* readFinalRows(): TrialTask<Map<string, StoredRow[]>> {
     const tables = new Map<string, StoredRow[]>();
     for (const request of finalReads) {
-      const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
-        context.clients.get(steps[0].client)!.perform(request, then),
-      );
-      const read = toTrialRequest(0, request.name, completion!, run);
+      const read = yield* sendRead(request);
       if (read.outcome !== 'acknowledged' && read.outcome !== 'not-found')
         throw new TrialError(`the final read "${request.name}" ${describeTrialReply(read)}`);
       const { key } = request.arguments;
@@ -137,26 +154,38 @@ export function createServiceState(
     *reset(restarts) {
       if (ledger.saved !== undefined && !restarts) {
         adopt(ledger.saved);
-        return void (yield* callStateHook(ports, { hook: 'restore-state' }, RestoreError));
+        return void (yield* callStateHook(ports, { hook: 'restore-state', unmoved: ledger.unmoved }, RestoreError));
       }
       if (requests !== undefined || ledger.saved !== undefined) yield* startAnew();
       yield* settle();
       requests = fillRequests();
-      finalReads = restarts ? planFinalReads() : [];
+      finalReads = restarts && readsAfter.length === 0 ? planFinalReads() : [];
       initialRows = yield* readFinalRows();
-      const saved = (yield* callStateHook(ports, { hook: 'save-state' })) as { omissions: string[] };
+      const saved = (yield* callStateHook(ports, { hook: 'save-state', unmoved: ledger.unmoved })) as {
+        omissions: string[];
+      };
       ledger.saved = { ...saved, serialRuns: new Map() };
       adopt(ledger.saved);
     },
     forget: () => void (requests = undefined),
     *read() {
       const stored = (yield* callStateHook(ports, { hook: 'read-state' })) as StoreChange[];
-      const rows = yield* readFinalRows();
-      const names = [...new Set([...initialRows.keys(), ...rows.keys()])];
-      const toChange = (name: string) => ({ name, added: rows.get(name) ?? [], removed: initialRows.get(name) ?? [] });
-      return [...stored, ...names.map((name) => ({ kind: 'table' as const, ...toChange(name) }))];
+      const calls = revisionOf(scenario).widerTrials
+        ? listStubCalls(ledger.traffic.sent, scenario, members.wire.listConnections())
+        : [];
+      const finalRows = listReplacements('table', initialRows, yield* readFinalRows());
+      return [...stored, ...calls, ...finalRows, ...(yield* readAnswers())];
     },
   };
+}
+
+function listReplacements(
+  kind: StoreChange['kind'],
+  before: ReadonlyMap<string, StoredRow[]>,
+  after: ReadonlyMap<string, StoredRow[]>,
+): StoreChange[] {
+  const names = new Set([...before.keys(), ...after.keys()]);
+  return Array.from(names, (name) => ({ kind, name, added: after.get(name) ?? [], removed: before.get(name) ?? [] }));
 }
 
 /** Each list in a result becomes a table, so that its order does not count. What remains is one row. */

@@ -25,7 +25,7 @@ export type SessionPool = ReturnType<typeof createSessionPool>;
 /** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
 export function canShareMembers(scenario: Scenario): boolean {
   const { trials } = scenario;
-  const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh;
+  const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;
   // The parser leaves a digest only in a file that was edited.
   const { generated, digest } = Object(scenario.source);
   return (

@@ -11,7 +11,7 @@ import {
   describeFakeRun,
   shareFakeService,
 } from '../../../../test/support/fake-service/run-fake.js';
-import { ATOMIC, ignoreLostReply, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
+import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
 import type { RunResult } from '../../run/result.js';
 import { WornError } from './shared-members.js';
 
@@ -133,7 +133,7 @@ describe('a timer that is slower than the idle run', () => {
     *start() {
       for (;;) {
         yield* sleep(60_000);
-        yield* ignoreLostReply(add('sweeps', 1));
+        yield* exactlyOnce(add('sweeps', 1));
       }
     },
   });

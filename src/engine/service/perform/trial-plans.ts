@@ -1,5 +1,7 @@
+import { revisionOf } from '../../../history/revisions.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../scenario/scenario.js';
+import { isAdapterRequest } from '../model/conflicts.js';
 import {
   createGroupLookup,
   estimateLagMs,
@@ -11,7 +13,7 @@ import {
 } from '../model/wire-steps.js';
 import { aimWithMatcher, type GroupLookup } from '../plan/aim.js';
 import { chooseSteps } from '../plan/choose-steps.js';
-import { type LoneRequest, planHolds } from '../plan/holds.js';
+import { findHeldReply, findWriteUnderLock, type LoneRequest, type PlannedHold, planHolds } from '../plan/holds.js';
 import type { StepBreak } from '../plan/step-breaks.js';
 import { serviceWaitsOf } from '../waits.js';
 import type { AimedFault } from './trial-faults.js';
@@ -20,7 +22,7 @@ import type { AimedFault } from './trial-faults.js';
 
 /** One way to run a test. */
 export interface TrialPlan {
-  /** A second request is sent when the fault hits, or else `offset` ns after the first. */
+  /** A second request is sent when the fault hits, or else at once. `offset` delays it by that many ns. */
   requests: OperationStep[];
   offset?: number;
   /** Keeps the first request from reaching the service before the adapter has sent the second. */
@@ -29,6 +31,8 @@ export interface TrialPlan {
   /** Whether the fault hits work that goes on after the reply. */
   isInBackground?: boolean;
   isLeased?: boolean;
+  /** Also crashes the sender of a lost request, once it has answered its client. */
+  crashesSender?: boolean;
 }
 
 export interface PlannedTest {
@@ -95,22 +99,56 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
           [a, b],
           [b, a],
         ];
-  const holds = orders.flatMap(([held, other]) => {
-    const waits = serviceWaitsOf(held.idle.isRealTime);
-    const planned = planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6);
-    const steps = planned.map(({ step }) => step);
-    return limitSteps(steps, scenario, omit).map((step): PlannedTest => {
-      const { kind, limitMs, endsEarly } = planned[steps.indexOf(step)];
-      if (endsEarly)
-        omit(
-          `races of ${step.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
-        );
-      const fault = { kind, limit: Math.round(1e6 * limitMs), matches: aimWithMatcher(step, false, held) };
-      const name = `${step.operation} held at ${labelOf(step)}`;
-      return { name, plans: [{ requests: [held.request, other.request], fault }] };
-    });
-  });
-  return [{ name: 'at once', plans }, ...holds];
+  // With fresh members, each attempt costs a start.
+  const atOnce = { name: 'at once', plans: scenario.trials!.readsAfter ? plans.slice(0, 1) : plans };
+  return [atOnce, ...orders.flatMap(([held, other]) => planHoldsOf(held, other, scenario, omit))];
+}
+
+/**
+ * A lock must last for as long as its holder's client waits. A hold of this part of `limits.timeout` leaves the request enough time
+ * to be acknowledged. A longer lock is a lease, and only a process that has given up could outlast it.
+ */
+const LOCK_HOLD = 0.6;
+
+function planHoldsOf(
+  held: StudiedRequest,
+  other: StudiedRequest,
+  scenario: Scenario,
+  omit: (text: string) => void,
+): PlannedTest[] {
+  const waits = serviceWaitsOf(held.idle.isRealTime);
+  const plan = (steps?: WireStep[]) =>
+    planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6, steps);
+  function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
+    const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: aimWithMatcher(step, atReply, held) };
+    return {
+      name: `${step.operation} held at ${place}`,
+      plans: [{ requests: [held.request, other.request], fault, offset }],
+    };
+  }
+  const planned = plan();
+  const steps = limitSteps(
+    planned.map(({ step }) => step),
+    scenario,
+    omit,
+  );
+  const holds = planned.filter(({ step }) => steps.includes(step));
+  if (holds.some(({ endsEarly }) => endsEarly))
+    omit(
+      `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
+    );
+  const tests = holds.map((hold) => toTest(hold, labelOf(hold.step)));
+  if (!revisionOf(scenario).widerTrials || scenario.trials!.maxSteps === 0) return tests;
+
+  const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
+  if (replied) tests.push(toTest(plan([replied])[0], `the reply to ${labelOf(replied)}`, true));
+  const locked = findWriteUnderLock(held, other);
+  if (locked) {
+    const offset = Math.round(LOCK_HOLD * scenario.limits.timeout);
+    tests.push(toTest(plan([locked])[0], `${labelOf(locked)} until a lock may have expired`, false, offset));
+    omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
+  }
+  return tests;
 }
 
 /** Crashes come first, because a member that exits at a lost reply ends the run. */
@@ -121,30 +159,41 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
     omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
   // The request has changed the state, so one of its reads must have called a function.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
-  const plan = (kind: 'crash' | 'lose-reply', step: WireStep): PlannedTest[] =>
-    step.breaks
-      .filter((one) => one.kind === kind && !listSparedMembers(scenario.definition, kind).includes(one.member))
+  const plan = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
+    // A request can be lost wherever its reply can.
+    const place = kind === 'crash' ? kind : 'lose-reply';
+    return step.breaks
+      .filter((one) => one.kind === place && !listSparedMembers(scenario.definition, place).includes(one.member))
       .map(({ member, moment }) => {
-        const victim = member === step.exchange.from ? 'from' : 'to';
+        const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
         const fault = { kind, victim, matches: aimWithMatcher(step, moment === 'reply', studied) } as const;
-        const name = `${kind === 'crash' ? CRASH_NAMES[moment] : 'lost reply to'} ${labelOf(step)}`;
+        const { request, latencyMs } = studied;
         return {
-          name,
-          plans: [
-            {
-              requests: [studied.request],
-              fault,
-              isInBackground: step.lagMs > studied.latencyMs,
-              isLeased: step.isLeased,
-            },
-          ],
+          name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
+          plans: [{ requests: [request], fault, isInBackground: step.lagMs > latencyMs, isLeased: step.isLeased }],
         };
       });
+  };
+  // Losing any other request leaves what losing its reply leaves.
+  const isLastingCall = ({ accesses, effect }: WireStep) =>
+    accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
+  const { widerTrials } = revisionOf(scenario);
+  const unawaited = widerTrials ? findUnawaitedWrite(steps) : undefined;
+  const unsure = widerTrials ? listUnsureRollbacks(steps) : [];
   return [
-    ...steps.flatMap((step) => (crashes && (hasUnseenWrite || isCrashPoint(step)) ? plan('crash', step) : [])),
+    ...steps.flatMap((step) =>
+      crashes && (hasUnseenWrite || isCrashPoint(step) || unsure.includes(step)) ? plan('crash', step) : [],
+    ),
+    ...(crashes && unawaited ? plan('lose-request', unawaited) : []).map(({ plans }) => ({
+      name: `crash before ${labelOf(unawaited!)}`,
+      plans: plans.map((one) => ({ ...one, crashesSender: true })),
+    })),
     ...steps.flatMap((step) => (loss ? plan('lose-reply', step) : [])),
+    ...steps.flatMap((step) => (loss && widerTrials && isLastingCall(step) ? plan('lose-request', step) : [])),
   ];
 }
+
+const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
 
 const CRASH_NAMES: Record<StepBreak['moment'], string> = {
   request: 'crash after',
@@ -155,6 +204,24 @@ const CRASH_NAMES: Record<StepBreak['moment'], string> = {
 /** A crash after a read or within a transaction leaves what one after the last lasting write leaves. */
 function isCrashPoint({ effect, breaks }: WireStep): boolean {
   return effect === 'lasting' || effect === 'repeated' || breaks.some(({ moment }) => moment !== 'request');
+}
+
+/** A member that answers before its write has ended can crash in between. Returns the first such write. */
+function findUnawaitedWrite(steps: readonly WireStep[]): WireStep | undefined {
+  const { to: member, replied = Infinity } =
+    steps.findLast(({ exchange }) => isAdapterRequest(exchange))?.exchange ?? {};
+  return steps.find(
+    ({ effect, accesses, exchange: { from, end = 0 } }) =>
+      effect === 'lasting' && accesses.length > 0 && from === member && end > replied,
+  );
+}
+
+/** In MySQL, a table may ignore transactions, as those of MyISAM do. Returns the last write of each transaction there. */
+function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
+  const lastWrites = steps.flatMap(({ exchange, accesses }) =>
+    exchange.protocol === 'mysql' && exchange.transaction === 'end' ? accesses.slice(-1) : [],
+  );
+  return steps.filter(({ exchange }) => lastWrites.includes(exchange));
 }
 
 function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {

@@ -1,10 +1,14 @@
+import { type ChangedRow, flattenChanges, flattenReply } from '../../../../checkers/compare/rows.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { PendingWorkReport } from '../../../history/pending-work.js';
 import { revisionOf } from '../../../history/revisions.js';
+import type { StoreChange } from '../../../history/store-changes.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import { EARLY_REDELIVERY, STEP_NOT_REACHED, type TrialEvent, type TrialRequest } from '../../../history/trials.js';
+import { EPOCH_SECONDS } from '../../../runtime/hosts/sim/clock.js';
+import { epochOfDate } from '../../../support/member-date.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { isAdapterRequest, wereSentInTurn } from '../model/conflicts.js';
+import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '../model/conflicts.js';
 import type { TrialPace } from '../waits.js';
 import { copyExchanges, type TrialLedger } from './ledger.js';
 import { createServiceState, TrialError, type TrialPorts, toTrialRequest } from './service-state.js';
@@ -21,7 +25,19 @@ export interface TrialMode {
   wait: number;
 }
 
-export type PerformedTrial = Pick<TrialEvent, 'number' | 'since' | 'requests' | 'problem' | 'wasSentInTurn'>;
+export type PerformedTrial = Pick<
+  TrialEvent,
+  | 'number'
+  | 'since'
+  | 'clock'
+  | 'requests'
+  | 'problem'
+  | 'wasSentInTurn'
+  | 'outlastsLock'
+  | 'losesAwaitedStep'
+  | 'skipsLocked'
+>;
+export type SerialTrial = PerformedTrial & { trace: LoneTrace };
 export type TrialRunner = ReturnType<typeof createTrialRunner>;
 
 export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: TrialPace, modeOf: () => TrialMode) {
@@ -73,18 +89,32 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     return awaitCallback((then) => (ended ? then(ended) : (onEnd = then)));
   }
 
-  function* begin(): TrialTask<Pick<TrialEvent, 'number' | 'since'>> {
+  /** Returns the ms since 1970 on the members' clock. */
+  function readClock(): number {
+    return pace.isRealTime
+      ? Date.now()
+      : Math.round(1000 * (epochOfDate(run.header.date) ?? EPOCH_SECONDS) + now() / 1e6);
+  }
+
+  /** A shorter value may be a flag or a count that is equal by chance. */
+  function findGivenValues(changes: readonly StoreChange[]): string[] {
+    const valuesOf = ({ cells }: ChangedRow) =>
+      cells.flatMap(({ value }) => (typeof value === 'boolean' ? [] : `${value}`));
+    const given = new Set(valuesOf(flattenReply('given', context.results!.given)));
+    return [...new Set(flattenChanges(changes).flatMap(valuesOf))].filter(
+      (value) => value.length > 2 && given.has(value),
+    );
+  }
+
+  function* begin(): TrialTask<Pick<TrialEvent, 'number' | 'since' | 'clock'>> {
     yield* state.reset(modeOf().restarts);
     yield* sleep(pace.afterRestore);
     traffic.beginTrial();
-    return { number: ++ledger.trialCount, since: context.eventCount() };
+    return { number: ++ledger.trialCount, since: context.eventCount(), clock: [readClock(), readClock()] };
   }
 
   /** Without requests, it watches the idle members for `idleTime` ns. */
-  function* runSerially(
-    order: readonly OperationStep[],
-    idleTime = 0,
-  ): TrialTask<PerformedTrial & { trace: LoneTrace }> {
+  function* runSerially(order: readonly OperationStep[], idleTime = 0): TrialTask<SerialTrial> {
     const trial = yield* begin();
     const start = now();
     const requests: TrialRequest[] = [];
@@ -119,6 +149,26 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     const trial = { ...(yield* begin()), requests: [yield* send(a), yield* send(b)] };
     yield* settle();
     return trial;
+  }
+
+  /** Delays the first `count` requests of the members by `share` of the longest delay that the client's timeout allows. */
+  function* runSlowed(step: OperationStep, count: number, share: number): TrialTask<PerformedTrial> {
+    const trial = yield* begin();
+    const limit = Math.round(share * Math.min(pace.slowdown, run.scenario.limits.timeout / (4 * count)));
+    let left = count;
+    traffic.onMessage = (message) => {
+      const { from, role, message: name } = message.exchange;
+      if (message.isReply || from === ADAPTER_NAME || role === 'housekeeping' || name === undefined || left-- <= 0)
+        return;
+      const number = ++ledger.faultCount;
+      context.addFault({ number, ...planFaultAt({ kind: 'delay', limit }, message) });
+      context.toggleFault('begin', number);
+    };
+    const requests = [yield* send(step)];
+    yield* settle(modeOf().wait + count * limit);
+    traffic.onMessage = undefined;
+    yield* settle();
+    return { ...trial, requests };
   }
 
   /** Repeats the latest crash without a request. */
@@ -162,14 +212,30 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     return { ...trial, requests, problem: yield* settle() };
   }
 
+  /** Crashes a member as soon as its reply to the client has left. Returns the number of that fault. */
+  function crashAfterReply(member: string): number {
+    const number = ++ledger.faultCount;
+    context.addFault({ number, ...planCrashOf(member), lasts: pace.downtime });
+    const crash = () => context.schedule(now() + 1, () => context.toggleFault('begin', number));
+    if (traffic.sent.findLast(isAdapterRequest)?.replied !== undefined) crash();
+    else
+      traffic.onMessage = ({ isReply, exchange }) => {
+        if (!isReply || !isAdapterRequest(exchange)) return;
+        traffic.onMessage = undefined;
+        crash();
+      };
+    return number;
+  }
+
   function* runWithFault(
-    { requests: [a, b], isInBackground }: TrialPlan,
+    { requests: [a, b], isInBackground, offset = 0, crashesSender }: TrialPlan,
     fault: AimedFault,
   ): TrialTask<PerformedTrial> {
     const trial = yield* begin();
     const number = ++ledger.faultCount;
     const lostBefore = members.wire.countLostReplies();
     let second: TrialTask<TrialRequest> | undefined;
+    let crash: number | undefined;
     traffic.onMessage = (message) => {
       if (!fault.matches(message, traffic.sent)) return;
       traffic.onMessage = undefined;
@@ -179,32 +245,42 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
       // The reply must leave before its sender crashes. A proxy sees to that.
       if (message.isReply && fault.kind === 'crash' && !pace.isRealTime) context.schedule(now() + 1, start);
       else start();
-      if (b !== undefined) context.schedule(now(), () => (second = send(b)));
+      if (crashesSender) crash = crashAfterReply(lastVictim);
+      if (b !== undefined) context.schedule(now() + offset, () => (second ??= send(b)));
     };
     const requests = [yield* send(a)];
-    const hasHit = () =>
-      fault.kind === 'lose-reply' ? members.wire.countLostReplies() > lostBefore : run.firedFaults.has(number);
+    const isLoss = fault.kind === 'lose-reply' || fault.kind === 'lose-request';
+    const hasHit = () => (isLoss ? members.wire.countLostReplies() > lostBefore : run.firedFaults.has(number));
     if (!hasHit()) yield* settle();
     traffic.onMessage = undefined;
     yield* sleep(fault.kind === 'delay' ? fault.limit! : 1);
     const isReached = hasHit();
-    if (b !== undefined) requests.push(yield* second ?? send(b));
+    if (b !== undefined) requests.push(yield* (second ??= send(b)));
     context.toggleFault('end', number);
+    if (crash !== undefined) context.toggleFault('end', crash);
     yield* awaitCallback(context.awaitFaults);
-    const mayRetry = fault.kind === 'lose-reply' && (isInBackground || requests[0].outcome === 'timeout');
+    const mayRetry = isLoss && (isInBackground || requests[0].outcome === 'timeout');
     let isHurrying = pace.isHurried && b === undefined;
     keepHurrying(() => isHurrying);
     let problem = yield* settle(modeOf().wait + (mayRetry ? pace.retry : 0));
     // A real worker restarts slowly, and may have found its work only now.
-    if (pace.isRealTime && fault.kind === 'crash') problem ??= yield* settle();
+    if (pace.isRealTime && (fault.kind === 'crash' || crashesSender)) problem ??= yield* settle();
     isHurrying = false;
-    return { ...trial, requests, problem: isReached ? problem : STEP_NOT_REACHED };
+    return {
+      ...trial,
+      requests,
+      problem: isReached ? problem : STEP_NOT_REACHED,
+      ...(offset > 0 && { outlastsLock: true }),
+      ...(fault.kind === 'lose-request' && !isInBackground && !crashesSender && { losesAwaitedStep: true }),
+    };
   }
 
   function* runPlan(plan: TrialPlan): TrialTask<PerformedTrial> {
     const trial = yield* plan.fault ? runWithFault(plan, plan.fault) : runAtOnce(plan);
-    const isRecorded = plan.requests.length > 1 && revisionOf(run.scenario).forcedOverlaps;
-    return isRecorded && wereSentInTurn(traffic.sent) ? { ...trial, wasSentInTurn: true } : trial;
+    const { forcedOverlaps, widerTrials } = revisionOf(run.scenario);
+    const wasSentInTurn = forcedOverlaps && plan.requests.length > 1 && wereSentInTurn(traffic.sent);
+    const skipsLocked = widerTrials ? listTablesReadSkippingLocks(traffic.sent) : [];
+    return { ...trial, ...(wasSentInTurn && { wasSentInTurn }), ...(skipsLocked.length > 0 && { skipsLocked }) };
   }
 
   return {
@@ -212,8 +288,11 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     idOf,
     settle,
     send,
+    readClock,
+    findGivenValues,
     runSerially,
     runBackToBack,
+    runSlowed,
     runRestart,
     runPlan,
   };

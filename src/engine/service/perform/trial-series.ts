@@ -1,8 +1,10 @@
-import { hasLeasedJob, listDifferingTables } from '../../../../checkers/compare/compare-trial.js';
+import { findAnomaly, hasLeasedJob, listDifferingPaths } from '../../../../checkers/compare/compare-trial.js';
+import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { findWaiver, hasOverlap, nameTrialSubject, type TrialTest } from '../../../history/trials.js';
+import { isUpdateIn } from '../../../history/updates.js';
 import { groupByKey } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { RunContext } from '../../run/runner/run-context.js';
@@ -34,14 +36,13 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   const log = createSeriesLog(run, runner, options);
   const { isFailing, investigate, warmUp, canWarmUp } = createFollowUp(runner, log, options, settings.strict);
   const unrepeatable = new Set<OperationStep>();
-  /** Only one finding is reported, so the others are not worth a long wait. */
-  const stopsEarly = first !== undefined || options.restarts || options.pace.isRealTime;
-  /** The tables in which the findings of each subject differ. */
+  /** The rules that the findings of each subject violate, and the data in which they differ. */
   const found = new Map<string, Set<string>>();
   /** The subjects whose requests have overlapped. */
   const raced = new Set<string>();
   const subjectOf = (steps: readonly OperationStep[]) => nameTrialSubject(steps.map(({ operation }) => operation));
-  const isOver = (subject: string) => found.has(subject) && (stopsEarly || findWaiver(settings, subject) !== undefined);
+  const isOver = (subject: string) =>
+    found.has(subject) && (first !== undefined || findWaiver(settings, subject) !== undefined);
 
   /** Returns whether the trial has reached its step. */
   function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
@@ -50,14 +51,14 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     const looks = [yield* log.look(trial, 'settled', test)];
     const subject = subjectOf(plan.requests);
     if (plan.requests.length > 1 && hasOverlap(trial)) raced.add(subject);
-    const listTables = () => listDifferingTables(looks, log.serial());
-    const isKnown = () => found.has(subject) && listTables().every((table) => found.get(subject)!.has(table));
+    const listSymptoms = () => [findAnomaly(looks, log.serial())!, ...listDifferingPaths(looks, log.serial())];
+    const isKnown = () => found.has(subject) && listSymptoms().every((one) => found.get(subject)!.has(one));
     if (trial.problem === undefined && isFailing(looks) && !isKnown()) {
       yield* investigate(trial, looks, plan);
-      // An undecided trial must not hide a later finding in the same tables.
+      // An undecided trial must not hide a later finding in the same data.
       const isUndecided = !options.pace.isHurried && hasLeasedJob(looks, log.serial());
       if (isFailing(looks) && !isUndecided)
-        found.set(subject, new Set([...(found.get(subject) ?? []), ...listTables()]));
+        found.set(subject, new Set([...(found.get(subject) ?? []), ...listSymptoms()]));
     }
     const failed = unrepeatable.has(plan.requests[0]) ? undefined : yield* warmUp(plan.requests);
     if (failed !== undefined && findWaiver(settings, subject) === undefined)
@@ -100,6 +101,13 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
   // The requests take turns, so that what one leaves in a member's memory shows in another's second run.
   for (const count of [1, 2])
     for (const order of [[], ...[...reads, ...updates].map((step) => [step])]) yield* log.ensure(order, count);
+  const isRead = ({ operation }: OperationStep) => !isUpdateIn(run.header.spec, { do: operation });
+  for (const step of revisionOf(run.scenario).widerTrials ? [...reads, ...updates].filter(isRead) : []) {
+    // What only the first of two reads writes is data. See bookkeeping.ts.
+    if (log.find([step])[0].changes.some(({ kind }) => kind !== 'answer')) yield* log.ensure([step, step], 1);
+    // An update may have emptied a cache in memory before each run so far. A step that fills it cannot be reached at will.
+    for (const count of updates.includes(step) && !options.restarts ? [3, 4] : []) yield* log.ensure([step], count);
+  }
   function study(step: OperationStep): StudiedRequest {
     const { timers } = options.ledger;
     const traces = log.tracesOf([step]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
@@ -137,8 +145,16 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
       planBreaks({ ...studied, steps }, run.scenario, omit),
     );
   }
-  for (const [subject, pairs] of groupByKey(races, subjectOf))
+  const everSucceeds = (step: OperationStep, pair: OperationStep[]) =>
+    [[step], pair, pair.toReversed()]
+      .flatMap(log.find)
+      .some(({ requests }) => requests.some((one) => one.id === runner.idOf(step) && isAcknowledged(one)));
+  for (const [subject, pairs] of groupByKey(races, subjectOf)) {
+    const refused = pairs.map((pair) => pair.find((step) => !everSucceeds(step, pair)));
     if (!pairs.flat().some(hasEffect)) omit(`${subject} in a state in which neither changes anything`);
+    else if (refused.every((step) => step !== undefined))
+      omit(`${subject} in a state in which ${refused[0].operation} is always refused`);
+  }
   const byOperation = new Map(updates.filter(hasEffect).map((step) => [step.operation, step]));
   for (const step of byOperation.values()) yield* log.runOnce([step]);
   return byOperation.size > 0;

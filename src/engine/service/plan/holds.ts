@@ -1,6 +1,6 @@
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { areInConflict } from '../model/conflicts.js';
-import type { WireStep } from '../model/wire-steps.js';
+import { mayWrite, type WireStep } from '../model/wire-steps.js';
 import type { ServiceWaits } from '../waits.js';
 
 /**
@@ -27,26 +27,62 @@ export interface PlannedHold {
   isOnSharedConnection: boolean;
 }
 
+/** By default, `steps` are those that `listHeldSteps` returns. */
 export function planHolds(
   held: LoneRequest,
   other: LoneRequest,
   waits: ServiceWaits,
   longestMs = Infinity,
+  steps = listHeldSteps(held, other),
 ): PlannedHold[] {
   const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
   const marginMs = (waits.connecting + 2 * waits.scheduling) / 1e6;
   const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + marginMs);
   const kind = lastLagMs > other.latencyMs ? 'delay' : 'hold';
-  // A connection to a database serves one request at a time.
-  const isShared = ({ exchange: { protocol, connection } }: WireStep) =>
-    serverKindOf(protocol) !== 'database' && other.steps.some(({ exchange }) => exchange.connection === connection);
-  return listConflicts(held, other).flatMap((step, i) => {
-    if (i === 0 && !isShared(step)) return [];
+  return steps.map((step) => {
     const isAwaited = step.afterReplyMs < 0;
     const limitMs = isAwaited ? Math.min(usualMs, other.latencyMs + waits.awaitedHold / 1e6) : usualMs;
     const endsEarly = kind === 'delay' && limitMs < usualMs && other.steps.some(({ lagMs }) => lagMs > limitMs);
-    return { step, kind, limitMs, endsEarly, isOnSharedConnection: i === 0 };
+    return { step, kind, limitMs, endsEarly, isOnSharedConnection: step === listConflicts(held, other)[0] };
   });
+}
+
+function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {
+  return listConflicts(held, other).filter((step, i) => i > 0 || sharesConnection(step, other));
+}
+
+/**
+ * What follows the last conflict in a database may be out of a hold's reach: it may go to the member's memory, or to a connection
+ * on which the other request would queue behind it. Holding the database's reply stops the request just before that.
+ */
+export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCompared: boolean): WireStep | undefined {
+  const conflicts = listConflicts(held, other);
+  const step = conflicts.findLast(({ exchange }) => serverKindOf(exchange.protocol) === 'database') ?? conflicts.at(-1);
+  if (step === undefined || sharesConnection(step, other)) return undefined;
+  const later = conflicts.slice(conflicts.indexOf(step) + 1);
+  return isMemoryCompared || step.isRead || later.some((one) => sharesConnection(one, other)) ? step : undefined;
+}
+
+/**
+ * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write after that,
+ * which is wrong if the lock has expired and another request has taken it.
+ */
+export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireStep | undefined {
+  const writes = listConflicts(held, other).filter(({ accesses }) => accesses.some(mayWrite));
+  const resourcesOf = ({ accesses }: WireStep) => accesses.flatMap(({ resources = [] }) => resources);
+  const lock = writes.findIndex(
+    (step, i) =>
+      step.effect === 'lasting' &&
+      writes.slice(i + 1).some((later) => resourcesOf(later).some((name) => resourcesOf(step).includes(name))),
+  );
+  return lock < 0 ? undefined : writes[lock + 1];
+}
+
+/** A connection to a database serves one request at a time. */
+function sharesConnection({ exchange: { protocol, connection } }: WireStep, other: LoneRequest): boolean {
+  return (
+    serverKindOf(protocol) !== 'database' && other.steps.some(({ exchange }) => exchange.connection === connection)
+  );
 }
 
 function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {

@@ -13,13 +13,16 @@ import {
   listOperationPairs,
   listScriptedOperations,
   type Meeting,
+  scriptMeeting,
   scriptSingleRequests,
 } from '../observe/operation-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
+import { chooseMembers } from '../observe/step-writer.js';
 import { hasSavedStore } from '../perform/service-state.js';
 import { serviceWaitsOf } from '../waits.js';
-import { type ChosenPairs, PAIR_KINDS, sharesData } from './choose-pairs.js';
+import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
+import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';
 import {
   type ComparisonUse,
   createSuiteScenario,
@@ -39,18 +42,27 @@ export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): 
   return hasSavedStore(pilot) || finalRead !== undefined ? 'alone' : 'off';
 }
 
-const titleOf = (subjects: readonly string[], state = 1) =>
-  `compare ${nameTrialSubject(subjects)}${state > 1 ? `, state ${state}` : ''}`;
+const titleOf = (subjects: readonly string[], suffix = '') =>
+  `compare ${nameTrialSubject(subjects)}${suffix && `, ${suffix}`}`;
 
-/** A pair starts from the usual state, an earlier one or a later one. */
-const STATES = [1, 2, 3];
+const nameState = (index: number) => (index > 0 ? `state ${index + 1}` : '');
+
+/** A pair starts from the usual state, an earlier one, a later one, or a special one. */
+const TITLE_SUFFIXES = [...[0, 1, 2].map(nameState), ...Object.values(SPECIAL_RACES)];
+
+/** The first version of the suite with special races. See `DerivedScenario.since`. */
+const SPECIAL_SINCE = 4;
 
 /** Returns the operations of the scenarios that the user may have asked for, or undefined for all. */
 export function listNeededOperations(inputs: ScriptInputs, isWanted: SuiteInputs['isWanted']): string[] | undefined {
   if (isWanted === undefined) return undefined;
   const { updates, reads } = listScriptedOperations(inputs);
-  const candidates = [...listOperationPairs(inputs), ...listBrokenUpdates(inputs).map((name) => [name])];
-  const wanted = candidates.filter((subjects) => STATES.some((state) => isWanted(titleOf(subjects, state))));
+  const candidates = [
+    ...listOperationPairs(inputs),
+    ...reads.map((name) => [name, name]),
+    ...listBrokenUpdates(inputs).map((name) => [name]),
+  ];
+  const wanted = candidates.filter((subjects) => TITLE_SUFFIXES.some((suffix) => isWanted(titleOf(subjects, suffix))));
   const needed = [...new Set(wanted.flat())];
   return needed.length > 0 && needed.length < updates.length + reads.length ? needed : undefined;
 }
@@ -61,8 +73,8 @@ function listBrokenUpdates(inputs: ScriptInputs): string[] {
 }
 
 /**
- * The order of the queue. Each pair is tried in its first state before any gets a further one. Faults come last, because a crash
- * costs a start. Within a rank, scenarios with the same state follow each other, because they share its serial runs.
+ * The order of the queue. Each pair is tried in its first state before any gets a further one. Faults and data in memory
+ * come last, because they cost starts. Within a rank, scenarios with the same state follow each other, because they share its serial runs.
  */
 function createPriorities(): (rank: number, steps: object[]) => number {
   const states: string[] = [];
@@ -75,35 +87,86 @@ function createPriorities(): (rank: number, steps: object[]) => number {
 
 const FURTHER_STATE_RANK = PAIR_KINDS.length;
 const FAULT_RANK = FURTHER_STATE_RANK + 1;
+const MEMORY_RANK = FAULT_RANK + 1;
+
+interface ScenarioSettings {
+  suffix?: string;
+  rank: number;
+  since: number;
+  isCold?: boolean;
+  readsAfter?: object[] | undefined;
+}
 
 export function scriptComparison(
   suite: SuiteInputs,
   inputs: ScriptInputs,
   { all: pairs }: ChosenPairs,
   model: ServiceModel,
+  special: SpecialStates,
 ): Pick<DerivedSuite, 'scenarios' | 'omissions' | 'unsharedTitles'> & Required<Pick<DerivedSuite, 'unobserved'>> {
   const { pilot } = inputs;
   const { shortest, unseenWork } = serviceWaitsOf(model.idle.isRealTime);
   const leastWaitMs = (hasSavedStore(pilot) ? shortest : unseenWork) / 1e6;
   const prioritize = createPriorities();
 
-  /** The trials of one scenario start from one state. */
-  function script(subjects: string[], meetings: readonly Meeting[], rank: number, since = 2): DerivedScenario[] {
+  /** The trials of one scenario start from one state. Unless that `isCold`, a read has warmed it. */
+  function scriptScenario(
+    subjects: string[],
+    meetings: readonly Meeting[],
+    { suffix, rank, since, isCold, readsAfter }: ScenarioSettings,
+  ): DerivedScenario {
     const caused = model.found.filter(({ operation }) => subjects.includes(operation));
     const wait = toDuration(leastWaitMs + estimateLagMs(caused, model.idle));
-    return [...groupByKey(meetings, ({ preparing }) => canonicalJson(preparing)).values()].map((own, i) => {
-      const [{ preparing, reads }] = own;
-      const requests = [...new Map(own.map(({ together }) => [canonicalJson(together), together])).values()];
-      const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
-      const steps = [...preparing, ...reads];
-      const trials = { ...tested, ...(reads.length > 0 && { reads }), wait, maxSteps: suite.maxSteps };
-      const title = titleOf(subjects, i + 1);
-      return {
-        ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
+    const [{ preparing, reads }] = meetings;
+    const requests = [...new Map(meetings.map(({ together }) => [canonicalJson(together), together])).values()];
+    const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
+    const steps = isCold ? preparing : [...preparing, ...reads];
+    const trials = {
+      ...tested,
+      ...(reads.length > 0 && { reads }),
+      ...(readsAfter && { readsAfter }),
+      wait,
+      maxSteps: suite.maxSteps,
+    };
+    const title = titleOf(subjects, suffix);
+    return {
+      ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
+      since,
+      priority: prioritize(rank, steps),
+    };
+  }
+
+  function scriptStates(subjects: string[], meetings: readonly Meeting[], rank: number, since = 2): DerivedScenario[] {
+    return [...groupByKey(meetings, ({ preparing }) => canonicalJson(preparing)).values()].map((own, i) =>
+      scriptScenario(subjects, own, {
+        suffix: nameState(i),
+        rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
         since: Math.max(2, since),
-        priority: prioritize(i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank, steps),
-      };
-    });
+      }),
+    );
+  }
+
+  function scriptPair({ subjects, kind, script }: OperationPair): DerivedScenario[] {
+    const { listMeetings, since } = script();
+    const meetings = listMeetings();
+    return [
+      ...scriptStates(subjects, meetings, PAIR_KINDS.indexOf(kind), since),
+      ...listSpecialRaces(inputs, subjects, meetings, model, special).map((race) =>
+        scriptScenario(subjects, race.meetings, {
+          suffix: SPECIAL_RACES[race.kind],
+          rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
+          since: SPECIAL_SINCE,
+          isCold: race.kind === 'cold' || race.kind === 'memory',
+          readsAfter: race.readsAfter,
+        }),
+      ),
+    ];
+  }
+
+  /** A read that writes also races with itself. */
+  function scriptWritingRead(name: string): DerivedScenario {
+    const meeting = scriptMeeting(inputs, [name, name], chooseMembers(inputs), { after: [] });
+    return scriptScenario([name, name], [meeting], { rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true });
   }
 
   const unshared = pairs.flatMap(({ subjects, kind }) => (kind === 'unshared' ? [subjects] : []));
@@ -117,12 +180,10 @@ export function scriptComparison(
   );
   return {
     scenarios: [
-      ...pairs.filter(sharesData).flatMap((pair) => {
-        const { listMeetings, since } = pair.script();
-        return script(pair.subjects, listMeetings(), PAIR_KINDS.indexOf(pair.kind), since);
-      }),
+      ...pairs.filter(sharesData).flatMap(scriptPair),
+      ...special.writers.filter((name) => isObserved(inputs, name)).map(scriptWritingRead),
       ...broken.flatMap((name) =>
-        isObserved(inputs, name) ? script([name], scriptSingleRequests(inputs, name), FAULT_RANK) : [],
+        isObserved(inputs, name) ? scriptStates([name], scriptSingleRequests(inputs, name), FAULT_RANK) : [],
       ),
     ],
     unobserved: unobserved.map((subjects) => ({

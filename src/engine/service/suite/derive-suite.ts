@@ -10,6 +10,7 @@ import { chooseComparisonUse, listNeededOperations, scriptComparison } from './c
 import { chooseLoad, faultEachGroup } from './group-faults.js';
 import { holdEachRace } from './pair-holds.js';
 import { reviewOverlap } from './serial-adapter.js';
+import { observeSpecialStates } from './special-races.js';
 import { breakEveryStep, selectBreaks } from './step-faults.js';
 import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
 
@@ -42,7 +43,10 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
   const scripts = { ...tracing, waits, preparations: model?.preparations };
   const pairs = choosePairs(scripts, model, inputs.maxPairs);
-  const compared = isCompared && model ? scriptComparison(inputs, scripts, pairs, model) : undefined;
+  const compared =
+    isCompared && model
+      ? scriptComparison(inputs, scripts, pairs, model, await observeSpecialStates(scripts, model))
+      : undefined;
   const common = {
     comparison,
     isTraced: model !== undefined,

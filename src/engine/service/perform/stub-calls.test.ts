@@ -1,0 +1,103 @@
+import {
+  type FakeMember,
+  type FakeService,
+  type FakeTask,
+  get,
+  post,
+  set,
+  setIfAbsent,
+} from '../../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../../test/support/fake-service/run-fake.js';
+
+// What trials find in the calls to a third party. Each test has a bug and its corrected version.
+
+const RACE = createFakeScenario(['pay', 'pay']);
+const FAULTS = createFakeScenario(['pay']);
+const CHARGES = 'provider POST /charges';
+const REPEATABLE = { compare: { repeatable: [CHARGES] } };
+
+const charge = (key?: string) => post('/charges', { amount: 5 }, key);
+
+/** Charges the card, and then records that. A crash between the two makes the client's retry charge again. */
+function chargingWith(keyOf: (member: FakeMember) => string | undefined): FakeService {
+  return {
+    *pay(member) {
+      if (yield* get('paid')) return;
+      yield* charge(keyOf(member));
+      yield* set('paid', 1);
+    },
+  };
+}
+
+const WITHOUT_KEY = chargingWith(() => undefined);
+const WITH_STABLE_KEY = chargingWith(() => 'order-1');
+
+test('two requests charge twice, unless they send the same key', () => {
+  expect(compareFakeService(WITHOUT_KEY, RACE)).toMatchObject({
+    rule: 'no-serial-order',
+    paths: [CHARGES],
+    repeated: [],
+    ignorable: [],
+  });
+  expect(compareFakeService(WITH_STABLE_KEY, RACE).text).toBe('pass');
+});
+
+describe('after a fault', () => {
+  test.each([
+    ['no key', WITHOUT_KEY],
+    ['a new key for each attempt', chargingWith(({ generateId }) => `attempt-${generateId()}`)],
+  ])('a charge with %s is repeated, and the finding offers "repeatable"', (_name, service) => {
+    expect(compareFakeService(service, FAULTS)).toMatchObject({
+      rule: 'not-atomic',
+      repeated: [CHARGES],
+      ignorable: [],
+    });
+  });
+
+  test('a retry with a stable key completes the request', () => {
+    const { verdict, notes } = compareFakeService(WITH_STABLE_KEY, FAULTS);
+    expect([verdict, notes]).toEqual(['pass', { 'needs-retry': ['pay + fault'] }]);
+  });
+});
+
+describe('compare.repeatable', () => {
+  const faults = createFakeScenario(['pay'], REPEATABLE);
+
+  test('lets a fault repeat the call that it names', () => {
+    expect(compareFakeService(WITHOUT_KEY, faults)).toMatchObject({ verdict: 'pass', usedWaivers: [CHARGES] });
+    const other = createFakeScenario(['pay'], { compare: { repeatable: ['provider POST /mails'] } });
+    expect(compareFakeService(WITHOUT_KEY, other)).toMatchObject({ rule: 'not-atomic', usedWaivers: [] });
+  });
+
+  test('does not excuse a lost call', () => {
+    const service: FakeService = {
+      *pay() {
+        if (yield* setIfAbsent('paid', 1)) yield* charge();
+      },
+    };
+    const found = compareFakeService(service, faults);
+    expect(found).toMatchObject({ rule: 'not-atomic', repeated: [] });
+    expect(found.text).toContain(`${CHARGES} lacks a row`);
+  });
+
+  test('does not excuse a surplus call in a race', () => {
+    const race = createFakeScenario(['pay', 'pay'], REPEATABLE);
+    expect(compareFakeService(WITHOUT_KEY, race)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
+  });
+});
+
+test('the loser of a race may take its charge back, but another call does not do that', () => {
+  const losingWith = (react: (id: number) => FakeTask<unknown>): FakeService => ({
+    *pay() {
+      if (yield* get('paid')) return 409;
+      const id = yield* charge();
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* react(id);
+      return 409;
+    },
+  });
+  const refunding = losingWith((id) => post('/refunds', { charge: id }));
+  const alerting = losingWith(() => post('/alerts', { text: 'conflict' }));
+  expect(compareFakeService(refunding, RACE).text).toBe('pass');
+  expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
+});

@@ -1,0 +1,55 @@
+import { ADAPTER_NAME } from '../../../history/event.js';
+import type { StoreChange } from '../../../history/store-changes.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { addIfAbsent, groupByKey } from '../../../support/collections.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { createGroupLookup } from '../model/wire-steps.js';
+
+/**
+ * A stub stands in for a third party. It is a group without `state` that calls nobody, so the calls that it has accepted are all that
+ * a request leaves there. Each route is a table such as `provider POST /charges`, and each call that writes is a row.
+ */
+
+/** How the decoder writes a request: the method, the target, an idempotency header if there is one, and the body. */
+const REQUEST_TEXT = /^(\S+) (\S+)(?: \(((?:x-)?idempoten[\w-]+:[^)]*)\))?(?: (.*))?$/is;
+
+export function hasIdempotencyHeader({ protocol, request }: TrafficExchange): boolean {
+  return protocol === 'http' && REQUEST_TEXT.exec(request)?.[3] !== undefined;
+}
+
+export function listStubCalls(
+  sent: readonly TrafficExchange[],
+  scenario: Scenario,
+  connections: readonly (readonly [string, string])[],
+): StoreChange[] {
+  const groupOf = createGroupLookup(scenario);
+  const callers = new Set(connections.map(([from]) => groupOf(from)));
+  const isStub = (group: string | undefined) =>
+    group !== undefined && scenario.members!.members.groups![group].state === undefined && !callers.has(group);
+  const seen = new Set<string>();
+  const calls = sent.flatMap(({ protocol, role, from, to, arrival, outcome, request, reply, message }) => {
+    const isAccepted = arrival !== undefined && outcome !== 'error';
+    if (protocol !== 'http' || role !== 'write' || from === ADAPTER_NAME || !isAccepted || !isStub(groupOf(to)))
+      return [];
+    const [, method, path, key, body] = REQUEST_TEXT.exec(request) ?? [];
+    const name = `${groupOf(to)} ${message}`;
+    // HTTP defines PUT and DELETE as idempotent.
+    const identity = key ?? (method === 'PUT' || method === 'DELETE' ? request : undefined);
+    if (identity !== undefined && !addIfAbsent(seen, `${name} ${identity}`)) return [];
+    return { name, row: { path, body: parseForm(body) ?? body, reply: reply?.replace(/^\d+ ?/, '') } };
+  });
+  return Array.from(
+    groupByKey(calls, ({ name }) => name),
+    ([name, own]) => ({
+      name,
+      kind: 'call',
+      added: own.map(({ row }) => row),
+      removed: [],
+    }),
+  );
+}
+
+/** With its fields apart, a generated value in a form does not mask the amount beside it. */
+function parseForm(body = ''): object | undefined {
+  return /^[\w%.-][^\s=]*=\S*$/.test(body) ? Object.fromEntries(new URLSearchParams(body)) : undefined;
+}
