@@ -17,6 +17,7 @@ import { findCarrier, kindNameAt, participantAt } from './messages.js';
 import { findNemesisFaults, type NemesisFault } from './nemesis-faults.js';
 import { findInput } from './required-events.js';
 import { type Story, selectStory } from './select-events.js';
+import { selectExceptionSteps } from './server-errors.js';
 import { type ExplanationStep, RELEVANCE, type ViolationExplanation } from './step.js';
 import { addTraffic, placeExchange } from './traffic/traffic-story.js';
 import { selectTrialStory } from './traffic/trial-story.js';
@@ -70,9 +71,11 @@ export function explainViolation(
     : addTraffic(history, violation, selected, traffic);
   const recorded = withExchanges(history, withNemesis(history, toSteps(history, story, violation)), exchanges);
   const [start, end] = compared?.trial.events.map((row) => history.time[row]) ?? [-Infinity, Infinity];
+  // After a fault, errors are expected.
+  const exceptions = compared?.test.list === 'races' ? selectExceptionSteps(history, compared.trial, logs) : [];
   const steps = [
-    ...(compared ? [] : selectMemberSteps(history, violation)),
-    ...selectLogSteps(history, violation, logs, callers),
+    ...(compared ? exceptions : selectMemberSteps(history, violation)),
+    ...(exceptions.length > 0 ? [] : selectLogSteps(history, violation, logs, callers)),
   ]
     .filter(({ time = start }) => time >= start && time <= end)
     .reduce((all, line) => insertByTime(history, all, line), recorded)

@@ -83,7 +83,7 @@ function quoteNewLines(
         events: [],
         time,
         subject: member,
-        text: `prints: ${quoteLine(text)}`,
+        text: `prints: ${quoteLogLine(text)}`,
         context: count > 1 ? [`${count} times until ${formatMilliseconds(lastTime)}`] : [],
         warnings: [],
         proves: [],
@@ -95,10 +95,12 @@ function quoteNewLines(
 /** Returns a remark about the new line that was printed most often, for a run that has no violation to explain. */
 export function describeRepeatedLine(history: History, logs: readonly NodeLog[]): string[] {
   const line = findMostRepeated(history, findNewLines(history, logs));
-  return line === undefined ? [] : [`${line.member} printed such a line ${line.count} times: ${quoteLine(line.text)}`];
+  return line === undefined
+    ? []
+    : [`${line.member} printed such a line ${line.count} times: ${quoteLogLine(line.text)}`];
 }
 
-function quoteLine(line: string): string {
+export function quoteLogLine(line: string): string {
   return truncateText(collapseRepeats(cleanLogLine(putMessageFirst(line))), MAX_LINE_LENGTH);
 }
 
@@ -141,7 +143,7 @@ function quoteWindows(history: History, witness: readonly number[], logs: readon
           events: [],
           time: times[i]!,
           subject: member ?? history.processes[process]!.participant,
-          text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${quoteLine(lines[i]!)}`,
+          text: `${isAdapter ? 'its adapter prints' : 'prints'}: ${quoteLogLine(lines[i]!)}`,
           context: [],
           warnings: [],
           proves: [],

@@ -81,7 +81,7 @@ const ERROR_LINE =
 const HARMLESS_LEVEL = /\b(?:INFO|DEBUG|LOG)\b|level"?[:=] ?"?(?:info|debug|[123]0)/;
 
 /** Words only choose among the new lines. A caller's first new line is quoted even if it has none of them. */
-export function looksLikeError({ text }: NewLine): boolean {
+export function looksLikeError({ text }: Pick<NewLine, 'text'>): boolean {
   const line = cleanLogLine(text);
   const at = line.search(ERROR_LINE);
   return at >= 0 && !HARMLESS_LEVEL.test(line.slice(0, at));

@@ -32,6 +32,9 @@ export interface ExplanationStep extends LineText {
 /** The relevance of the steps that are not scored. A message or local event scores between 1 and about 30. */
 export const RELEVANCE = {
   evidence: 100,
+  /** The cause of a finding of the comparison, which is shown even if the screen is full. */
+  cause: 90,
+  furtherCause: 44,
   firstError: 47,
   fault: 46,
   lastRequest: 45,
@@ -60,4 +63,19 @@ export interface ViolationExplanation {
   /** The violations that probably have the same cause, and that it explains too. */
   related: number[];
   steps: ExplanationStep[];
+}
+
+/** Returns a step's text with its notes, without its subject. */
+export function formatStepText({
+  text,
+  context,
+  warnings,
+  handledBefore,
+}: LineText & Pick<ExplanationStep, 'handledBefore'>): string {
+  const notes = [
+    ...warnings,
+    ...context,
+    ...(handledBefore === undefined ? [] : [`last input before #${handledBefore}`]),
+  ];
+  return notes.length === 0 ? text : `${text} [${notes.join('; ')}]`;
 }

@@ -4,6 +4,7 @@ import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { escapeXml } from '../escape.js';
 import { labelEvent } from '../explanation/event-label.js';
+import type { ServerError } from '../explanation/server-errors.js';
 import { groupTraffic } from '../explanation/traffic/traffic-story.js';
 import { describeComparedRun, listTrialFaultRows } from '../explanation/traffic/trial-lines.js';
 
@@ -11,7 +12,7 @@ const CSS = `
 .compared { display: grid; grid-auto-flow: column; grid-auto-columns: minmax(17rem, 1fr); grid-template-rows: repeat(4, auto); gap: 0 .6rem; overflow-x: auto; }
 .compared > div { display: grid; grid-row: span 4; grid-template-rows: subgrid; padding: .5rem .7rem; border: 1px solid var(--line); border-radius: .4rem; overflow-wrap: anywhere; }
 .compared > div:first-child { border-color: var(--bad); } .compared h3 { margin: 0; } .compared :is(ul, ol) { margin: .4rem 0 0; padding: 0; list-style: none; }
-.compared li { padding: .2rem .3rem; } .compared ol li { border-top: 1px solid var(--line); } .compared .cells li { background: var(--bad-tint); } .compared strong { color: var(--open); }
+.compared li { padding: .2rem .3rem; } .compared ol li { border-top: 1px solid var(--line); } .compared .cells li { background: var(--bad-tint); } .compared .cause { border-left: 3px solid var(--bad); } .compared strong { color: var(--open); }
 `;
 
 /** Renders a trial beside the serial runs that it may equal, each with its requests, differing cells and statements. */
@@ -26,24 +27,41 @@ export function renderComparisonSection(
   function renderRun(heading: string, run: ComparedRun, cells: readonly string[]): string {
     const statements = describeComparedRun(history, tasks, run, details).map((line) => ({
       time: line.time,
+      isCause: line.causeRank !== undefined,
       html: `<small>${escapeXml([line.subject, ...line.context].join(', '))}</small> <strong>${escapeXml(line.warnings.join('; '))}</strong><br><code>${escapeXml(line.text)}</code>`,
     }));
     const faults = listTrialFaultRows(history, run).map((row) => ({
       time: history.time[row],
+      isCause: false,
       html: `<strong>${escapeXml(labelEvent(history, row))}</strong>`,
     }));
-    const steps = [...statements, ...faults].sort((a, b) => a.time - b.time).map(({ html }) => `<li>${html}</li>`);
+    const steps = [...statements, ...faults]
+      .sort((a, b) => a.time - b.time)
+      .map(({ html, isCause }) => `<li${isCause ? ' class="cause"' : ''}>${html}</li>`);
     const requests = run.requests.map((one) => `${one.name} ${one.arguments} ${one.reply}`);
     return `<div><h3>${heading}: ${escapeXml(run.title)}</h3><ul>${toItems(requests)}</ul><ul class="cells">${toItems(cells.map((text) => `In the trial, ${text}`))}</ul><ol>${steps.join('')}</ol></div>`;
   }
 
   return [
     `<section><style>${CSS}</style><h2>The trial and its serial runs</h2>`,
-    '<p>The trial must end like one of these serial runs.</p>',
+    '<p>The trial must end like one of these serial runs. A bar marks the last writes of what differs, and the reads before them.</p>',
     `<div class="compared">${renderRun('Trial', details.trial, [])}`,
     ...details.serial.map((run) => renderRun('Serial', run, listRunDifferences(run, Infinity))),
     '</div>',
     ...listWaiverChoices(details).map(({ when, line }) => `<p>${when} <code>${escapeXml(line)}</code></p>`),
     '</section>',
   ].join('\n');
+}
+
+/** The section of a run's page, and the one of an overview that links to those pages. */
+export const SERVER_ERRORS_ID = 'server-errors';
+
+export function renderServerErrorsSection(errors: readonly ServerError[]): string {
+  const parts = errors.map(
+    ({ subject, summary, exception, statements }) =>
+      `<h3>${escapeXml(subject)}</h3><p>${escapeXml(summary)}</p><pre>${[exception, ...statements].map(escapeXml).join('\n')}</pre>`,
+  );
+  return parts.length === 0
+    ? ''
+    : `<section id="${SERVER_ERRORS_ID}"><h2>Server errors</h2>${parts.join('\n')}</section>`;
 }

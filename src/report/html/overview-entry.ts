@@ -16,6 +16,8 @@ export interface OverviewRow {
   rerun: string;
   /** The other rules that the run violated. */
   otherRules?: readonly string[];
+  /** One sentence for each warning about a server error, which the run's page explains. */
+  serverErrors?: readonly string[] | undefined;
   /** The URL of the run's own page. */
   link?: string | undefined;
   /** HTML that the row expands to. */
@@ -50,6 +52,7 @@ export function createOverviewEntry(report: Report): OverviewEntry {
     sentence: rule === undefined ? describeOutcome(report) : summaries.get(rule)!,
     rerun: rerunCommandOf(report),
     otherRules: [...summaries.keys()].filter((other) => other !== rule),
+    serverErrors: report.serverErrors?.map(({ subject, exception }) => `${subject}: ${exception}`),
     kind,
     rule,
     asExpected: report.asExpected,

@@ -4,6 +4,7 @@ import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { OUTCOME_LABELS } from '../outcome.js';
+import { SERVER_ERRORS_ID } from './comparison-section.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
 import type { Overview, OverviewFix, OverviewGroup } from './overview-groups.js';
@@ -25,6 +26,7 @@ export function renderOverviewPage(overview: Overview, summary = ''): string {
     fix === undefined ? '' : renderFix(fix),
     ...notes.slice(1).map((note) => `<p class="where">${escapeXml(note)}</p>`),
     chart,
+    renderServerErrorLinks(groups.flatMap(({ rows }) => rows)),
     groups.length < 3 ? '' : `<ul class="contents">${groups.map(renderContentsItem).join('\n')}</ul>`,
     ...sections,
     '</main>',
@@ -37,6 +39,19 @@ export function linkToOverview(page: string, link: string): string {
     '<div class="top">',
     (tag) => `${tag}<a class="button" href="${escapeXmlData(link)}">← Overview</a>`,
   );
+}
+
+/** A run with such a warning has passed, so its row is folded. */
+function renderServerErrorLinks(rows: readonly OverviewRow[]): string {
+  const items = rows.flatMap(({ title, link, serverErrors = [] }) => {
+    const name = link
+      ? `<a href="${escapeXmlData(link)}#${SERVER_ERRORS_ID}">${escapeXml(title)}</a>`
+      : escapeXml(title);
+    return serverErrors.map((text) => `<li>${name}<br><small>${escapeXml(text)}</small></li>`);
+  });
+  return items.length === 0
+    ? ''
+    : `<section id="${SERVER_ERRORS_ID}"><h2>Server errors</h2><ul>${items.join('\n')}</ul></section>`;
 }
 
 function renderFix({ cause, row, text }: OverviewFix): string {

@@ -10,6 +10,7 @@ import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
 import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';
+import { explainServerErrors } from '../explanation/server-errors.js';
 import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
 import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
@@ -23,7 +24,7 @@ import {
   numberViolations,
   witnessRowsOf,
 } from '../violations.js';
-import { renderComparisonSection } from './comparison-section.js';
+import { renderComparisonSection, renderServerErrorsSection } from './comparison-section.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import { KEY_HINTS, PANES_CSS } from './panes.js';
@@ -92,7 +93,8 @@ export function renderHtmlReport(
   const comparisons = leading.flatMap(({ violation: { details } }) =>
     details?.kind === 'comparison' ? renderComparisonSection(history, details, traffic) : [],
   );
-  const overview = [...comparisons, summary].join('');
+  const errors = explainServerErrors(history, report.checks, logs, traffic, Infinity);
+  const overview = [...comparisons, renderServerErrorsSection(errors), summary].join('');
   const views = [
     ...(overview === '' ? [] : [['summary', comparisons.length > 0 ? 'Comparison' : 'Summary']]),
     ['diagram', featured.length === 0 ? 'First events' : 'Diagram'],

@@ -1,6 +1,7 @@
 import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare/explain-finding.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { escapeTerminal } from '../escape.js';
+import type { Report } from '../report.js';
 import { type TextLayout, wrapText } from './layout.js';
 
 /** The serial runs share these lines. */
@@ -18,6 +19,13 @@ export function formatComparison({ details }: Violation, layout: TextLayout): st
       ...listRunDifferences(run, limit).flatMap((text) => wrapText('  ', 4, text, layout, 2)),
     ]),
   ];
+}
+
+export function formatServerErrors({ serverErrors = [] }: Report, layout: TextLayout): string[] {
+  return serverErrors.flatMap(({ subject, summary, exception, statements }) => [
+    ...wrapText('', 2, `WARNING, a server error in ${subject}. ${summary}`, layout, 0),
+    ...[exception, ...statements].map((line) => `  ${escapeTerminal(line)}`),
+  ]);
 }
 
 /** The lines are never wrapped, so they can be copied. */

@@ -1,7 +1,7 @@
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { type ExplanationStep, isExplainedByTraffic, RELEVANCE } from '../explanation/step.js';
+import { type ExplanationStep, formatStepText, isExplainedByTraffic, RELEVANCE } from '../explanation/step.js';
 import { formatMilliseconds, formatTimestamp } from '../format.js';
 import { displayWidth, padToWidth, type TextLayout, wrapText } from './layout.js';
 
@@ -40,7 +40,7 @@ export function formatRelevantSteps(all: readonly ExplanationStep[], height: num
   );
   const wide = { ...layout, width: layout.isTerminal ? layout.width : MAX_TABLE_WIDTH, maxWidth: MAX_TABLE_WIDTH };
   const levels = [...new Set(steps.map(({ relevance }) => relevance))].filter((level) => level > RELEVANCE.none);
-  let shown: ExplanationStep[] = [];
+  let shown = steps.filter(({ relevance }) => relevance === RELEVANCE.cause);
   for (const level of levels.sort((a, b) => b - a)) {
     const more = steps.filter((step) => step.relevance === level || shown.includes(step));
     if (formatStepTable(more, 2, wide).length < height) shown = more;
@@ -78,14 +78,4 @@ function formatStepTable(
     const wrapped = wrapText(prefix, start.length + 4, formatStepText(step), layout, displayWidth(prefix));
     return mark !== '' ? wrapped.map(bold) : step.kind === 'fault' ? wrapped.map(warning) : wrapped;
   });
-}
-
-/** Returns a step's text with its notes, without its subject. */
-export function formatStepText({ text, context, warnings, handledBefore }: ExplanationStep): string {
-  const notes = [
-    ...warnings,
-    ...context,
-    ...(handledBefore === undefined ? [] : [`last input before #${handledBefore}`]),
-  ];
-  return notes.length === 0 ? text : `${text} [${notes.join('; ')}]`;
 }

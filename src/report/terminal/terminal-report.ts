@@ -30,7 +30,7 @@ import {
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable, formatMissingEvidence } from './check-table.js';
-import { formatComparison, formatWaiverChoices } from './comparison.js';
+import { formatComparison, formatServerErrors, formatWaiverChoices } from './comparison.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
 import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
@@ -75,6 +75,7 @@ export function renderTerminalReport(
     formatCheckTable(report, layout, ' (--json gives the reasons)'),
     history !== undefined && layout.isVerbose ? formatMissingEvidence(report, history, layout) : [],
     formatViolations(report, history, layout),
+    formatServerErrors(report, layout),
     formatUnmetExpectations(report, history, layout),
     history === undefined || (report.asExpected && report.verdict !== 'fail')
       ? []

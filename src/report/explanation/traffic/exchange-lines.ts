@@ -9,7 +9,15 @@ import { formatMilliseconds } from '../../format.js';
 import type { LineText } from '../step.js';
 import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';
-import { abbreviateWireText, isDelivery, isEmptyReply, isUndecoded, listResources } from './wire-text.js';
+import {
+  abbreviateWireText,
+  isDelivery,
+  isEmptyReply,
+  isUndecoded,
+  listResources,
+  readWholeReply,
+  readWholeRequest,
+} from './wire-text.js';
 
 /** An exchange as one line of an explanation, together with the BEGIN, COMMIT, deliveries and repeats that it stands for. */
 export interface ExchangeLine extends LineText {
@@ -20,6 +28,8 @@ export interface ExchangeLine extends LineText {
   time: number;
   /** Relative to the other lines. */
   score: number;
+  /** Set if it is a part of the cause of a finding. See `CauseMark`. */
+  causeRank?: number | undefined;
 }
 
 interface Draft {
@@ -33,6 +43,8 @@ interface Draft {
   repeats: WireCall[];
   /** The text of a line that stands for several different calls. */
   summary?: string;
+  /** Set if the line is never left out. */
+  isPinned: boolean;
 }
 
 const WEIGHTS = { suspect: 1, write: 0.8, read: 0.55, boundary: 0.85, minor: 0.2 };
@@ -56,14 +68,15 @@ export function describeActivities(
   activities: readonly WireActivity[],
   timeOf?: (exchange: TrafficExchange) => number,
   keptColumns: readonly string[] = [],
+  pinned: ReadonlySet<WireCall> = new Set(),
 ): ExchangeLine[] {
   const drafts = activities
-    .flatMap(draftLines)
+    .flatMap((activity) => draftLines(activity, pinned))
     .map((draft) => (timeOf ? { ...draft, time: timeOf(draft.call.exchange) } : draft))
     .sort((a, b) => a.time - b.time || a.call.index - b.call.index);
   const folded = foldTransactions(foldQueuedCommands(foldRepeats(foldMinorCalls(foldDeliveries(drafts)))));
   const best = new Set(folded.toSorted((a, b) => b.score - a.score).slice(0, MAX_LINES));
-  const kept = folded.filter((draft) => best.has(draft));
+  const kept = folded.filter((draft) => best.has(draft) || draft.isPinned);
   const shapes = new Set<string>();
   return kept.map((draft) => {
     const { call, activity, time, score } = draft;
@@ -77,7 +90,7 @@ export function describeActivities(
   });
 }
 
-function draftLines(activity: WireActivity): Draft[] {
+function draftLines(activity: WireActivity, pinned: ReadonlySet<WireCall>): Draft[] {
   const { calls, suspects, score } = activity;
   const weigh = (call: WireCall) => {
     if (isMinor(call, activity)) return WEIGHTS.minor;
@@ -104,6 +117,7 @@ function draftLines(activity: WireActivity): Draft[] {
       score: score * weight * decay,
       deliveries: [],
       repeats: [],
+      isPinned: pinned.has(call),
     };
   });
 }
@@ -159,7 +173,7 @@ function foldDeliveries(drafts: readonly Draft[]): Draft[] {
     );
     for (const delivery of draft.deliveries) folded.add(delivery);
   }
-  return drafts.filter(({ call }) => !folded.has(call));
+  return drafts.filter(({ call, isPinned }) => isPinned || !folded.has(call));
 }
 
 function foldRepeats(drafts: readonly Draft[]): Draft[] {
@@ -174,7 +188,7 @@ function foldRepeats(drafts: readonly Draft[]): Draft[] {
     });
   return drafts.filter((draft) => {
     const { call, activity, deliveries } = draft;
-    if (draft.summary) return true;
+    if (draft.summary || draft.isPinned) return true;
     const { from, to, request, reply, outcome } = call.exchange;
     const { client, start } = activity.operation ?? {};
     // The harness asks each member the same.
@@ -244,13 +258,13 @@ function isAsRequested({ request, reply }: TrafficExchange): boolean {
 
 /** A statement of a form that the reader has seen needs less room, unless it is suspect. */
 function formatDraft(
-  { call, activity, begin, commit }: Draft,
+  { call, activity, begin, commit, isPinned }: Draft,
   isFamiliar: boolean,
   keptColumns: readonly string[],
 ): string {
   const { exchange } = call;
   const goal = isFamiliar && !activity.suspects.has(call) ? LENGTHS.short : LENGTHS.long;
-  const fullReply = isAsRequested(exchange) ? '' : exchange.reply!;
+  const fullReply = isAsRequested(exchange) ? '' : isPinned ? readWholeReply(exchange) : exchange.reply!;
   const replyRoom = Math.max(LENGTHS.reply, goal - exchange.request.length);
   // The reply to a final read has the rows again.
   const isRepeated = activity.operation?.client === HARNESS && exchange.from !== ADAPTER_NAME;
@@ -265,7 +279,7 @@ function formatDraft(
     exchange.request.includes(type) ? '' : `${type}: `,
     begin === undefined ? '' : `${abbreviateWireText(begin.exchange.request.replace(/;$/, ''), LENGTHS.short)}; `,
     abbreviateWireText(
-      exchange.request,
+      isPinned ? readWholeRequest(exchange) : exchange.request,
       goal - reply.length,
       LENGTHS.long - Math.min(reply.length, LENGTHS.reply),
       keptColumns,

@@ -1,5 +1,5 @@
 import { type ServiceScript, sampleServiceRun } from '../../../../test/support/report/sample-service.js';
-import { formatStepText } from '../../terminal/explanation-steps.js';
+import { formatStepText } from '../step.js';
 import { selectLastRequests } from './last-requests.js';
 
 /** Sends a text on a route from one second to another, at an interval. */

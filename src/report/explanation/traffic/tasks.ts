@@ -15,6 +15,8 @@ export interface WireOperation {
   end: number;
   /** Its arguments as JSON. */
   args: string;
+  /** Set if it ended with an error. */
+  hasFailed?: boolean;
 }
 
 /** An exchange, with its place among the others. */
@@ -230,7 +232,9 @@ function rateOperation({ operation, calls, end, deadline }: WireTask, { exchange
     rest >= 0,
     Math.abs(rest) < REACTION_NS / 3,
   ];
-  return 1 + 8 * share + fits.filter(Boolean).length;
+  // Of two equal operations, the reply shows which one has failed. Its time may not, because a client pauses after an error.
+  const sharesError = operation!.hasFailed === true && exchange.outcome === 'error';
+  return 1 + 8 * share + fits.filter(Boolean).length + 1.5 * Number(sharesError);
 }
 
 /** Returns the call itself, or the first statement of its transaction. */

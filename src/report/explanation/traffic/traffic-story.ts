@@ -216,6 +216,7 @@ function listOperations(history: History): RecordedOperation[] {
       start: history.time[invoke]!,
       end: completion === undefined ? Infinity : history.time[completion]!,
       args: JSON.stringify(args),
+      hasFailed: completion !== undefined && kindNameAt(history, completion) !== 'client ok',
       requestRows: [invoke, findCarrier(history, invoke)],
       replyRows: completion === undefined ? [] : [findCarrier(history, completion), completion],
     };

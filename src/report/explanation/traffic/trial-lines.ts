@@ -4,7 +4,6 @@ import type { History } from '../../../history/history.js';
 import { isMessageLoss } from '../../../history/lost-replies.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
-import { matchesIgnored } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
 import { formatMilliseconds } from '../../format.js';
 import { type FaultSpan, faultSpansOf } from '../faults.js';
@@ -13,12 +12,14 @@ import { describeActivities, type ExchangeLine } from './exchange-lines.js';
 import type { WireActivity } from './rank-tasks.js';
 import { findEmptyPolls, findIdlePolls } from './routine.js';
 import type { WireCall, WireTask } from './tasks.js';
+import { findCauseStatements, touchesTable } from './trial-cause.js';
+import { createObserverTest, findStatementOwners, type TrialSender } from './trial-owners.js';
 import { isDelivery, isEmptyReply, listResources } from './wire-text.js';
 
 /**
  * Each trial starts from a restored state, so nothing outside it can be a cause, and nothing has to be searched for. Its lines
- * are all that happened within it, except idle polls. If they are too many, those on the tables that differ stay,
- * with their COMMITs and the hand-over of a job.
+ * are all that happened within it, except idle polls. If they are too many, the cause always stays. Next are those on
+ * the tables that differ, with their COMMITs and the hand-over of a job.
  */
 
 const BACKGROUND_SCORE = 0.5;
@@ -30,12 +31,12 @@ export function describeComparedRun(
   history: History,
   tasks: readonly WireTask[],
   run: ComparedRun,
-  { serial }: ComparisonDetails,
+  { serial }: Pick<ComparisonDetails, 'serial'>,
 ): ExchangeLine[] {
   const [start, end] = run.events.map((row) => history.time[row]);
   const [idle, empty] = [findIdlePolls(tasks), findEmptyPolls(tasks)];
   const bookkeeping = findBookkeeping(tasks);
-  const tables = serial.flatMap(({ differences }) => differences.map(({ table }) => table));
+  const tables = [...new Set(serial.flatMap(({ differences }) => differences.map(({ table }) => table)))];
   const holds = listTrialFaults(history, run).filter(isHoldingFault);
   const losses = listTrialFaults(history, run).filter(({ name }) => name === 'lose-request');
   const all = tasks.flatMap(({ calls }) => calls);
@@ -45,8 +46,9 @@ export function describeComparedRun(
   const isSuspect = (call: WireCall) =>
     isHeld(call) ||
     isLost(call) ||
+    cause.has(call) ||
     !['ok', 'sent'].includes(call.exchange.outcome) ||
-    call.exchange.resources?.some((name) => tables.some((table) => matchesIgnored(table, name)));
+    tables.some((table) => touchesTable(call.exchange, table));
   const endsSuspect = ({ exchange, transaction }: WireCall) =>
     exchange.transaction === 'end' && transaction?.some(isSuspect);
   const isWithin = ({ exchange }: WireCall) => effectTimeOf(exchange) >= start && effectTimeOf(exchange) <= end;
@@ -59,12 +61,32 @@ export function describeComparedRun(
     ({ shape }) => shape,
   );
   /** Whether it finds nothing, although it always finds something in the serial runs. */
-  const isMiss = (call: WireCall) =>
-    isEmptyReply(call.exchange) &&
-    isSuspect(call) &&
-    usual.get(call.shape)?.every(({ exchange }) => !isEmptyReply(exchange));
+  const isUnusuallyEmpty = (call: WireCall) =>
+    isEmptyReply(call.exchange) && usual.get(call.shape)?.every(({ exchange }) => !isEmptyReply(exchange));
+  const isMiss = (call: WireCall) => isUnusuallyEmpty(call) && isSuspect(call);
   const writesSuspect = (call: WireCall) => isSuspect(call) && call.exchange.role === 'write';
-  const within = all.filter(isWithin);
+  const within = all
+    .filter(isWithin)
+    .sort((a, b) => effectTimeOf(a.exchange) - effectTimeOf(b.exchange) || a.index - b.index);
+  const owners =
+    run.requests.length > 1 ? findStatementOwners(history, tasks, run, serial) : new Map<WireCall, TrialSender>();
+  const differences = serial[0]?.differences ?? [];
+  const polls = new Set([...[...idle].flatMap(({ calls }) => calls), ...empty]);
+  // Redis also answers a write with 0, which looks like a poll that has found nothing.
+  const mayHaveWritten = ({ exchange }: WireCall) =>
+    exchange.role === 'write' && exchange.changedRows !== 0 && tables.some((table) => touchesTable(exchange, table));
+  const wasHit = (call: WireCall) =>
+    isHeld(call) ||
+    call === within.find(({ exchange }) => exchange.outcome === 'reply-lost' || exchange.arrival === undefined);
+  const candidates = within.filter((call) => !polls.has(call) || isUnusuallyEmpty(call) || mayHaveWritten(call));
+  const isObserving = createObserverTest(history, tasks, run);
+  const observed = candidates.filter(({ exchange }) => isObserving(exchange.start));
+  const cause = findCauseStatements(
+    candidates.filter((call) => !observed.includes(call)),
+    differences,
+    owners,
+    observed,
+  );
 
   function bonusOf({ call, activity }: ExchangeLine): number {
     const { exchange, transaction } = call;
@@ -81,6 +103,7 @@ export function describeComparedRun(
       (call) =>
         isWithin(call) &&
         (isHeld(call) ||
+          cause.has(call) ||
           isMiss(call) ||
           call.exchange.outcome === 'reply-lost' ||
           isLost(call) ||
@@ -91,16 +114,26 @@ export function describeComparedRun(
     const score = operation || trigger || suspects.size > 0 ? 1 : BACKGROUND_SCORE;
     return [{ ...task, tasks: [task], operation, calls, suspects, score, relatedness: 1, bookkeeping }];
   });
-  const findOwner = createOwnerLookup(history, tasks, serial);
   const columns = serial.flatMap(({ differences }) => differences.flatMap(({ column }) => column?.split('.')[0] ?? []));
-  return describeActivities(activities, effectTimeOf, columns).map((line) => {
+  return describeActivities(activities, effectTimeOf, columns, new Set(cause.keys())).map((line) => {
     const { call, activity, context, warnings, score } = line;
     const guessed = `for ${activity.operation?.client}`;
-    const isAmbiguous = run.requests.length > 1 && call.exchange.from !== ADAPTER_NAME;
+    const { exchange } = call;
+    const hasRival =
+      run.requests.length > 1 &&
+      exchange.from !== ADAPTER_NAME &&
+      !isDelivery(exchange) &&
+      !isObserving(exchange.start);
+    const { rank, note = [] } = cause.get(call) ?? {};
     return {
       ...line,
       score: score + bonusOf(line),
-      context: isAmbiguous ? [findOwner(call.exchange), ...context.filter((text) => text !== guessed)] : context,
+      causeRank: wasHit(call) ? 0 : rank,
+      context: [
+        hasRival ? describeOwner(call, owners.get(call), run) : [],
+        note,
+        context.filter((text) => text !== guessed),
+      ].flat(),
       ...(isHeld(call) && {
         warnings: [held.get(call)!, ...warnings],
         score: score + BONUS.held,
@@ -136,22 +169,15 @@ function wakes(write: TrafficExchange, wait: TrafficExchange): boolean {
   return isWaiting && !isEmptyReply(wait) && listResources(wait).some((key) => listResources(write).includes(key));
 }
 
-/** The wire does not say which request a statement serves. But only one of them may have sent such a statement in the serial runs. */
-function createOwnerLookup(history: History, tasks: readonly WireTask[], serial: readonly ComparedRun[]) {
-  const exchanges = tasks.flatMap(({ calls }) => calls.map(({ exchange }) => exchange));
-  const sent = serial.flatMap(({ requests }) =>
-    requests.flatMap(({ name, events }) => {
-      const [from, to] = events.map((row) => history.time[row]);
-      return exchanges.flatMap(({ start, request }) => (start >= from && start <= to ? { name, request } : []));
-    }),
-  );
-  const hasTwoNames = new Set(sent.map(({ name }) => name)).size > 1;
-  const withoutValues = (text: string) => text.replace(/'[^']*'?|\d+/g, '?');
-  return ({ request, connection }: TrafficExchange): string => {
-    const alike = sent.filter((one) => withoutValues(one.request) === withoutValues(request));
-    const names = new Set(alike.map(({ name }) => name));
-    return hasTwoNames && names.size === 1 ? `for ${alike[0].name}` : `connection ${connection}`;
-  };
+/** Says whose statement it is. A connection says something only within a transaction, because a pool lends it to anyone. */
+function describeOwner(
+  { exchange, transaction }: WireCall,
+  owner: TrialSender | undefined,
+  { requests }: ComparedRun,
+): string {
+  if (owner !== undefined) return `for ${requests[0].name === requests[1].name ? owner.client : owner.name}`;
+  const isOwnConnection = transaction !== undefined && serverKindOf(exchange.protocol) === 'database';
+  return `request unknown${isOwnConnection ? `, connection ${exchange.connection}` : ''}`;
 }
 
 /** A statement may wait for a lock, so its reply marks its place. An HTTP request precedes the statements that it causes. */

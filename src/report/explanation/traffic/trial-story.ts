@@ -4,7 +4,7 @@ import type { History } from '../../../history/history.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import { witnessRowsOf } from '../../violations.js';
 import type { Story } from '../select-events.js';
-import { RELEVANCE } from '../step.js';
+import { type ExplanationStep, RELEVANCE } from '../step.js';
 import { groupTraffic, replaceOperations, type TrafficStory } from './traffic-story.js';
 import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';
 
@@ -21,12 +21,16 @@ export function selectTrialStory(
   const cited = operations.filter(({ requestRows }) => witness.has(requestRows[0]));
   const lines = describeComparedRun(history, tasks, details.trial, details);
   const { exchanges, replaced } = replaceOperations(history, violation, lines, cited);
+  for (const [i, { causeRank }] of lines.entries())
+    if (causeRank !== undefined && exchanges[i].relevance < RELEVANCE.cause)
+      exchanges[i].relevance = causeRank === 0 ? RELEVANCE.cause : RELEVANCE.furtherCause - causeRank / 10;
   const rows = [...witness, ...listTrialFaultRows(history, details.trial)].filter((row) => !replaced.has(row));
   return {
     story: { ...story, rows },
-    exchanges,
+    exchanges: [...describeMissingTraffic(history, details, traffic), ...exchanges],
     callers: [...new Set(lines.map(({ from }) => from))],
     rate({ kind, relevance }) {
+      if (relevance === RELEVANCE.cause) return relevance;
       // After a fault, errors are expected.
       if (relevance === RELEVANCE.firstError && details.test.list === 'races') return relevance;
       // The report has already given the results, and the statements need the room.
@@ -35,4 +39,17 @@ export function selectTrialStory(
       return kind === 'fault' ? RELEVANCE.fault : relevance;
     },
   };
+}
+
+/** A capture keeps only the latest exchanges, and busy members may have sent that many since the trial. */
+function describeMissingTraffic(
+  history: History,
+  { trial }: ComparisonDetails,
+  { exchanges: [first], omitted }: CapturedTraffic,
+): ExplanationStep[] {
+  const time = history.time[trial.requests[0].events[0]];
+  if (omitted === 0 || first?.start <= time) return [];
+  const text = "the trial's first statements are missing, because the members sent more afterwards than a run keeps";
+  const step = { events: [], time, subject: '', text, context: [], warnings: [], proves: [] };
+  return [{ kind: 'event', ...step, relevance: RELEVANCE.cause }];
 }

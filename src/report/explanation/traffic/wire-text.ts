@@ -1,4 +1,5 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { truncateText } from '../../../support/format-text.js';
 
 /** Heuristics on the text of requests and replies. They decide what a report shows, and never affect a verdict. */
@@ -41,6 +42,19 @@ export function maskLiterals(text: string): string {
 /** Returns the tables or keys of a request, each with its server. */
 export function listResources({ to, resources = [], role }: TrafficExchange): string[] {
   return role === 'transaction' ? [] : resources.map((name) => `${to} ${name.toLowerCase()}`);
+}
+
+/** The line of a long statement is cut, mostly before its condition. Its details begin with more of it. */
+export function readWholeRequest({ protocol, request, details }: TrafficExchange): string {
+  const isCut = request.endsWith('…') && serverKindOf(protocol) === 'database' && details !== undefined;
+  return isCut ? details.split('\n\n')[0].replace(/\s+/g, ' ') : request;
+}
+
+/** The same for a reply with one row. */
+export function readWholeReply({ protocol, reply = '', details = '' }: TrafficExchange): string {
+  const [title, start] = /^([\w ]+: )(.*)…$/.exec(reply)?.slice(1) ?? [];
+  const row = details.split('\n\n').at(-1)!;
+  return serverKindOf(protocol) === 'database' && start && row.startsWith(start) ? title + row : reply;
 }
 
 /** Whether a reply says that there was nothing to return or to change. */

@@ -1,7 +1,6 @@
 import { escapeXml } from '../../escape.js';
-import { type ExplanationStep, RELEVANCE } from '../../explanation/step.js';
+import { type ExplanationStep, formatStepText, RELEVANCE } from '../../explanation/step.js';
 import { formatTimestamp } from '../../format.js';
-import { formatStepText } from '../../terminal/explanation-steps.js';
 
 /** The diagram has the rest. */
 const MAX_LOST_MESSAGES = 3;
