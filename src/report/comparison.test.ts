@@ -42,19 +42,16 @@ describe('a finding of the comparison', () => {
   ];
   const traffic = { exchanges, omitted: 0 };
 
-  test("shows each serial run, only the trial's statements as they took effect, and both waivers", () => {
+  test("shows each serial run, only the trial's statements as they took effect, and its waiver", () => {
     const explanations = explainChecks(history, report.checks, [], traffic);
     const text = renderTerminalReport({ ...report, explanations }, history);
     expect(text.match(/UPDATE \w+/g)).toEqual(['UPDATE quick', 'UPDATE blocked']);
     for (const title of ['pay, then earn', 'earn, then pay'])
       expect(text).toContain(`Compared with "${title}":\n  users.total (id 1) is 5 instead of 10\n`);
-    expect(text.match(/compare: \{.*/g)).toEqual([
-      'compare: {allow: [earn + pay]}',
-      'compare: {ignore: [users.total]}',
-    ]);
+    expect(text.match(/compare: \{.*/g)).toEqual(['compare: {allow: [earn + pay]}']);
   });
 
-  test('ranks a read that finds nothing only in the trial first, and the COMMIT of a write above other reads', () => {
+  test('ranks the cause first, then a read that finds nothing only in the trial, then the COMMIT of a write', () => {
     const read = (id: number, sent: number, reply: string): TrafficExchange => ({
       ...statement(`SELECT total FROM users WHERE id = ${id}`, sent, sent + 1),
       ...{ from: 'worker1', role: 'read', resources: ['users'], reply },
@@ -70,8 +67,8 @@ describe('a finding of the comparison', () => {
     const [{ steps }] = explainChecks(history, report.checks, [], { exchanges, omitted: 0 });
     const ranked = steps.filter(({ kind }) => kind === 'exchange').sort((a, b) => b.relevance - a.relevance);
     expect(ranked.map(({ text }) => text.replace(/.* ⇒ /, ''))).toEqual([
-      '0 rows',
       'UPDATE users',
+      '0 rows',
       'COMMIT',
       '1 row: total=5',
     ]);
@@ -108,6 +105,13 @@ describe('the summary of the comparison', () => {
       summarize([['pay', 'earn']], passed).waivers.map(({ matched }) => matched);
     expect(listMatches('a')).toEqual([undefined, true, undefined]);
     expect(listMatches('a', 'b')).toEqual([false, true, false]);
+  });
+
+  test('lists the calls that may be repeated', () => {
+    const plan = { settings: { repeatable: ['mail POST /send'] }, scenarios, isWholeSuite: true };
+    const listWaivers = (...passed: string[]) => listComparisonSections(summarizeComparison(plan, [], passed))[0].items;
+    expect(listWaivers('a')).toEqual([{ text: 'compare.repeatable has "mail POST /send".' }]);
+    expect(listWaivers('a', 'b')[0].text).toContain('matched nothing');
   });
 
   test('groups findings by what differs, and adds them to the existing waivers', () => {

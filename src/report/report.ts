@@ -11,6 +11,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import { groupByKey } from '../support/collections.js';
 import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
+import type { ServerError } from './explanation/server-errors.js';
 import type { ViolationExplanation } from './explanation/step.js';
 
 /**
@@ -32,6 +33,8 @@ export interface Report {
   file?: string;
   /** The scenario that repeats one trial of `file`, to confirm its finding. */
   findingFile?: string;
+  /** What the comparison has found in this run and in the one that it confirms. See `listDataFindings`. */
+  dataFindings?: readonly string[];
   /** The line of `file` that contains the first violation or error. */
   line?: number;
   /** Duration of the run in seconds. Absent if nothing was run. */
@@ -55,6 +58,8 @@ export interface Report {
   checks: readonly Verdict[];
   /** What led to the first violations. Absent if there are none, or if there is no history. */
   explanations?: readonly ViolationExplanation[];
+  /** The trials behind the comparison's warnings about server errors. Absent if there are none. */
+  serverErrors?: readonly ServerError[];
   /** What was asked for, and what became of it. Absent if the input was unreadable. */
   obligations?: readonly Obligation[];
   /** Names of the checkers that ran by default and found nothing to check. */

@@ -1,5 +1,5 @@
 import type { History } from '../../history/history.js';
-import type { SkippedSuite } from '../../report/ci/junit.js';
+import type { ExcuseTest, SkippedSuite } from '../../report/ci/junit.js';
 import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
@@ -44,4 +44,6 @@ export interface ConformanceResults {
   search?: ConformanceSearch | undefined;
   /** What keeps the suite from passing, if no run shows it. */
   suiteReport?: Report | undefined;
+  /** Present if a baseline was read or written. */
+  isExcused?: ExcuseTest | undefined;
 }

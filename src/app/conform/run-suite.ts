@@ -17,6 +17,7 @@ import { identifyFinding } from '../run/confirm-finding.js';
 import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { planSeeds } from '../run/plan-runs.js';
+import { listKnownFindings } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
@@ -89,7 +90,11 @@ export async function runSuite(
     ...(selected.some(({ scenario }) => canShareMembers(scenario)) && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
     review: guard.review,
-    repetitionOf: (index) => ({ ...guard.repetitionOf(index), confirmedFindings }),
+    repetitionOf: (index) => ({
+      ...guard.repetitionOf(index),
+      confirmedFindings,
+      knownFindings: baseline && listKnownFindings(baseline, planned[index].scenario.file),
+    }),
     isOver: () => performance.now() >= deadline || obligations.length > 0,
     shouldStop(finished) {
       estimate.countRun();

@@ -34,6 +34,16 @@ export function reportOnSuite(
   };
 }
 
+/** Reports an exit code that nothing else explains, as when a baseline cannot be written because the suite has stopped early. */
+export function reportOnStop(
+  system: string,
+  why: string,
+  command: Pick<Report, 'program' | 'again'>,
+): Report | undefined {
+  const obligations = [SUITE_ENDS.open(why || 'the suite stopped early')];
+  return reportOnSuite({ system, obligations, search: undefined, interrupted: false }, command);
+}
+
 function requireSearch({ kind, because }: ExplorationOutcome): Obligation {
   if (kind === 'as expected') return SEARCH_PASSES.met();
   const why = `the generated search is ${kind} (${because})`;

@@ -18,7 +18,13 @@ import { formatOptions, type RunRequest } from '../options/run-request.js';
 import { probeLanguageLinks, withNativeFallback, withReportedSimulator } from '../run/native-fallback.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 import { resolveSystemArgument } from '../system-argument.js';
-import { compareWithBaseline, createBaseline, formatGap, isNewGap } from './baseline/apply-baseline.js';
+import {
+  compareWithBaseline,
+  createBaseline,
+  createExcuseTest,
+  formatGap,
+  isNewGap,
+} from './baseline/apply-baseline.js';
 import type { Baseline } from './baseline/parse-baseline.js';
 import { chooseRunToFix, failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
@@ -26,7 +32,7 @@ import { findSearchFailure, formatLongerSearch, searchAfterScenarios } from './g
 import { keepFailedScenario, keepFinding } from './keep-findings.js';
 import { planSuite } from './plan-suite.js';
 import { runSuite } from './run-suite.js';
-import { reportOnSuite } from './suite-report.js';
+import { reportOnStop, reportOnSuite } from './suite-report.js';
 
 export interface ConformanceOutcome extends ConformanceResults {
   /** What the baseline excuses, and what to fix next. */
@@ -119,32 +125,41 @@ export async function testConformance(
     ...formatOptions(request.flags, ['sim', 'config', 'seeds']),
     ...formatOptions(request.flags),
   ];
+  const command = { program: context.program, again };
   results.suiteReport = reportOnSuite(
     { system: summary.system, obligations, search: searchFailure ? undefined : search?.report.outcome, interrupted },
-    { program: context.program, again },
+    command,
   );
   if (results.suiteReport !== undefined) code = worstExitCode([code, exitCodeOf(results.suiteReport)]);
   const searchConclusion =
     formatSearchConclusion(search) ??
     (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${whyUnknown}` : undefined);
   const searchFix = searchConclusion === undefined || interrupted ? undefined : (searchFailure ?? searchConclusion);
-  hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
   if (search !== undefined) code = worstExitCode([code, search.code]);
   const addNote = (text: string): void => void (conclusion += text);
-  if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
-  else if (request.baseline !== undefined) {
+  if (baseline !== undefined) {
+    code = compareWithBaseline(baseline, runs, addNote);
+    results.isExcused = createExcuseTest(baseline, runs);
+  } else if (request.baseline !== undefined) {
     const tested = {
       system: system.inheritsScenariosOf ?? system.name,
       notRun: summary.notRun,
       hasStopped: guard.stopReason() === 'nondeterministic',
     };
     code = createBaseline(request.baseline, runs, tested, interrupted, addNote);
+    if (code === EXIT.asExpected) results.isExcused = ({ asExpected }) => !asExpected;
   }
   // A baseline speaks only of runs, so it would hide members that do not repeat.
   if (guard.stopReason() === 'nondeterministic') code = worstExitCode([code, EXIT.broken]);
   if (request.baseline !== undefined && code === EXIT.asExpected && whyUnknown !== '')
     addNote(`The suite is incomplete, which does not count with --baseline: ${whyUnknown}\n`);
+  const hasFailingRun = runs.some(
+    ({ report }) => exitCodeOf(report) !== EXIT.asExpected && !results.isExcused?.(report),
+  );
+  if (code !== EXIT.asExpected && !hasFailingRun && searchFailure === undefined)
+    results.suiteReport ??= reportOnStop(summary.system, guard.explain() ?? conclusion.trim(), command);
+  hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
   const canShrink =
     summary.host === 'sim' && request.shrink !== false && !interrupted && guard.stopReason() === undefined;

@@ -113,7 +113,7 @@ function createOverviewBuilder(file: string) {
       entry.details = renderOverviewDetails(report, history);
       detailsSize += entry.details.length;
     }
-    if (entry.kind === 'pass' || history === undefined || pages === undefined) return;
+    if ((entry.kind === 'pass' && !report.serverErrors) || history === undefined || pages === undefined) return;
     if (isAmongFirst || pagesSize < MAX_PAGES_SIZE) {
       const page = renderPage(report, history);
       pagesSize += page.length;

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { History } from '../../history/history.js';
-import { renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
+import { type ExcuseTest, renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
@@ -25,6 +25,8 @@ export interface ReportExtras {
   unselected?: readonly SkippedSuite[];
   /** A result of the command that belongs to no run. It follows the runs in the JUnit, CSV and Markdown files. */
   overall?: Report | undefined;
+  /** Keeps the known failures from failing in the JUnit file. */
+  isExcused?: ExcuseTest | undefined;
   html?: HtmlWriteOptions;
 }
 
@@ -68,7 +70,12 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
         writeOutputFile(
           '--junit',
           files.junit,
-          renderJunit(all, [...skipped, ...unselected], (report) => failureTexts.get(report) ?? report.because),
+          renderJunit(
+            all,
+            [...skipped, ...unselected],
+            (report) => failureTexts.get(report) ?? report.because,
+            extras.isExcused,
+          ),
         );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));
       if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));

@@ -1,6 +1,10 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { type ComparisonFinding, findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import {
+  type ComparisonFinding,
+  explainFinding,
+  findComparisonFinding,
+} from '../../../checkers/compare/explain-finding.js';
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
@@ -17,6 +21,7 @@ import type { SessionPool } from '../../engine/service/perform/session-pool.js';
 import type { History } from '../../history/history.js';
 import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
+import { listDataFindings, listFailingTrials, nameDataFindings } from '../../report/conformance/data-findings.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { maskSecrets } from '../../support/redact.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
@@ -43,21 +48,48 @@ export function identifyFinding(finding: ComparisonFinding): string {
   return `${findingIdOf('compare', finding)} ${finding.details.paths.toSorted()}`;
 }
 
+/** Returns the finding of the first trial that shows more than the known ones. The check may have reported another trial. */
+export function findNewFinding({ checks, log }: RunResult, known: readonly string[]): ComparisonFinding | undefined {
+  const reported = findComparisonFinding(checks);
+  if (reported === undefined || log === undefined || known.length === 0) return undefined;
+  for (const trial of listFailingTrials(log)) {
+    const { details } = explainFinding(trial, [trial], trialResultsOf(log), log);
+    if (nameDataFindings(trial.id, details.paths).some((one) => !known.includes(one)))
+      return { ...reported, rule: trial.anomaly!, name: trial.subject, details };
+  }
+  return undefined;
+}
+
+/** A confirming run ends at its first finding, so only the screening has seen the others. */
+export function mergeDataFindings(result: RunResult, screened?: RunResult, known: readonly string[] = []): string[] {
+  const confirmed = listDataFindings(result.checks, result.log);
+  if (confirmed.length === 0 || screened === undefined) return confirmed;
+  const tried = isHurriedRun(screened.scenario, screened.host) ? findNewFinding(screened, known) : undefined;
+  // That fault was repeated with all of the patience, which overrules the hurried run.
+  const overruled =
+    tried?.details.test.list === 'breaks' ? nameDataFindings(findingIdOf('compare', tried), tried.details.paths) : [];
+  const seen = listDataFindings(screened.checks, screened.log).filter((one) => !overruled.includes(one));
+  return [...new Set([...confirmed, ...seen])];
+}
+
 /** Returns undefined if there is nothing to confirm. */
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
-  { confirmedFindings = [], sessions }: RepetitionPolicy & { sessions?: SessionPool | undefined },
+  { confirmedFindings = [], knownFindings = [], sessions }: RepetitionPolicy & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
-  const finding = findComparisonFinding(screened.checks);
+  const unknown = findNewFinding(screened, knownFindings);
+  const finding = unknown ?? findComparisonFinding(screened.checks);
   if (finding !== undefined && confirmedFindings.includes(identifyFinding(finding))) return undefined;
   // A failed assertion would be held against every later scenario of these members.
   if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
-    if (isFirstRerun)
-      options.onNotice?.(`Unconfirmed: ${scenario.name}: ${splitMessageLines(screened.verdict.because)[0]}`);
+    const why = unknown
+      ? `${nameTrial(unknown)} is not in the baseline`
+      : splitMessageLines(screened.verdict.because)[0];
+    if (isFirstRerun) options.onNotice?.(`Unconfirmed: ${scenario.name}: ${why}`);
     isFirstRerun = false;
     const folder = join(options.out, basename(dirname(resolve(screened.scenario.file))), 'findings');
     const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
@@ -74,7 +106,7 @@ export async function confirmFinding(
       ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
       : runScenario(saved, { ...options, onProgress });
   };
-  const confirmed = await confirmByReruns(screened, rerun, options.signal);
+  const confirmed = await confirmByReruns(screened, rerun, options.signal, finding);
   if (confirmed?.broken !== undefined && confirmed.verdict.verdict !== 'fail')
     options.onNotice?.(
       `Note: ${screened.history} has a finding whose confirming run did not finish: ${screened.verdict.because}`,
@@ -87,11 +119,12 @@ export function confirmByReruns(
   screened: RunResult,
   rerun: Rerun,
   signal?: AbortSignal,
+  chosen = findComparisonFinding(screened.checks),
 ): Promise<RunResult | undefined> {
   async function confirm(run: RunResult, followsHurry: boolean): Promise<RunResult | undefined> {
     const { trials } = run.scenario;
     if (trials === undefined || run.verdict.verdict !== 'fail' || signal?.aborted) return undefined;
-    const finding = findComparisonFinding(run.checks);
+    const finding = run === screened ? chosen : findComparisonFinding(run.checks);
     if (finding === undefined) return trials.fresh ? undefined : confirmWithFreshMembers(run, rerun);
     const { test } = finding.details;
     const cameLater = followsHurry && (test.index > 0 || maskSecrets(test.name) !== trials.first);

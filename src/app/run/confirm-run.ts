@@ -33,6 +33,8 @@ export interface RepetitionPolicy {
   confirmed?: readonly string[] | undefined;
   /** The same for the comparison. See `identifyFinding`. */
   confirmedFindings?: readonly string[] | undefined;
+  /** The findings of this scenario that a baseline lists with their data. Any other is confirmed in their place. */
+  knownFindings?: readonly string[] | undefined;
   /** Repeats the run even if it passes. */
   isSampled?: boolean | undefined;
 }

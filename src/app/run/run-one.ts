@@ -24,7 +24,7 @@ import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
-import { confirmFinding } from './confirm-finding.js';
+import { confirmFinding, mergeDataFindings } from './confirm-finding.js';
 import { type ConfirmedRun, confirmRun, hasFailedRun, type RepetitionPolicy } from './confirm-run.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
 import { noteRealTimeRun } from './missing-simulator.js';
@@ -117,7 +117,7 @@ export async function runAndReport(
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
       const report = reportRun(
         result,
-        { hostChoice, again, seconds, screened: alone && scenario.file },
+        { hostChoice, again, seconds, screened: alone && first.result },
         request,
         context,
         hooks,
@@ -160,8 +160,8 @@ interface RunCircumstances {
   hostChoice: HostChoice;
   again: readonly string[];
   seconds: number;
-  /** If the run confirms a finding: the file whose trials found it. */
-  screened?: string | undefined;
+  /** If the run confirms a finding: the run whose trials found it. */
+  screened?: RunResult | undefined;
 }
 
 /** Builds the report of a run that took `seconds`, and writes verdict.json to the run's directory. */
@@ -181,6 +181,7 @@ export function reportRun(
     return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
   });
   const skipped = scenario.trials && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
+  const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
   const fullReport = {
     ...baseReport,
     remarks: [
@@ -190,7 +191,8 @@ export function reportRun(
       ...secretRemarks,
     ],
     secretRemarks,
-    file: screened ?? scenario.file,
+    file: (screened ?? result).scenario.file,
+    ...(dataFindings.length > 0 && { dataFindings }),
     ...(screened !== undefined && { findingFile: scenario.file }),
     seconds,
     showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],

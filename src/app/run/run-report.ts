@@ -1,5 +1,6 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quoteMemberError } from '../../../checkers/core/member-output.js';
+import { listServerErrorNotes } from '../../../checkers/core/verdict.js';
 import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
 import { findUntrustedSettings } from '../../engine/run/members/foreign-config.js';
@@ -11,6 +12,7 @@ import { comparedValuesOf } from '../../history/import/warnings.js';
 import { traitsOf } from '../../history/traits.js';
 import { explainChecks } from '../../report/explanation/explain.js';
 import { describeRepeatedLine } from '../../report/explanation/log-steps.js';
+import { explainServerErrors } from '../../report/explanation/server-errors.js';
 import type { Report } from '../../report/report.js';
 import { formatOptions } from '../options/run-request.js';
 import { nodeLogsOfRun } from '../reports/node-logs.js';
@@ -44,6 +46,10 @@ export function buildRunReport(
     ...(verdict.verdict === 'fail' &&
       log && {
         explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
+      }),
+    ...(log &&
+      listServerErrorNotes(result.checks).length > 0 && {
+        serverErrors: explainServerErrors(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
       }),
     obligations: locateObligations(verdict.obligations, scenario),
     notExercised: verdict.notExercised,

@@ -1,4 +1,5 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -9,6 +10,16 @@ import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js
 import { renderTerminalReport } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';
 
+/** Returns whether a baseline excuses one finding of a run, given by its ID, or by default the whole run. */
+export type ExcuseTest = (report: Report, finding?: string) => boolean;
+
+interface CaseOptions {
+  textOf(report: Report): string;
+  isExcused: ExcuseTest;
+}
+
+const EXCUSED = 'a known failure, which the baseline excuses';
+
 /**
  * Renders JUnit XML that is valid under the schema of Jenkins' xUnit plugin (junit-10.xsd).
  *
@@ -16,12 +27,13 @@ import { countViolations } from '../violations.js';
  * step, an expected violation that did not occur, or a broken run. Each failure therefore counts once. A check that
  * fails as expected is not a failure, and an undecided check is skipped with its reason. Caveats go into a case's
  * output, because CI servers show nothing else for a passing case. The failure of a run's first violation has the text of
- * the terminal, which `textOf` returns.
+ * the terminal, which `textOf` returns. What a baseline excuses is skipped, because it does not affect the exit code.
  */
 export function renderJunit(
   reports: readonly Report[],
   skipped: readonly SkippedSuite[] = [],
   textOf = (report: Report) => renderTerminalReport(report, undefined),
+  isExcused: ExcuseTest = () => false,
 ): string {
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
@@ -29,7 +41,7 @@ export function renderJunit(
     const nth = (names.get(name) ?? 0) + 1;
     names.set(name, nth);
     // GitLab drops test cases with duplicate names.
-    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, textOf);
+    return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, { textOf, isExcused });
   });
   suites.push(...skipped.map(renderSkippedSuite));
   return renderDocument(
@@ -106,17 +118,13 @@ function formatAttributes(values: Record<string, string | number>): string {
     .join(' ');
 }
 
-function renderSuite(
-  report: Report,
-  name: string,
-  textOf: (report: Report) => string,
-): { text: string; totals: Totals } {
+function renderSuite(report: Report, name: string, options: CaseOptions): { text: string; totals: Totals } {
   // The failed checks swap places, so that a CI server leads with the same violation as the terminal.
   const names = new Set(violationsInReportOrder(report.checks).map(({ checker }) => checker));
   const hasFailed = ({ violations }: Verdict) => violations.length > 0;
   const failed = [...names].flatMap((name) => report.checks.filter((one) => one.checker === name && hasFailed(one)));
   const checks = report.checks.map((check) => (hasFailed(check) ? failed.shift()! : check));
-  const cases = [...checks.map((check) => checkCase(report, check, textOf)), expectationCase(report)];
+  const cases = [...checks.map((check) => checkCase(report, check, options)), expectationCase(report, options)];
   const totals = countResults(cases);
   const time = (report.seconds ?? 0).toFixed(3);
   const { file = report.history } = report;
@@ -153,7 +161,7 @@ function renderTestCase(suiteName: string, { name, children }: TestCase, time: s
   return [`${open}>`, ...children.map((child) => `      ${child}`), '    </testcase>'].join('\n');
 }
 
-function checkCase(report: Report, check: Verdict, textOf: (report: Report) => string): TestCase {
+function checkCase(report: Report, check: Verdict, { textOf, isExcused }: CaseOptions): TestCase {
   const counts = Object.entries(check.coverage.counts).map(([counter, n]) => `${counter}: ${n}`);
   const { warnings, unjudged } = check.coverage;
   const observed = systemOut([
@@ -171,7 +179,12 @@ function checkCase(report: Report, check: Verdict, textOf: (report: Report) => s
   const expected = typeof report.expected === 'string' ? [] : report.expected.fail;
   const unexpected = violationsInReportOrder([check]).filter(({ name }) => !expected.includes(name));
   const [headline] = violationsInReportOrder(report.checks);
-  const failures = unexpected.map(({ violation }) => {
+  const unexcused = unexpected.filter(({ violation }) => !isExcused(report, findingIdOf(check.checker, violation)));
+  if (unexpected.length > 0 && unexcused.length === 0) {
+    const skipped = `<skipped message="${EXCUSED}">${escapeXml(unexpected[0].violation.summary)}</skipped>`;
+    return { name: check.checker, children: [skipped, ...observed] };
+  }
+  const failures = unexcused.map(({ violation }) => {
     const { rule, summary, events } = violation;
     const detail =
       violation === headline?.violation
@@ -195,7 +208,7 @@ function systemOut(lines: readonly string[]): string[] {
 }
 
 /** Builds the case that reports every failure that is not already reported by a check's own case. */
-function expectationCase(report: Report): TestCase {
+function expectationCase(report: Report, { isExcused }: CaseOptions): TestCase {
   const name = 'expectation';
   const { broken, asExpected, unmet, expected, silent, because } = report;
   const { kind } = deriveReportOutcome(report);
@@ -204,6 +217,7 @@ function expectationCase(report: Report): TestCase {
   const endedEarly = silent === undefined ? [] : [`The run ended early: ${silent}`];
   const alsoBroken = broken === undefined || kind !== 'missed' ? [] : [`The run broke: ${broken}`];
   const detail = escapeXml([because, ...endedEarly, ...alsoBroken, ...steps, rerunCommandOf(report)].join('\n'));
+  if (isExcused(report)) return { name, children: [`<skipped message="${EXCUSED}">${detail}</skipped>`, ...caveats] };
   // If the outcome is `fail`, the check's own case has the failure, and this one adds that the run broke.
   if (broken !== undefined && kind !== 'missed') {
     const type = kind === 'unreadable' ? kind : 'broken';

@@ -4,12 +4,16 @@ import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
-import type { ComparisonFacts } from '../../../checkers/core/verdict.js';
+import { type ComparisonFacts, SERVER_ERROR_NOTES } from '../../../checkers/core/verdict.js';
 import { type CompareSettings, findWaiver } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
 import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
+import type { ServerError } from '../explanation/server-errors.js';
+import { SERVER_ERRORS_ID } from '../html/comparison-section.js';
 import type { ConformanceRun } from './conformance-run.js';
+
+const WAIVER_KEYS = ['ignore', 'allow', 'repeatable'] as const;
 
 /** What the trials of a suite have found, let pass and left out. */
 export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> {
@@ -20,8 +24,10 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   findings: SuiteFinding[];
   /** Sentences on the failures that did not repeat on new members, and therefore do not count. */
   unrepeated: string[];
+  /** One trial for each pair or operation with a warning about a server error. */
+  serverErrors: ServerError[];
   /** `matched` is absent if it matched nothing, but a trial that it may match did not run. */
-  waivers: { key: 'ignore' | 'allow'; entry: string; matched?: boolean }[];
+  waivers: { key: (typeof WAIVER_KEYS)[number]; entry: string; matched?: boolean }[];
 }
 
 export interface SuiteFinding {
@@ -60,6 +66,7 @@ export function summarizeComparison(
   const notes = Object.keys(COMPARISON_NOTES).map(
     (kind) => [kind, collect((facts) => facts.notes[kind] ?? [])] as const,
   );
+  const errors = runs.flatMap(({ report }) => report.serverErrors ?? []);
   return {
     isWholeSuite,
     trials: sum(coverages.map(({ counts }) => counts.trials ?? 0)),
@@ -70,10 +77,15 @@ export function summarizeComparison(
         isNote(one) && one.what === FINDING_REPEATS.met().what ? `In scenario ${number}, ${one.why}` : [],
       ),
     ),
-    waivers: (['ignore', 'allow'] as const).flatMap((key) =>
+    // The first scenario has the log of a serial run that later ones borrow.
+    serverErrors: Array.from(
+      groupByKey(errors, ({ kind, subject }) => `${kind} ${subject}`).values(),
+      ([first]) => first,
+    ),
+    waivers: WAIVER_KEYS.flatMap((key) =>
       (settings[key] ?? []).map((entry) => {
         const matched = used.includes(entry);
-        const mayMatch = untried.some((subject) => key === 'ignore' || findWaiver({ allow: [entry] }, subject));
+        const mayMatch = untried.some((subject) => key !== 'allow' || findWaiver({ allow: [entry] }, subject));
         return { key, entry, ...((matched || !mayMatch) && { matched }) };
       }),
     ),
@@ -102,16 +114,26 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
   return Array.from(groupByKey(all, ({ name, paths }) => `${name} ${paths}`).values(), ([first]) => first);
 }
 
-/** A part of a summary. `code` is a line to copy. */
+/** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
 export interface SummarySection {
   heading: string;
-  items: { text: string; code?: string }[];
+  items: { text: string; code?: string; lines?: string[] }[];
+  link?: string;
 }
 
-export function listComparisonSections({ findings, unrepeated, waivers, notes }: ComparisonSummary): SummarySection[] {
+/** Only so many errors of each kind have their statements. More would push the findings off the screen. */
+const MAX_EXPLAINED_ERRORS = 3;
+
+export function listComparisonSections({
+  findings,
+  unrepeated,
+  serverErrors,
+  waivers,
+  notes,
+}: ComparisonSummary): SummarySection[] {
   const allowed = waivers.flatMap(({ key, entry }) => (key === 'allow' ? entry : []));
   const code = formatWaiver('allow', [...new Set([...allowed, ...findings.map(({ subject }) => subject)])]);
-  const { 'error-under-conflict': errors, ...minor } = notes;
+  const minor = Object.entries(notes).filter(([kind]) => !SERVER_ERROR_NOTES.includes(kind));
   const toNote = ([kind, subjects]: [string, string[]]) => ({
     text: `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
   });
@@ -120,12 +142,22 @@ export function listComparisonSections({ findings, unrepeated, waivers, notes }:
       heading: `${pluralize(own.length, 'finding')} in ${abridgePaths(own[0].paths) || 'the replies'}`,
       items: own.map(({ name, trial, file }) => ({ text: `${name} (${trial})`, code: file })),
     })),
-    {
-      heading: 'WARNING, server errors under conflict',
-      items: errors ? [toNote(['error-under-conflict', errors])] : [],
-    },
+    ...SERVER_ERROR_NOTES.map((kind) => {
+      const own = serverErrors.filter((one) => one.kind === kind);
+      return {
+        heading: `WARNING, server errors ${kind === 'error-under-conflict' ? 'under conflict' : 'in serial runs'}`,
+        items: [
+          ...(notes[kind] ? [toNote([kind, notes[kind]])] : []),
+          ...own.map(({ subject, summary, exception, statements }, i) => ({
+            text: `${subject}: ${summary}`,
+            lines: [exception, ...(i < MAX_EXPLAINED_ERRORS ? statements : [])],
+          })),
+        ],
+        ...(own.length > 0 && { link: SERVER_ERRORS_ID }),
+      };
+    }),
     { heading: 'WARNING, failures that did not repeat on new members', items: unrepeated.map((text) => ({ text })) },
-    { heading: 'Notes', items: Object.entries(minor).map(toNote) },
+    { heading: 'Notes', items: minor.map(toNote) },
     {
       heading: 'Waivers',
       items: [
@@ -147,7 +179,7 @@ export function listUncompared({ bookkeeping, varying, omissions }: ComparisonSu
     ...describe('The comparison of data that changes without any update', bookkeeping),
     ...describe('The comparison of generated values, such as IDs and times', varying),
     ...omissions.map((text) => `Left out of the comparison: ${text}.`),
-    "The comparison of the members' own memory and files.",
+    "The comparison of the members' own files, and of memory that no read shows.",
   ];
 }
 

@@ -12,9 +12,9 @@ export function formatSummaryText(summary: ConformanceSummary, layout: TextLayou
   const lines = listSections(summary).flatMap(({ heading, items }) => [
     ...(summary.comparison ? [''] : []),
     ...wrapText('', 0, `${heading}:`, layout),
-    ...items.flatMap(({ text, code }) => [
+    ...items.flatMap(({ text, code, lines = [] }) => [
       ...wrapText('- ', 2, text, layout),
-      ...(code ? [`  ${escapeTerminal(code)}`] : []),
+      ...(code ? [code] : lines).map((line) => `  ${escapeTerminal(line)}`),
     ]),
   ]);
   return `${[...wrapText('', 0, describeScope(summary), layout), ...lines].join('\n')}\n`;
@@ -23,17 +23,22 @@ export function formatSummaryText(summary: ConformanceSummary, layout: TextLayou
 export function renderSummaryMarkdown(summary: ConformanceSummary): string {
   const lines = listSections(summary).flatMap(({ heading, items }) => [
     `\n${escapeMarkdown(heading)}:\n`,
-    ...items.map(({ text, code }) => `- ${escapeMarkdown(code ? `${text} ${code}` : text)}`),
+    ...items.flatMap(({ text, code, lines = [] }) => [
+      `- ${escapeMarkdown(code ? `${text} ${code}` : text)}`,
+      ...lines.map((line) => `  - ${escapeMarkdown(line)}`),
+    ]),
   ]);
   return `${[escapeMarkdown(describeScope(summary)), ...lines].join('\n')}\n`;
 }
 
 export function renderSummaryHtml(summary: ConformanceSummary): string {
-  const sections = listSections(summary).map(({ heading, items }) => {
-    const list = items.map(
-      ({ text, code }) => `<li>${escapeXml(text)}${code ? ` <code>${escapeXml(code)}</code>` : ''}</li>`,
-    );
-    return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>`;
+  const sections = listSections(summary).map(({ heading, items, link }) => {
+    const list = items.map(({ text, code, lines }) => {
+      const quoted = lines ? `<pre>${lines.map(escapeXml).join('\n')}</pre>` : '';
+      return `<li>${escapeXml(text)}${code ? ` <code>${escapeXml(code)}</code>` : ''}${quoted}</li>`;
+    });
+    const more = link ? `<p><a href="#${link}">All statements of these trials</a></p>` : '';
+    return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>${more}`;
   });
   return `<p>${escapeXml(describeScope(summary))}</p>${sections.join('')}`;
 }

@@ -3,12 +3,14 @@ import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import { isDeath } from '../../../engine/explore/tally.js';
 import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
+import type { ExcuseTest } from '../../../report/ci/junit.js';
 import {
   type ConformanceRun,
   DERIVED_PREFIX,
   isInconclusive,
   scenarioNameOf,
 } from '../../../report/conformance/conformance-run.js';
+import { listDataFindings, omitFindingData } from '../../../report/conformance/data-findings.js';
 import type { ConformanceSummary } from '../../../report/conformance/summary.js';
 import { escapeTerminal } from '../../../report/escape.js';
 import { deriveReportOutcome } from '../../../report/outcome.js';
@@ -20,15 +22,33 @@ import { type Baseline, DERIVED_FORMAT_LINE, formatSeenLine } from './parse-base
 /**
  * Lists what did not pass as `SCENARIO: FINDING`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
  * baseline file, so they contain nothing that varies between runs. An inconclusive run says nothing about the node.
+ * A finding of the comparison has a line for each table, column or key that differs.
  */
-export function listGaps(runs: readonly ConformanceRun[]): string[] {
+export function listGaps(runs: readonly ConformanceRun[], baseline?: Baseline): string[] {
   const gaps = runs.flatMap((run) => {
     const { report } = run;
     if (report.asExpected || isInconclusive(run) || isUnprepared(run)) return [];
-    const problems = report.verdict === 'fail' ? listFindingIds(report.checks) : [deriveReportOutcome(report).kind];
+    const problems = report.verdict === 'fail' ? listProblems(report, baseline) : [deriveReportOutcome(report).kind];
     return problems.map((problem) => formatGap(report, problem));
   });
   return [...new Set(gaps)].sort();
+}
+
+function listProblems(report: ConformanceRun['report'], baseline: Baseline | undefined): string[] {
+  const ids = listFindingIds(report.checks);
+  const own = listDataFindings(report.checks);
+  const compared = new Set(own.map(omitFindingData));
+  // A line without data has always excused whatever its finding hides, even under another rule.
+  const isExcusedWhole = baseline && [...compared].every((id) => !isNewGap(formatGap(report, id), baseline));
+  return [...ids.filter((id) => !compared.has(id)), ...(isExcusedWhole ? own : (report.dataFindings ?? own))];
+}
+
+/** Returns the findings that a baseline lists with their data for the scenario in `file`. */
+export function listKnownFindings({ listed, inherited }: Baseline, file: string): string[] {
+  const start = `${scenarioNameOf(file)}: `;
+  return [...listed, ...inherited].flatMap((line) =>
+    line.startsWith(start) && omitFindingData(line) !== line ? line.slice(start.length) : [],
+  );
 }
 
 /** If a baseline could list such runs, a suite that tests nothing would pass. */
@@ -50,16 +70,37 @@ export function formatGap({ file }: ConformanceRun['report'], problem: string): 
 
 /** Returns the gaps of these runs that the baseline does not excuse. */
 export function findNewGaps(runs: readonly ConformanceRun[], baseline: Baseline): string[] {
-  return listGaps(runs).filter((gap) => isNewGap(gap, baseline));
+  return listGaps(runs, baseline).filter((gap) => isNewGap(gap, baseline));
 }
 
 export function isNewGap(gap: string, { listed, inherited }: Baseline): boolean {
   return !isCovered(gap, listed) && !isCovered(gap, inherited);
 }
 
-/** A line without the name of an invariant covers every name. */
+/** A line without the name of an invariant covers every name, and one without data covers all data. */
 function isCovered(gap: string, lines: ReadonlySet<string>): boolean {
-  return lines.has(gap) || lines.has(ruleOfFinding(gap));
+  const finding = omitFindingData(gap);
+  return [gap, finding, ruleOfFinding(finding)].some((line) => lines.has(line));
+}
+
+/** Returns whether a baseline excuses one finding of a run, or by default the whole run. */
+export function createExcuseTest(baseline: Baseline, runs: readonly ConformanceRun[]): ExcuseTest {
+  const excusable = comparesNothing(runs) ? [] : runs.filter((run) => !isInconclusive(run) && !isUnprepared(run));
+  const byReport = new Map(excusable.map((run) => [run.report, run]));
+  return (report, finding) => {
+    const run = byReport.get(report);
+    if (run === undefined || report.asExpected) return false;
+    // The one violation of the comparison stands for all of its findings.
+    const isPart = (gap: string) =>
+      finding === undefined ||
+      gap === formatGap(report, finding) ||
+      (finding.startsWith('compare/') && omitFindingData(gap) !== gap);
+    return !findNewGaps([run], baseline).some(isPart);
+  };
+}
+
+function countFailures(gaps: readonly string[]): number {
+  return new Set(gaps.map(omitFindingData)).size;
 }
 
 /** Returns an exit code that counts only new gaps, inconclusive runs and a suite that tests nothing. */
@@ -68,13 +109,21 @@ export function compareWithBaseline(
   runs: readonly ConformanceRun[],
   print: (text: string) => void,
 ): number {
-  const [gaps, newGaps] = [listGaps(runs), findNewGaps(runs, baseline)];
+  const [gaps, newGaps] = [listGaps(runs, baseline), findNewGaps(runs, baseline)];
   for (const gap of gaps.filter((one) => !isCovered(one, baseline.listed))) {
     const label = newGaps.includes(gap) ? 'not in the baseline' : 'known problem in a scenario newer than the baseline';
     print(`${label}: ${escapeTerminal(gap)}\n`);
   }
-  const excused = gaps.length - newGaps.length;
+  const known = gaps.filter((gap) => !newGaps.includes(gap));
+  const excused = countFailures(known);
   if (excused > 0) print(`The baseline excuses ${pluralize(excused, 'known failure')}.\n`);
+  const vague = countFailures(
+    known.filter((gap) => omitFindingData(gap) !== gap && !isNewGap(omitFindingData(gap), baseline)),
+  );
+  if (vague > 0)
+    print(
+      `Note: the baseline names no data for ${pluralize(vague, 'finding')} of the comparison, so it would also excuse a new bug in the same requests. To end that, delete the file and let conform write it again.\n`,
+    );
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) print(`${pluralize(codes.length, 'run')} did not complete. A baseline never excuses that.\n`);
   const unprepared = runs.find(isUnprepared);
@@ -118,7 +167,7 @@ export function createBaseline(
   const lines = gaps.length > 0 ? [...describeSuite(system, runs), ...gaps] : [];
   writeOutputFile('--baseline', file, lines.map((line) => `${line}\n`).join(''));
   print(
-    `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
+    `Wrote ${pluralize(countFailures(gaps), 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
   );
   for (const flag of ['first', 'only', 'for']) {
     const omitted = countSkipped(flag);

@@ -10,7 +10,7 @@ export interface Baseline {
 }
 
 /** The first line of a baseline for a derived suite. It has the version of the suite. Version 1 did not write it. */
-export const DERIVED_FORMAT_LINE = '# derived suite 3';
+export const DERIVED_FORMAT_LINE = '# derived suite 4';
 
 /** The line by which a baseline says that it has seen one of a bank's `addedScenarios`. */
 export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;

@@ -112,6 +112,7 @@ async function collectRuns(job: QueuedJob, sink: RunSink, context: AppContext): 
         const { result: ended, run } = await performRunTask(tasks[index]!, quiet, {
           recorded: () => unwrapRecording(recording),
           confirmedFindings: sink.sharingOf(index).confirmedFindings,
+          knownFindings: sink.sharingOf(index).knownFindings,
           amendReport: (report) => (statistics === undefined ? report : { ...report, statistics }),
         });
         sink.finish('report' in ended ? { ...ended, coverage, worker } : { ...ended, worker }, run?.log);

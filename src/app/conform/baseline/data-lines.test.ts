@@ -1,0 +1,93 @@
+import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
+import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
+import type { RunResult } from '../../../engine/run/result.js';
+import { renderJunit } from '../../../report/ci/junit.js';
+import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
+import { nameDataFindings } from '../../../report/conformance/data-findings.js';
+import { findNewFinding, mergeDataFindings } from '../../run/confirm-finding.js';
+import { compareWithBaseline, createExcuseTest, listGaps, listKnownFindings } from './apply-baseline.js';
+import { parseBaseline } from './parse-baseline.js';
+
+const FILE = 'derived-compare-pay-pay.yaml';
+const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';
+const CLICKS_LINE = `${OLD_LINE} in users.clicks`;
+
+/** Each request adds 1 to both columns. The trials lose an update of the given ones. */
+function loseUpdates(columns: string[], earlier?: string[]): RunResult {
+  const add = (count: number, lost: string[] = []): ModelOutcome => {
+    const row = (value: (name: string) => number) => [{ id: 1, clicks: value('clicks'), total: value('total') }];
+    const added = row((name) => count - Number(lost.includes(name)));
+    return { changes: [{ kind: 'table', name: 'users', primaryKey: ['id'], removed: row(() => 0), added }] };
+  };
+  const toTrial = (lost: string[]) => ({ order: ['pay', 'pay'], ...add(2, lost) });
+  const { history, check } = checkModelTrial(
+    (order) => add(order.filter((name) => name === 'pay').length),
+    toTrial(columns),
+    earlier && { earlier: toTrial(earlier) },
+  );
+  return { checks: [check], log: history, host: 'sim', scenario: {} } as RunResult;
+}
+
+function toRun(result: RunResult, screened?: RunResult): ConformanceRun {
+  const dataFindings = mergeDataFindings(result, screened);
+  return { number: 1, report: { ...sampleReport(), file: FILE, unmet: [], checks: result.checks, dataFindings } };
+}
+
+function apply(text: string, run: ConformanceRun) {
+  const baseline = parseBaseline(`# derived suite 3\n${text}\n`, 'shop', ['derived-compare-pay-pay']);
+  let output = '';
+  const code = compareWithBaseline(baseline, [run], (line) => void (output += line));
+  const junit = renderJunit([run.report], [], undefined, createExcuseTest(baseline, [run]));
+  return { code, output, failures: junit.match(/(?<=<(?:failure|error) type=")[^"]+/g) ?? [] };
+}
+
+test('a line names the data, and excuses nothing else', () => {
+  const known = toRun(loseUpdates(['clicks']));
+  expect(listGaps([known])).toEqual([CLICKS_LINE]);
+  expect(apply(CLICKS_LINE, known)).toEqual({
+    code: 0,
+    output: 'The baseline excuses 1 known failure.\n',
+    failures: [],
+  });
+  expect(apply(CLICKS_LINE, toRun(loseUpdates(['clicks', 'total'])))).toEqual({
+    code: 1,
+    output: expect.stringContaining(`not in the baseline: ${OLD_LINE} in users.total\n`),
+    failures: ['compare/no-serial-order'],
+  });
+});
+
+test('an old line excuses all data, with a note', () => {
+  const run = toRun(loseUpdates(['clicks', 'total']));
+  run.report.dataFindings = [...run.report.dataFindings!, 'compare/both-succeeded "pay + pay" in the replies'];
+  expect(apply(OLD_LINE, run)).toEqual({ code: 0, output: expect.stringContaining('names no data'), failures: [] });
+});
+
+test('what only the screening has seen counts, and it does not matter which trial was confirmed', () => {
+  const [clicks, total, both] = [['clicks'], ['total'], ['clicks', 'total']].map((lost) => loseUpdates(lost));
+  expect(apply(CLICKS_LINE, toRun(clicks, both)).code).toBe(1);
+  expect(apply(listGaps([toRun(clicks, both)]).join('\n'), toRun(total, both)).code).toBe(0);
+});
+
+test('the trial with new data is the one to confirm', () => {
+  const known = listKnownFindings(parseBaseline(CLICKS_LINE, 'shop', []), FILE);
+  const screened = loseUpdates(['clicks'], ['total']);
+  // The model gives only its last trial a long wait.
+  expect(findNewFinding(screened, known)).toBeUndefined();
+  expect(findNewFinding(loseUpdates(['total'], ['clicks']), known)?.details.paths).toEqual(['users.total']);
+});
+
+test('a line has no ID, and is one line', () => {
+  expect(nameDataFindings('x', ['cart.17', 'seen.order-5', 'users.line2', 'a\nb'])).toEqual(
+    ['cart.*', 'seen.order-*', 'users.line2', '"a\\nb"'].map((name) => `x in ${name}`),
+  );
+});
+
+test.each([
+  ['unknown', { verdict: 'unknown' as const, checks: [sampleVerdict('unknown')] }, 0, []],
+  ['unknown', { verdict: 'unknown' as const, checks: [], broken: 'no broker' }, 4, ['broken']],
+  ['mutual-exclusion/safety', {}, 0, []],
+  ['unknown', {}, 1, ['mutual-exclusion/safety']],
+])('JUnit agrees with the exit code under a baseline with %s', (problem, changes, code, failures) => {
+  const run = { number: 1, report: { ...sampleReport(), file: 'a.yaml', unmet: [], ...changes } };
+  expect(apply(`a: ${problem}`, run)).toMatchObject({ code, failures });
+});
