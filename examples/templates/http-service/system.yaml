@@ -4,6 +4,7 @@ operations:
   order: {http: POST /orders, args: {reference: unique, item: {oneOf: [hat, mug, pen]}}}
 requests: {headers: {Idempotency-Key: "order-{reference}"}, retries: 1}
 limits: {patience: 10s} # how long shipping may lag
+compare: {strict: errors} # a server error that only a race causes fails too
 tolerates: {crashes: true, loss: true}
 members:
   count: 2

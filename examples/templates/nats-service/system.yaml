@@ -3,6 +3,7 @@ name: ledger
 operations:
   transfer: {nats: ledger.transfer, args: {tx: tx, from: {oneOf: [ann, bob]}, to: {const: cy}, amount: {int: [1, 5]}}}
 limits: {patience: 10s} # how long an announcement may lag
+compare: {strict: errors} # a server error that only a race causes fails too
 tolerates: {crashes: true, loss: true}
 members:
   count: 2

@@ -139,12 +139,13 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
     onSummary(results, next) {
-      const { summary, skipped, unselected, plannedRuns, search, suiteReport } = results;
+      const { summary, skipped, unselected, plannedRuns, search, suiteReport, isExcused } = results;
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject, next };
-      reports.write({ markdown: renderSummaryMarkdown(summary), skipped, unselected, html, overall: suiteReport });
+      const markdown = renderSummaryMarkdown(summary);
+      reports.write({ markdown, skipped, unselected, html, overall: suiteReport, isExcused });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
       const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, rest));

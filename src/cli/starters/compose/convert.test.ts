@@ -183,7 +183,7 @@ test('migrates a Django project once, even if Compose does not', () => {
 
 test("leaves Celery's bookkeeping out of the comparison", () => {
   const { text } = convert('services: {worker: {build: ., command: celery worker}, queue: {image: redis}}');
-  expect(load(text)).toMatchObject({ compare: { ignore: ['_kombu.*'] } });
+  expect(load(text)).toMatchObject({ compare: { strict: 'errors', ignore: ['_kombu.*'] } });
 });
 
 test('runs jobs in order, with their own variables', () => {

@@ -110,9 +110,13 @@ export function convertCompose(repository: Repository, files: string[]): { text:
         'cancel: {http: "DELETE /orders/{id}", args: {id: {from: order.body.id}}}',
       ],
     },
-    compare: hasCeleryOnRedis
-      ? { comments: ['Celery rewrites these keys whenever a worker starts.'], ignore: ['_kombu.*'] }
-      : undefined,
+    compare: {
+      strict: 'errors',
+      ...(hasCeleryOnRedis && {
+        comments: ['Celery rewrites these keys whenever a worker starts.'],
+        ignore: ['_kombu.*'],
+      }),
+    },
     tolerates: { crashes: true, loss: true },
     members: {
       ...members,
