@@ -95,9 +95,12 @@ function findIgnorableRows(looks: readonly TrialEvent[], serial: SerialRuns): Ch
   const resent = looks.find(({ stage }) => stage === 'resent');
   const isComplete = (run: TrialEvent) =>
     looksLikeBookkeeping(serial.differenceOf(resent!, run), serial.stateOf(resent!));
-  if (resent !== undefined && !serial.find(resent.requests).some(isComplete)) return [];
-  const written = serial.stateOf(findFinalLook(looks));
-  return listNearestRuns(looks, serial).find(({ rows }) => looksLikeBookkeeping(rows, written))?.rows ?? [];
+  const isBlocked = resent !== undefined && !serial.find(resent.requests).some(isComplete);
+  const trial = findFinalLook(looks);
+  const nearest = listNearestRuns(looks, serial).filter(
+    ({ run }) => !isBlocked || run.requests.length === trial.requests.length,
+  );
+  return nearest.find(({ rows }) => looksLikeBookkeeping(rows, serial.stateOf(trial)))?.rows ?? [];
 }
 
 function looksLikeBookkeeping(difference: readonly ChangedRow[], written: NetState): boolean {

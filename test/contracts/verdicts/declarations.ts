@@ -140,7 +140,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system', ['check', 'completion'], 'setup'],
   [FILES, ['completion'], 'given'],
   ['system', ['check', 'effect'], 'compare'],
-  ['system.compare', 'setting', 'ignore allow strict'],
+  ['system.compare', 'setting', 'ignore allow repeatable strict'],
   ['scenario', ['effect'], 'trials'],
   ['scenario.trials', ['effect'], 'races breaks'],
   ['scenario.trials', 'setting', 'reads readsAfter wait first fresh maxSteps'],
