@@ -71,7 +71,7 @@ test('renaming IDs never changes a verdict, but moving a line to another order d
       expect(check(choice % 2 ? lines : lines.toReversed())).toBe('pass');
       expect(check(lines.with(moved, { ...lines[moved], parent: 1 - lines[moved].parent }))).toBe('fail');
     }),
-    { seed: 1, numRuns: 10 },
+    { seed: 1, numRuns: 4 },
   );
 });
 

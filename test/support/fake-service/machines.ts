@@ -26,7 +26,10 @@ export interface FakeClock {
 /** Undefined stands for a connection that was reset. */
 type OnReply<Reply> = (reply: Reply | undefined) => void;
 /** Its text is the same as its `message`, unless it has a `request`. */
-type Request = Pick<TrafficExchange, 'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources'> & {
+type Request = Pick<
+  TrafficExchange,
+  'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources' | 'transaction'
+> & {
   message: string;
   request?: string;
 };
@@ -123,12 +126,15 @@ export function createFakeMachines(service: FakeService, { now, schedule }: Fake
   function callStore(connection: number, wanted: StoreCommand, onReply: OnReply<number>): void {
     const { command, key } = wanted;
     const { protocol = 'redis' } = service;
-    const role = command === 'GET' ? 'read' : 'write';
+    const role: Request['role'] = command === 'GET' ? 'read' : 'write';
     // Like the decoders, this gives the keys that differ only in their IDs one name.
     const name = key.replace(/\d+$/, '*');
-    const message = `${command} ${name}`;
+    const details =
+      command === 'BEGIN' || command === 'COMMIT'
+        ? ({ role: 'transaction', transaction: command === 'BEGIN' ? 'begin' : 'end', message: command } as const)
+        : { role, resources: [name], message: `${command} ${name}` };
     call(
-      { protocol, connection, from: MEMBER, to: STORE, role, resources: [name], message },
+      { protocol, connection, from: MEMBER, to: STORE, ...details },
       (reply) => reply(store.execute(wanted)),
       onReply,
     );

@@ -11,10 +11,13 @@ export type FakeTask<Result = void> = Generator<FakeStep, Result, number>;
 export type FakeStep = StoreCommand | StubCall | { sleepMs: number };
 
 export interface StoreCommand {
-  command: 'GET' | 'SET' | 'SETNX' | 'INCRBY' | 'DEL';
+  command: 'GET' | 'SET' | 'SETNX' | 'INCRBY' | 'DEL' | 'BEGIN' | 'COMMIT';
   key: string;
   value: number;
   ttlMs?: number | undefined;
+  /** Set for a write that takes effect only with the COMMIT that lists it in `commits`. */
+  isPending?: boolean;
+  commits?: StoreCommand[];
 }
 
 /** A POST to the group `provider`, which accepts every call. */
@@ -61,7 +64,7 @@ export interface FakeService {
   /** What the requests of `given` have sent and received. */
   given?: unknown[];
   /** What the store's traffic looks like. By default it is Redis. */
-  protocol?: 'postgresql';
+  protocol?: 'postgresql' | 'mysql';
   /** Runs in the background of each incarnation. */
   start?(member: FakeMember): FakeTask;
 }
@@ -87,6 +90,14 @@ export function* add(key: string, value: number, ttlMs?: number): FakeTask<numbe
 
 export function* remove(key: string): FakeTask {
   yield { command: 'DEL', key, value: 0 };
+}
+
+/** Adds to the keys in one transaction. Like a table of MyISAM, the key `immediate` ignores the transaction. */
+export function* addInTransaction(keys: readonly string[], value: number, immediate?: string): FakeTask {
+  const writes = keys.map((key): StoreCommand => ({ command: 'INCRBY', key, value, isPending: key !== immediate }));
+  yield { command: 'BEGIN', key: '', value: 0 };
+  for (const write of writes) yield write;
+  yield { command: 'COMMIT', key: '', value: 0, commits: writes.filter(({ isPending }) => isPending) };
 }
 
 /** Returns the ID that the provider has given to the call. */

@@ -50,7 +50,11 @@ export function createFakeStore(now: () => number) {
 
   return {
     /** The same command object takes effect only once, like a request with a deduplication token. */
-    execute: (command: StoreCommand) => getOrCreate(results, command, () => apply(command)),
+    execute: (command: StoreCommand) =>
+      getOrCreate(results, command, () => {
+        command.commits?.forEach(apply);
+        return command.isPending ? 0 : apply(command);
+      }),
     clear: () => entries.clear(),
     generateId: (isStandalone = false) =>
       ++idCount + (unmoved === 'all' || (unmoved === 'standalone' && isStandalone) ? 0 : 1e7),

@@ -11,6 +11,8 @@ export interface ModelOutcome {
   changes: StoreChange[];
   outcomes?: TrialRequest['outcome'][];
   replies?: unknown[];
+  /** Further fields of its events. */
+  fields?: Partial<TrialEvent>;
 }
 
 export interface ModelTrial extends ModelOutcome {
@@ -61,7 +63,7 @@ export function checkModelTrial(
     number++;
     for (const stage of stages) {
       const changes = stage === 'resent' ? one.resent : one.changes;
-      const body = JSON.stringify({ number, series: 1, since, test, requests, stage, changes, problem });
+      const body = JSON.stringify({ number, series: 1, since, test, requests, stage, changes, problem, ...one.fields });
       if (changes) events.push({ v: 'run', k: 'trial', body });
     }
   }

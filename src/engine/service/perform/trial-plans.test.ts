@@ -1,5 +1,6 @@
 import {
   add,
+  addInTransaction,
   type FakeService,
   type FakeTask,
   get,
@@ -9,7 +10,7 @@ import {
   sleep,
 } from '../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../test/support/fake-service/run-fake.js';
-import { ATOMIC, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
+import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
 
 // Bugs that need a particular state, hold or fault. Each test also has the corrected version.
 
@@ -146,6 +147,45 @@ test('a lost request shows a write whose error is swallowed', () => {
     paths: ['total'],
   });
   expect(compareFakeService(ATOMIC, FAULTS).text).toBe('pass');
+});
+
+test('a crash before a write that follows the reply loses it, unless a restart makes up for that', () => {
+  function* ship(): FakeTask {
+    if (yield* get('ordered')) yield* exactlyOnce(set('shipped', 1));
+  }
+  const forgetting: FakeService = {
+    *pay({ spawn }) {
+      yield* sleep(1);
+      spawn(exactlyOnce(set('shipped', 1)));
+    },
+  };
+  const recovering: FakeService = {
+    *pay(member) {
+      yield* exactlyOnce(set('ordered', 1));
+      yield* forgetting.pay(member);
+    },
+    start: ship,
+  };
+  // The crash after the reply would otherwise come first.
+  const scenario = createFakeScenario(['pay'], { first: 'crash before SET shipped' });
+  expect(compareFakeService(forgetting, scenario)).toMatchObject({
+    rule: 'not-atomic',
+    test: { name: 'crash before SET shipped' },
+    paths: ['shipped'],
+  });
+  expect(compareFakeService(recovering, scenario).text).toBe('pass');
+});
+
+test('on MySQL, a crash before the commit shows a table that ignores the transaction', () => {
+  const payingWith = (immediate?: string): FakeService => ({
+    protocol: 'mysql',
+    pay: () => addInTransaction(['total', 'receipts'], 5, immediate),
+  });
+  expect(compareFakeService(payingWith('receipts'), FAULTS)).toMatchObject({
+    rule: 'not-atomic',
+    test: { name: 'crash after INCRBY receipts' },
+  });
+  expect(compareFakeService(payingWith(), FAULTS).text).toBe('pass');
 });
 
 describe('a lock', () => {
