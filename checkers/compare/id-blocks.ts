@@ -5,7 +5,8 @@ import { listChangedCells } from './states.js';
 /**
  * An ORM may reserve IDs in blocks, by raising a counter in a small table, as Hibernate does on MySQL. Only the request that finds
  * the member's block used up does so, in whichever trial that happens. Such a counter is bookkeeping. It shows in two ways: equal
- * serial runs give their new rows different keys near its value, and one of those runs has not touched it.
+ * serial runs give their new rows different keys near its value, and no requests change it in each of their runs, as they would a
+ * balance.
  */
 
 const MIN_BLOCK_SIZE = 10;
@@ -22,10 +23,11 @@ export function learnIdBlocks(repetitions: readonly (readonly ChangedRow[])[][])
     if (cells.length !== 2 || !(after - before >= MIN_BLOCK_SIZE)) return false;
     // The member's current block may be the one below the counter.
     const isNear = (key: unknown) => Number(key) >= 2 * before - after && Number(key) <= after;
+    const hasChanged = (run: readonly ChangedRow[]) => run.some((row) => row.table === table);
+    if (repetitions.some((runs) => runs.length > 1 && runs.every(hasChanged))) return false;
     return repetitions.some((runs) => {
       const keys = runs.map((run) => listNewKeys(run).filter(isNear).sort().join());
-      const isUntouched = (run: readonly ChangedRow[]) => run.every((row) => row.table !== table);
-      return !keys.includes('') && new Set(keys).size > 1 && runs.some(isUntouched);
+      return !keys.includes('') && new Set(keys).size > 1;
     });
   }
   return (rows) =>
