@@ -116,6 +116,21 @@ describe('a time in a row that existed', () => {
     expect(check([stamp(98)]).violations).toMatchObject([{ details: { paths: ['accounts.balance'], ignorable: [] } }]);
   });
 
+  test.each([
+    ['the present', 0, 'pass'],
+    ['the end of a subscription', 720 * HOUR_MS, 'fail'],
+  ])('that an acknowledged request has lost is harmless only if it is not ahead: %s', (_name, aheadMs, expected) => {
+    const store = (number: number) => update('users', { at: null }, { at: timeOf(number + aheadMs / 1000) });
+    const { verdict } = checkModelTrial(
+      (order, number) => ({
+        changes: order.includes('pay') ? [store(number), payment] : [],
+        fields: { clock: [Date.parse(timeOf(number)), Date.parse(timeOf(number))] },
+      }),
+      { order: ['pay'], changes: [payment], fields: { losesAwaitedStep: true } },
+    );
+    expect(verdict).toBe(expected);
+  });
+
   test('is a note that names the column, if a refused request of a race leaves it', () => {
     const serially = (order: string[], number: number) => ({
       changes: [
@@ -138,5 +153,33 @@ describe('a time in a row that existed', () => {
       { rule: 'no-serial-order', details: { ignorable: ['users.active_at'] } },
     ]);
     expect(race([payment, stamp(98)], false).violations).toMatchObject([{ rule: 'no-serial-order' }]);
+  });
+});
+
+describe('a request that succeeds although a write was lost', () => {
+  const swallowing = (write: () => FakeTask<unknown>): FakeService => ({
+    *pay() {
+      try {
+        yield* write();
+      } catch {}
+      yield* exactlyOnce(add('balance', 5));
+    },
+  });
+  const limited = swallowing(() => add('hits', 1, HOUR_MS));
+
+  test('is a note if that write is the count of a rate limiter', () => {
+    expect(compareFakeService(limited, FAULTS)).toMatchObject({
+      verdict: 'pass',
+      notes: { 'lost-trace': ['pay + fault in hits'] },
+    });
+  });
+
+  test('fails if the count does not expire', () => {
+    const scenario = createFakeScenario(['pay'], { first: 'lost request INCRBY points' });
+    const found = compareFakeService(
+      swallowing(() => add('points', 1)),
+      scenario,
+    );
+    expect(found).toMatchObject({ rule: 'not-atomic', test: { name: 'lost request INCRBY points' } });
   });
 });

@@ -2,10 +2,12 @@ import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { type ChangedRow, KEY_COLUMN } from './rows.js';
 import { listChangedCells, type NetState, toNetState } from './states.js';
+import { TIME_MASK } from './variation.js';
 
 /**
  * An attempt that did not do its work may still leave a trace: a time in a row that existed, such as `last_seen_at`, or more in a
  * key that expires, such as the counter of a rate limiter. A trace only adds, so a missing time or a lost count is none.
+ * Neither is a time in the future, such as `paid_until`.
  */
 
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
@@ -25,7 +27,9 @@ export function isAttemptTrace(rows: readonly ChangedRow[], written: NetState): 
   const growth = sum(rows.map(({ sign }) => sign));
   if (!rows.every(expires))
     return (
-      growth === 0 && cells.length > 0 && cells.every(({ count, value }) => count > 0 && `${value}`.startsWith('<time'))
+      growth === 0 &&
+      cells.length > 0 &&
+      cells.every(({ count, value }) => count > 0 && `${value}`.startsWith(TIME_MASK))
     );
   const values = cells.filter(({ column }) => column !== KEY_COLUMN && column !== 'expires');
   const numbers = values.filter(({ column, value }) => !column.includes('.') && NUMBER.test(`${value}`));
