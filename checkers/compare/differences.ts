@@ -9,7 +9,7 @@ import { listChangedCells } from './states.js';
 export interface Tolerances {
   /** The keys that only reads add. */
   caches: ReadonlySet<string>;
-  /** The routes of stubs that are compared, because serial runs call them and agree on the calls. */
+  /** The routes of stubs that serial runs call, even if `compare.ignore` names them. */
   routes: ReadonlySet<string>;
   /** The entries of `compare.repeatable`. */
   repeatable: readonly string[];

@@ -1,5 +1,4 @@
 import type { Header } from '../../src/history/header.js';
-import type { StoreChange } from '../../src/history/store-changes.js';
 import {
   type CompareSettings,
   matchesIgnored,
@@ -107,20 +106,20 @@ export function studySerialRuns(trials: readonly TrialEvent[], system: ComparedS
   const toRows = (all: TrialEvent[][]) => all.map((runs) => runs.map(withoutBookkeeping));
   const variation = learnVariation(toRows(settled), toRows(late));
   const erratic = findErraticObservations(toRows(settled), variation.mask);
-  const listTables = (runs: TrialEvent[], kind: StoreChange['kind']) =>
-    runs.flatMap(readRows).flatMap(({ table, source, sign }) => (source.kind === kind && sign > 0 ? table : []));
   // A call that only a fault causes may fetch a token again, or raise an alert.
-  const routes = new Set(listTables(serial, 'call'));
+  const routes = new Set(
+    serial.flatMap(({ changes }) => changes.flatMap(({ kind, name }) => (kind === 'call' ? name : []))),
+  );
   const rowsOf = (trial: TrialEvent) =>
     omitPaths(withoutBookkeeping(trial), (path) => erratic.has(path)).filter(
       ({ table, source }) => source.kind !== 'call' || routes.has(table),
     );
   const lone = serial.filter(({ requests }) => requests.length === 1);
   const [filled, written] = [false, true].map((isUpdate) =>
-    listTables(
-      lone.filter((run) => hasUpdate(run) === isUpdate),
-      'key',
-    ),
+    lone
+      .filter((run) => hasUpdate(run) === isUpdate)
+      .flatMap(readRows)
+      .flatMap(({ table, source, sign }) => (source.kind === 'key' && sign > 0 ? table : [])),
   );
   const caches = new Set(filled.filter((table) => !written.includes(table)));
   const tolerances = { caches, routes, repeatable: settings.repeatable ?? [] };

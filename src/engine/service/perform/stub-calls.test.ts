@@ -101,3 +101,15 @@ test('the loser of a race may take its charge back, but another call does not do
   expect(compareFakeService(refunding, RACE).text).toBe('pass');
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
+
+test('a call that "ignore" names does not take a charge back', () => {
+  const service: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return;
+      yield* post('/receipts', { charge: yield* charge() });
+      yield* set('paid', 1);
+    },
+  };
+  const race = createFakeScenario(['pay', 'pay'], { compare: { ignore: ['provider POST /receipts'] } });
+  expect(compareFakeService(service, race)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
+});
