@@ -11,7 +11,7 @@ import { isSurplusHarmful } from './two-successes.js';
  * of the others. If it is, the replies may still show something.
  */
 
-/** `errors` and `strict` fail only with that value of `compare.strict`, or with `true`. */
+/** The level `errors` fails with `compare.strict: errors` or `true`, and the level `strict` only with `true`. */
 export const ANOMALIES = {
   'no-serial-order': 'fails',
   'not-atomic': 'fails',

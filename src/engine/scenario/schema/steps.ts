@@ -160,7 +160,10 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
         description:
           'Requests that get a crash, a lost reply or a lost request at each step: of each operation, the first that changes the state. The others get them only at their reply.',
       },
-      reads: { ...listSchema(request), description: 'Reads. What they change is bookkeeping, and is not compared.' },
+      reads: {
+        ...listSchema(request),
+        description: 'Reads. What they change every time is bookkeeping, and is not compared.',
+      },
       readsAfter: {
         ...listSchema(request),
         description:

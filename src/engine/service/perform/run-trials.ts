@@ -83,6 +83,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
     let cause: string | undefined;
     for (const next of attempts) {
       if ((next.name === 'slow' && !mayWaitHelp) || (next.name === 'anew' && cause === undefined)) {
+        // A skipped attempt keeps its number.
         series++;
         continue;
       }

@@ -174,7 +174,7 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
         };
       });
   };
-  // Losing any other request leaves what losing its reply leaves.
+  // A read or an uncommitted write leaves nothing behind, so losing its reply is enough.
   const isLastingCall = ({ accesses, effect }: WireStep) =>
     accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
   const { widerTrials } = revisionOf(scenario);

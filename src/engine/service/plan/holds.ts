@@ -64,8 +64,8 @@ export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCom
 }
 
 /**
- * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write after that,
- * which is wrong if the lock has expired and another request has taken it.
+ * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write under
+ * the lock, which is wrong if the lock has expired and another request has taken it.
  */
 export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireStep | undefined {
   const writes = listConflicts(held, other).filter(({ accesses }) => accesses.some(mayWrite));

@@ -14,10 +14,10 @@ export type AdapterCall =
   | OperatorCall
   | StateCall;
 
-/** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
 /** The ID counters that stay where they were before a save: the sequences that fill no column, or all. */
 export type UnmovedCounters = 'standalone' | 'all';
 
+/** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
 export type StateCall =
   /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
   | { hook: 'save-state'; unmoved?: UnmovedCounters | undefined }
