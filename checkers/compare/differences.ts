@@ -1,7 +1,7 @@
 import { matchesIgnored, type TrialEvent } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { LINK_TABLE } from './id-links.js';
-import { type ChangedRow, flattenChanges } from './rows.js';
+import { type Cell, type ChangedRow, flattenChanges } from './rows.js';
 import { listChangedCells } from './states.js';
 
 /** Removes the harmless rows from the difference between a trial and a serial run. */
@@ -46,18 +46,27 @@ function isSameTable(a: string, b: string): boolean {
 
 /**
  * A service that loses a race may take its call back, as with a refund. That is a call to the same stub, on a route that no serial
- * run needs, with a value of the first call or of its reply.
+ * run needs, and that names the first call: by a value that only its reply had, or by a long one of its own. An amount does not.
  */
 function countCompensations({ changes }: TrialEvent, route: string, routes: ReadonlySet<string>): number {
   const stubOf = (name: string) => name.split(' ', 1)[0];
   const calls = changes.filter(({ kind, name }) => kind === 'call' && stubOf(name) === stubOf(route));
-  const known = new Set(flattenChanges(calls.filter(({ name }) => name === route)).flatMap(listValues));
+  const known = new Set(flattenChanges(calls.filter(({ name }) => name === route)).flatMap(listIdentifiers));
   const others = flattenChanges(calls.filter(({ name }) => !routes.has(name)));
-  return others.filter((row) => listValues(row).some((value) => known.has(value))).length;
+  return others.filter((row) => listValues(row.cells).some((value) => known.has(value))).length;
+}
+
+const MIN_IDENTIFIER_LENGTH = 8;
+
+function listIdentifiers({ cells }: ChangedRow): string[] {
+  const sent = listValues(cells.filter(({ column }) => !/^reply\b/.test(column)));
+  return listValues(cells).filter(
+    (value) => /\d/.test(value) && (value.length >= MIN_IDENTIFIER_LENGTH || !sent.includes(value)),
+  );
 }
 
 /** Of a path, only the parts with a digit may be an ID. */
-function listValues({ cells }: ChangedRow): string[] {
+function listValues(cells: readonly Cell[]): string[] {
   return cells.flatMap(({ column, value }) => {
     if (typeof value === 'boolean') return [];
     return column === 'path' ? `${value}`.split(/[/?&=]/).filter((part) => /^(?!v\d+$).*\d/.test(part)) : `${value}`;

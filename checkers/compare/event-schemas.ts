@@ -24,7 +24,7 @@ export function trialEventSchemas(length: number) {
   return {
     trial: {
       anyOf: [
-        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenValues: listOf(TEXT) }),
+        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenColumns: listOf(TEXT) }),
         closedRecord(
           { ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) },
           {

@@ -1,7 +1,7 @@
 import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
-import { type CellValue, flattenReply, KEY_COLUMN } from './rows.js';
+import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from './rows.js';
 import type { SerialRuns } from './serial-runs.js';
 import { listChangedCells, subtractStates } from './states.js';
 import { ID_MASK, VALUE_MASK } from './variation.js';
@@ -52,9 +52,13 @@ function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
 function storesOwnedValue(run: TrialEvent, serial: SerialRuns): boolean {
   // If a row is added only once, as by an upsert, the second request has overwritten nothing. That does not hold for a key.
   const keys = subtractStates(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
-  const cells = [keys, ...listUpdatedTables(run, serial)].flatMap(listChangedCells);
-  return cells.some(
-    ({ column, count, value }) =>
-      count > 0 && column !== KEY_COLUMN && (isGenerated(value) || run.givenValues?.includes(String(value))),
+  const tables = [...groupByKey(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
+  return tables.some((rows) =>
+    listChangedCells(rows).some(
+      (cell) =>
+        cell.count > 0 &&
+        cell.column !== KEY_COLUMN &&
+        (isGenerated(cell.value) || run.givenColumns?.includes(pathOfCell(rows[0], cell))),
+    ),
   );
 }

@@ -29,8 +29,8 @@ export interface TrialEvent {
   changes: StoreChange[];
   /** When the trial began and when its state was read, in ms since 1970 on the members' clock. */
   clock?: [start: number, end: number];
-  /** For a serial run, those values in `changes` that a request of `given` has sent or received, such as the user's name. */
-  givenValues?: string[];
+  /** For a serial run, the columns in which it has stored a value that a request of `given` has sent or received, such as the user's name. */
+  givenColumns?: string[];
   /** The tables that a test has read with SKIP LOCKED. */
   skipsLocked?: string[];
   /** Why the trial proves nothing. */

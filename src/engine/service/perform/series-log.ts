@@ -76,7 +76,7 @@ export function createSeriesLog(
     const requests = trial.requests.map((request) =>
       isRefusalInBody(request) ? { ...request, outcome: 'refused' as const } : request,
     );
-    const givenValues = test === undefined && requests.length === 1 ? runner.findGivenValues(changes) : [];
+    const givenColumns = test === undefined && requests.length === 1 ? runner.findGivenColumns(changes) : [];
     const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
     return record({
       ...trial,
@@ -86,7 +86,7 @@ export function createSeriesLog(
       stage,
       changes,
       clock,
-      ...(givenValues.length > 0 && { givenValues }),
+      ...(givenColumns.length > 0 && { givenColumns }),
     });
   }
 

@@ -97,9 +97,21 @@ test('the loser of a race may take its charge back, but another call does not do
     },
   });
   const refunding = losingWith((id) => post('/refunds', { charge: id }));
-  const alerting = losingWith(() => post('/alerts', { text: 'conflict' }));
+  const alerting = losingWith(() => post('/alerts', { amount: 5 }));
   expect(compareFakeService(refunding, RACE).text).toBe('pass');
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
+});
+
+test('an idempotency key may be a field of the body', () => {
+  const chargingWith = (field: string): FakeService => ({
+    *pay() {
+      if (yield* get('paid')) return;
+      yield* post('/charges', { amount: 5, [field]: 'order-1' });
+      yield* set('paid', 1);
+    },
+  });
+  expect(compareFakeService(chargingWith('idempotency_key'), RACE).text).toBe('pass');
+  expect(compareFakeService(chargingWith('description'), RACE)).toMatchObject({ paths: [CHARGES] });
 });
 
 test('a call that "ignore" names does not take a charge back', () => {

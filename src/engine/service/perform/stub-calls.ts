@@ -13,6 +13,9 @@ import { createGroupLookup } from '../model/wire-steps.js';
 /** How the decoder writes a request: the method, the target, an idempotency header if there is one, and the body. */
 const REQUEST_TEXT = /^(\S+) (\S+)(?: \(((?:x-)?idempoten[\w-]+:[^)]*)\))?(?: (.*))?$/is;
 
+/** Some providers take the key as a field of JSON or of a form. */
+const KEY_IN_BODY = /idempoten[a-z]*[_-]?(?:key|token|id)(?:"\s*:\s*"?|=)([^"&,}]+)/i;
+
 export function hasIdempotencyHeader({ protocol, request }: TrafficExchange): boolean {
   return protocol === 'http' && REQUEST_TEXT.exec(request)?.[3] !== undefined;
 }
@@ -34,7 +37,8 @@ export function listStubCalls(
     const [, method, path, key, body] = REQUEST_TEXT.exec(request) ?? [];
     const name = `${groupOf(to)} ${message}`;
     // HTTP defines PUT and DELETE as idempotent.
-    const identity = key ?? (method === 'PUT' || method === 'DELETE' ? request : undefined);
+    const identity =
+      key ?? KEY_IN_BODY.exec(body ?? '')?.[1] ?? (method === 'PUT' || method === 'DELETE' ? request : undefined);
     if (identity !== undefined && !addIfAbsent(seen, `${name} ${identity}`)) return [];
     return { name, row: { path, body: parseForm(body) ?? body, reply: reply?.replace(/^\d+ ?/, '') } };
   });

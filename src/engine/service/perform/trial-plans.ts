@@ -216,12 +216,12 @@ function findUnawaitedWrite(steps: readonly WireStep[]): WireStep | undefined {
   );
 }
 
-/** In MySQL, a table may ignore transactions, as those of MyISAM do. Returns the last write of each transaction there. */
+/** In MySQL, a table may ignore transactions, as those of MyISAM do. Returns the first and the last write of each transaction there. */
 function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
-  const lastWrites = steps.flatMap(({ exchange, accesses }) =>
-    exchange.protocol === 'mysql' && exchange.transaction === 'end' ? accesses.slice(-1) : [],
+  const writes = steps.flatMap(({ exchange, accesses }) =>
+    exchange.protocol === 'mysql' && exchange.transaction === 'end' ? [accesses[0], accesses.at(-1)] : [],
   );
-  return steps.filter(({ exchange }) => lastWrites.includes(exchange));
+  return steps.filter(({ exchange }) => writes.includes(exchange));
 }
 
 function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {

@@ -1,4 +1,4 @@
-import { type ChangedRow, flattenChanges, flattenReply } from '../../../../checkers/compare/rows.js';
+import { flattenChanges, flattenReply, pathOfCell } from '../../../../checkers/compare/rows.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { PendingWorkReport } from '../../../history/pending-work.js';
 import { revisionOf } from '../../../history/revisions.js';
@@ -97,13 +97,17 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
   }
 
   /** A shorter value may be a flag or a count that is equal by chance. */
-  function findGivenValues(changes: readonly StoreChange[]): string[] {
-    const valuesOf = ({ cells }: ChangedRow) =>
-      cells.flatMap(({ value }) => (typeof value === 'boolean' ? [] : `${value}`));
-    const given = new Set(valuesOf(flattenReply('given', context.results!.given)));
-    return [...new Set(flattenChanges(changes).flatMap(valuesOf))].filter(
-      (value) => value.length > 2 && given.has(value),
+  function findGivenColumns(changes: readonly StoreChange[]): string[] {
+    const values = flattenReply('given', context.results!.given).cells.map(({ value }) => value);
+    const given = new Set(
+      values.flatMap((value) => (typeof value !== 'boolean' && `${value}`.length > 2 ? `${value}` : [])),
     );
+    const stored = flattenChanges(changes).filter(({ sign }) => sign > 0);
+    return [
+      ...new Set(
+        stored.flatMap((row) => row.cells.flatMap((cell) => (given.has(`${cell.value}`) ? pathOfCell(row, cell) : []))),
+      ),
+    ];
   }
 
   function* begin(): TrialTask<Pick<TrialEvent, 'number' | 'since' | 'clock'>> {
@@ -289,7 +293,7 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     settle,
     send,
     readClock,
-    findGivenValues,
+    findGivenColumns,
     runSerially,
     runBackToBack,
     runSlowed,
