@@ -65,7 +65,7 @@ export const compare: Checker = {
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
-    const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listErratic(results)];
+    const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listPartlyCompared(results)];
     const comparison = {
       usedWaivers: [...serial.listUsedWaivers(), ...allowed],
       bookkeeping,
@@ -103,8 +103,14 @@ function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
 }
 
-function listErratic({ serial }: TrialResults): string[] {
-  return serial.erratic.map((path) => `${path}, which differs between equal serial runs`);
+function listPartlyCompared({ rows, serial }: TrialResults): string[] {
+  const setsExpiry = [...rows.keys()].some(({ changes }) =>
+    changes.some(({ kind, added }) => kind === 'key' && added.some(({ expires }) => expires === true)),
+  );
+  return [
+    ...serial.erratic.map((path) => `${path}, which differs between equal serial runs`),
+    ...(setsExpiry ? ['how long a key lasts before it expires'] : []),
+  ];
 }
 
 /** The lesser anomalies of a `failing` subject would seem to contradict its finding. */

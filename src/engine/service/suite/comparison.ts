@@ -169,7 +169,9 @@ export function scriptComparison(
     return scriptScenario([name, name], [meeting], { rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true });
   }
 
-  const unshared = pairs.flatMap(({ subjects, kind }) => (kind === 'unshared' ? [subjects] : []));
+  // A read that a cache in memory has served in all of its traces seems to share nothing.
+  const sharesMemory = ({ subjects: [update, read] }: OperationPair) => special.remembered.get(update)?.includes(read);
+  const unshared = pairs.flatMap((pair) => (pair.kind === 'unshared' && !sharesMemory(pair) ? [pair.subjects] : []));
   const broken = listBrokenUpdates(inputs);
   const unobserved = [
     ...pairs.flatMap(({ subjects, kind }) => (kind === 'unobserved' ? [subjects] : [])),
@@ -180,7 +182,7 @@ export function scriptComparison(
   );
   return {
     scenarios: [
-      ...pairs.filter(sharesData).flatMap(scriptPair),
+      ...pairs.filter((pair) => sharesData(pair) || sharesMemory(pair)).flatMap(scriptPair),
       ...special.writers.filter((name) => isObserved(inputs, name)).map(scriptWritingRead),
       ...broken.flatMap((name) =>
         isObserved(inputs, name) ? scriptStates([name], scriptSingleRequests(inputs, name), FAULT_RANK) : [],
@@ -199,6 +201,7 @@ export function scriptComparison(
         : [
             `Races of ${joinWithAnd(dependent)} with any background work of the request that supplies an argument: the comparison lets that work finish first.`,
           ]),
+      ...describeFaultsOnMemory(broken, special),
       ...describeUnseen(pilot, model),
     ],
   };
@@ -212,6 +215,15 @@ function describeUnshared(pairs: readonly string[]): string[] {
   return pairs.length === 0
     ? []
     : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
+}
+
+function describeFaultsOnMemory(broken: readonly string[], { remembered }: SpecialStates): string[] {
+  return broken.flatMap((name) => {
+    const reads = remembered.get(name) ?? [];
+    return reads.length > 0
+      ? `Whether ${joinWithAnd(reads)} may answer from stale memory after a fault in ${name}.`
+      : [];
+  });
 }
 
 function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {

@@ -108,7 +108,7 @@ export function findCauseStatements(
   // The write may be missing, or that of a trigger, a cascade or a procedure. A wrong reply has no table.
   const isObserved = (call: WireCall) => unwritten.length === 0 && observed.some(sharesResource(call));
   const others = narrow(writes, failed ? [sharesResource(failed)] : [hasEffect, isObserved]);
-  const note = unwritten.length > 0 ? `last write; none names ${unwritten[0]}` : undefined;
+  const note = unwritten.length > 0 ? `last write of any data, as no write names ${unwritten[0]}` : undefined;
   mark(failed, { rank: 0 });
   markWrites(others, others.slice(-1).map(sharesResource), 0, note);
   // A deadlock takes two writes of each request.

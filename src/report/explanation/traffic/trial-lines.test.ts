@@ -145,7 +145,7 @@ describe('the cause of a finding', () => {
       {},
       [1500, 'CALL pay(1)'],
       [1600, 'SELECT 1 FROM log'],
-      'CALL pay(1) [request unknown; last write; none names users',
+      'CALL pay(1) [request unknown; last write of any data, as no write names users',
     ],
   ])('is found for %s', (_name, changes, write, later, expected) => {
     const { screen } = explain([write, later], { difference: { ...BALANCE, ...changes } });

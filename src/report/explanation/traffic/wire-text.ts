@@ -93,6 +93,12 @@ const ABBREVIATIONS: readonly ((text: string) => string)[] = [
   (text) => text.replace(/^(\d+ rows: \([^()]*\), )\(.*/, '$1…'),
 ];
 
+/** The date may be just what differs. */
+function followsColumn(before: string, columns: readonly string[]): boolean {
+  const name = /(\w+)["`]? ?= ?'$/.exec(before)?.[1].toLowerCase();
+  return columns.some((column) => column.toLowerCase() === name);
+}
+
 /**
  * Shortens a request or reply. Lists of columns and long strings go if it exceeds `goal` characters, and its middle if it
  * still exceeds `limit`. Both ends survive, because a statement's condition and lock come last. Other columns go before `columns` do.
@@ -100,7 +106,7 @@ const ABBREVIATIONS: readonly ((text: string) => string)[] = [
 export function abbreviateWireText(text: string, goal: number, limit = goal, columns: readonly string[] = []): string {
   const compact = simplifyNames(text)
     .replace(/ {2,}/g, ' ')
-    .replace(TIMESTAMP, '…$1')
+    .replace(TIMESTAMP, (time, end, at, all) => (followsColumn(all.slice(0, at), columns) ? time : `…${end}`))
     .replace(ENCODED, (payload) => `${payload.slice(0, 12)}…`)
     // IDs that begin with the time differ only at the end.
     .replace(RANDOM_ID, (id) => `${id.slice(0, 4)}…${id.slice(-4)}`);
