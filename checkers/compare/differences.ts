@@ -46,23 +46,35 @@ function isSameTable(a: string, b: string): boolean {
 
 /**
  * A service that loses a race may take its call back, as with a refund. That is a call to the same stub, on a route that no serial
- * run needs, and that names the first call: by a value that only its reply had, or by a long one of its own. An amount does not.
+ * run needs. Returns how many calls on `route` were taken back.
  */
 function countCompensations({ changes }: TrialEvent, route: string, routes: ReadonlySet<string>): number {
   const stubOf = (name: string) => name.split(' ', 1)[0];
   const calls = changes.filter(({ kind, name }) => kind === 'call' && stubOf(name) === stubOf(route));
-  const known = new Set(flattenChanges(calls.filter(({ name }) => name === route)).flatMap(listIdentifiers));
   const others = flattenChanges(calls.filter(({ name }) => !routes.has(name)));
-  return others.filter((row) => listValues(row.cells).some((value) => known.has(value))).length;
+  const stored = flattenChanges(changes.filter(({ kind }) => kind !== 'call')).filter(({ sign }) => sign > 0);
+  const kept = new Set(stored.flatMap(({ cells }) => listValues(cells)));
+  const own = flattenChanges(calls.filter(({ name }) => name === route));
+  return Math.min(others.length, own.filter((call) => others.some((other) => takesBack(other, call, kept))).length);
 }
 
 const MIN_IDENTIFIER_LENGTH = 8;
 
-function listIdentifiers({ cells }: ChangedRow): string[] {
-  const sent = listValues(cells.filter(({ column }) => !/^reply\b/.test(column)));
-  return listValues(cells).filter(
-    (value) => /\d/.test(value) && (value.length >= MIN_IDENTIFIER_LENGTH || !sent.includes(value)),
-  );
+/**
+ * The later call must name the first: by an ID from its reply that the service has not `kept`, or by a long value that both have
+ * sent. An amount names nothing, but it must agree.
+ */
+function takesBack(later: ChangedRow, call: ChangedRow, kept: ReadonlySet<string>): boolean {
+  const [sent, sentLater] = [call, later].map(({ cells }) => cells.filter(({ column }) => !/^reply\b/.test(column)));
+  const [request, named] = [sent, sentLater].map((cells) => listValues(cells).filter((value) => /\d/.test(value)));
+  const fromReply = named.filter((value) => !request.includes(value) && listValues(call.cells).includes(value));
+  const isNamed =
+    fromReply.length > 0
+      ? !fromReply.some((value) => kept.has(value))
+      : named.some((value) => value.length >= MIN_IDENTIFIER_LENGTH && request.includes(value));
+  const differs = ({ column, value }: Cell) =>
+    sent.some((one) => one.column === column && Math.abs(Math.abs(Number(one.value)) - Math.abs(Number(value))) > 0);
+  return isNamed && !sentLater.some(differs);
 }
 
 /** Of a path, only the parts with a digit may be an ID. */

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../../../history/json/exact-json.js';
+import { flattenReply } from '../../../../checkers/compare/rows.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
@@ -56,8 +56,8 @@ function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
 }
 
 /**
- * Sends each read twice before the update, and twice after each of two updates. An answer comes from memory if it changes with an
- * update and only then, although the second read of each round has got the same from the stores.
+ * Sends each read twice before the update, and twice after each of two updates. An answer comes from memory if a field changes with
+ * an update and only then, although the second read of each round has got the same from the stores.
  */
 async function listRememberedReads(
   inputs: ScriptInputs,
@@ -78,10 +78,20 @@ async function listRememberedReads(
     const own = sent.filter(({ name }) => name === read);
     const [firsts, seconds] = [0, 1].map((parity) => own.filter((_, i) => i % 2 === parity));
     const count = (texts: string[]) => new Set(texts).size;
+    function followsUpdates(column: string): boolean {
+      const [before, after] = [firsts, seconds].map((all) =>
+        all.map(({ answer }) =>
+          answer
+            .flatMap((cell) => (cell.column === column ? cell.value : []))
+            .sort()
+            .join(),
+        ),
+      );
+      return before.every((text, i) => text === after[i]) && count(after) > 1;
+    }
     const fromStores = seconds.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
     return (
-      seconds.every(({ answer }, i) => answer === firsts[i].answer) &&
-      count(seconds.map(({ answer }) => answer)) > 1 &&
+      own.some(({ answer }) => answer.some(({ column }) => followsUpdates(column))) &&
       count(fromStores.map((all) => all.map(({ reply, details }) => details ?? reply).join())) === 1 &&
       !fromStores.flat().some((one) => writes.some((write) => areInConflict(one, write)))
     );
@@ -104,7 +114,7 @@ async function sendInTurn(inputs: ScriptInputs, model: ServiceModel, title: stri
   if (typeof traced === 'string' || traced.requests.length !== names.length) return [];
   return traced.trace.windows.map(({ operation, from, to }, i) => ({
     name: operation,
-    answer: canonicalJson(traced.requests[i].result),
+    answer: flattenReply(operation, traced.requests[i].result).cells,
     accesses: traced.steps.flatMap(({ time, accesses }) => (from <= time && time < to ? accesses : [])),
   }));
 }

@@ -99,6 +99,8 @@ test('the loser of a race may take its charge back, but another call does not do
   const refunding = losingWith((id) => post('/refunds', { charge: id }));
   const alerting = losingWith(() => post('/alerts', { amount: 5 }));
   expect(compareFakeService(refunding, RACE).text).toBe('pass');
+  const underpaying = losingWith((id) => post('/refunds', { charge: id, amount: 1 }));
+  expect(compareFakeService(underpaying, RACE)).toMatchObject({ paths: [CHARGES] });
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 

@@ -231,7 +231,9 @@ function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[
   const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);
   const undecoded = found.flatMap(({ exchange, route }) => (exchange.message ? [] : route.replace(' ', ' to ')));
   return [
-    ...unsaved.map((name) => `The comparison of the data in the group ${name}: that needs its key "state".`),
+    ...unsaved.map(
+      (name) => `The comparison of the data that the group ${name} keeps itself: that needs its key "state".`,
+    ),
     ...(undecoded.length === 0
       ? []
       : [`The comparison at the steps from ${joinWithAnd([...new Set(undecoded)])}: their protocol is not decoded.`]),
