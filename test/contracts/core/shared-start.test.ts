@@ -106,5 +106,9 @@ testWith(SHELF)('tokens that expire early are renewed, without another start', a
     '--jobs',
     '1',
   ]);
-  expect([code, verdicts, starts]).toEqual([0, ['pass compare lend + lend'], 2]);
+  expect([code, verdicts, starts]).toEqual([
+    0,
+    ['pass compare lend + lend', 'pass compare lend + lend, near a limit'],
+    2,
+  ]);
 });
