@@ -31,7 +31,7 @@ const ROWS: Readonly<Record<string, (options: ComparingOptions) => Promise<void>
 
 export const COMPARING_ROWS = Object.keys(ROWS);
 
-const TARGETS = { percentOfBeside: 60, thirtySeconds: 600, timesOwnFile: 1.5, springStarts: 3 };
+const TARGETS = { percentOfBeside: 75, thirtySeconds: 600, timesOwnFile: 1.5, springStarts: 3 };
 /** The pairs of updates in thirty/ that share a table. */
 const THIRTY_PAIRS = 80;
 const ONE_JOB = ['--jobs', '1'];
