@@ -109,6 +109,10 @@ export const REVISION_CHANGES = {
   drainedRetries: [7, 'Trials wait for earlier work to end before they begin again with a longer wait.'],
   anonymousKeys: [7, 'In trials, the transaction ID of a request does not name its client.'],
   reportedErrors: [7, 'A run applies `errors` to the error that a reply below 400 reports.'],
+  awaitedAnswers: [
+    7,
+    'A first request of `given` or of trials is repeated while it gets no reply, or 502, 503 or 504.',
+  ],
   wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
   watchedTimers: [
     7,

@@ -1,4 +1,4 @@
-import type { Member, MemberGroupSection } from './api/members.js';
+import { type Member, type MemberGroupSection, readyPatternOf } from './api/members.js';
 import { compilePrintPattern } from './api/prints.js';
 import { hasOwnPort } from './listening-ports.js';
 
@@ -6,7 +6,8 @@ import { hasOwnPort } from './listening-ports.js';
 const MAX_LINE_LENGTH = 4096;
 
 /** Decides whether a member serves requests. PostgreSQL and Redis listen during their recovery, but refuse every request. */
-export function createReadyWatch({ ready }: MemberGroupSection) {
+export function createReadyWatch(group: MemberGroupSection) {
+  const ready = readyPatternOf(group);
   const pattern = ready === undefined ? undefined : new RegExp(compilePrintPattern(ready), 'm');
   let isWaiting = false;
   let unfinished = '';

@@ -6,6 +6,7 @@ import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { createScenarioDriver } from '../../../src/engine/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/engine/run/header.js';
+import { createFirstAnswerWatch, type FirstAnswerWatch } from '../../../src/engine/run/members/first-answer.js';
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import type { RunResult } from '../../../src/engine/run/result.js';
@@ -16,6 +17,7 @@ import { runTrials, startTask } from '../../../src/engine/service/perform/run-tr
 import type { TrialPorts } from '../../../src/engine/service/perform/service-state.js';
 import { shareMembers } from '../../../src/engine/service/perform/shared-members.js';
 import type { TrialTask } from '../../../src/engine/service/perform/task.js';
+import { markBeforePreparation } from '../../../src/engine/service/perform/unserved-requests.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
@@ -67,6 +69,7 @@ export function createFakeScenario(
 /** With the host `nats`, the trials wait as they do in real time. */
 export function runFakeService(service: FakeService, scenario: Scenario, host: RunResult['host'] = 'sim'): RunResult {
   const { ports, header, events, runUntil } = deployFakeService(service, scenario, host);
+  runUntil((done) => markBeforePreparation(ports, done));
   if (scenario.steps?.length) runUntil((done) => createScenarioDriver(scenario).start(ports.context, done));
   runUntil((done) => runTrials(ports, done));
   return checkFakeRun(
@@ -112,6 +115,7 @@ function deployFakeService(service: FakeService, scenario: Scenario, host: RunRe
   };
   const faults = new Map<number, PlannedFault>();
   const notices: string[] = [];
+  const firstAnswer = createFirstAnswerWatch(scenario);
 
   const ports = {
     run: {
@@ -129,17 +133,20 @@ function deployFakeService(service: FakeService, scenario: Scenario, host: RunRe
       ...clock,
       nodes: [MEMBER],
       operations: system.operations,
-      clients: new Map(CLIENTS.map((name) => [name, createClient(name, machines, clock, scenario, record)])),
+      clients: new Map(
+        CLIENTS.map((name) => [name, createClient(name, machines, { ...clock, record, firstAnswer }, scenario)]),
+      ),
       results: { given: service.given ?? [], fill: (request: object) => request, save: () => () => {} },
       eventCount: () => events.length,
       addFault: (fault: PlannedFault) => faults.set(fault.number, fault),
       toggleFault(change: 'begin' | 'end', number: number) {
         const fault = faults.get(number);
+        if (change === 'end' && fault?.fault === 'crash') firstAnswer.expect();
         if (fault) (change === 'begin' ? machines.beginFault : machines.endFault)(fault);
       },
       awaitFaults: (then: () => void) => then(),
     },
-    members: createSupervisor(machines, clock),
+    members: { ...createSupervisor(machines, clock), firstAnswer },
   };
 
   function runUntil(start: (done: () => void) => void): void {
@@ -179,12 +186,16 @@ export function compareFakeService(service: FakeService, scenario: Scenario) {
   };
 }
 
+interface FakeClientPorts extends FakeClock {
+  record(event: EventLine): number;
+  firstAnswer: FirstAnswerWatch;
+}
+
 function createClient(
   node: string,
   machines: FakeMachines,
-  { now, schedule }: FakeClock,
+  { now, schedule, record, firstAnswer }: FakeClientPorts,
   { limits }: Scenario,
-  record: (event: EventLine) => number,
 ): Pick<ClientSession, 'perform'> {
   let op = 0;
   return {
@@ -196,7 +207,10 @@ function createClient(
         if (hasEnded) return;
         hasEnded = true;
         // The checker reads the outcome from the event of the trial.
-        done({ ...ending, invoke, row: record({ v: 'client', k: 'ok', ...who, body: '{}' }), tx: undefined });
+        const row = record({ v: 'client', k: 'ok', ...who, body: '{}' });
+        const completion = { ...ending, invoke, row, tx: undefined };
+        firstAnswer.observe(name, completion);
+        done(completion);
       }
       schedule(now() + limits.timeout, () => end({ kind: 'info', result: {}, why: 'timeout', timedOut: true }));
       machines.send(name as FakeOperation, args, (reply) =>

@@ -7,8 +7,11 @@ import { clipWireText } from '../../../history/traffic/masking.js';
 import { traitsOf } from '../../../history/traits.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
 import type { ClientSession, OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
+import { pluralize } from '../../../support/pluralize.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { isUnserved, pauseBeforeRepeat } from '../members/first-answer.js';
 import type { Settling } from '../members/settling/settling.js';
 import { classifyCompletion } from './completion-class.js';
 import type { DriverContext } from './driver.js';
@@ -20,17 +23,27 @@ const RETRY_PAUSE = 500e6;
 const BACKGROUND_WAIT = 2e9;
 const MAX_RESULT_LENGTH = 200;
 
+export interface GivenPorts {
+  session: Pick<ClientSession, 'perform'>;
+  context: DriverContext;
+  settling: Settling | undefined;
+  /** Undoes what `given` has written so far, if that is possible, and says whether it has changed anything. */
+  restoreStores(then: (wasChanged: boolean) => void): void;
+}
+
 /** Sends the requests of `given` in order, and waits for what they cause. `done` gets the reason if one has failed. */
 export function runGiven(
-  { given = [], limits, definition }: Scenario,
-  session: Pick<ClientSession, 'perform'>,
-  context: DriverContext,
-  settling: Settling | undefined,
+  scenario: Scenario,
+  { session, context, settling, restoreStores }: GivenPorts,
   done: (failure?: string) => void,
 ): void {
+  const { given = [], limits, definition, members } = scenario;
   const { nodes, accounts, config, operations, placement, now, schedule } = context;
   const results = context.results!;
   const shared = { nodes, accounts, config, at: nodes[0]!, client: GIVEN_CLIENT, amount: [1, 1] as const, state: {} };
+  const startTimeout = members && revisionOf(context).awaitedAnswers ? memberTimeoutOf(members.members) : 0;
+  /** The attempts that were unserved, and until when another may follow. See first-answer.ts. */
+  let unserved: { count: number; deadline: number } | undefined;
 
   function start(ordinal: number): void {
     if (ordinal === given.length) return awaitEffects();
@@ -71,8 +84,23 @@ export function runGiven(
       } else if ((isUnavailable || isRedirected) && now() < deadline) {
         const pause = (attempt + 1) % serving.length === 0 ? RETRY_PAUSE : 0;
         schedule(now() + pause, () => send(ordinal, request, attempt + 1, deadline));
-      } else done(`"given" failed, so nothing was tested: "${request.name}" ${describeEnding(completion!)}`);
+      } else if (mayRepeat() && isUnserved(scenario, request.name, completion!)) repeat(ordinal);
+      else {
+        const advice = unserved === undefined ? '' : `. ${adviseOnStart(unserved.count)}`;
+        done(`"given" failed, so nothing was tested: "${request.name}" ${describeEnding(completion!)}${advice}`);
+      }
     });
+  }
+
+  function mayRepeat(): boolean {
+    return startTimeout > 0 && now() < (unserved?.deadline ?? Infinity);
+  }
+
+  function repeat(ordinal: number): void {
+    unserved ??= { count: 0, deadline: now() + startTimeout };
+    schedule(now() + pauseBeforeRepeat(unserved.count++), () =>
+      restoreStores((wasChanged) => start(wasChanged ? 0 : ordinal)),
+    );
   }
 
   function awaitEffects(): void {
@@ -83,6 +111,10 @@ export function runGiven(
   }
 
   start(0);
+}
+
+function adviseOnStart(attempts: number): string {
+  return `Before that, ${pluralize(attempts, 'attempt')} got no reply, or 502, 503 or 504. If the service starts slowly, set "ready: {http: /health}" under "members", or raise members.timeout`;
 }
 
 function describeEnding({ kind, result, why, reply }: OperationCompletion): string {

@@ -17,14 +17,17 @@ export interface MemberStates {
   awaited(): string[];
 }
 
-/**
- * `stages` has all members in their start order, which also holds for restarts. `whenListening` calls its last argument once
- * the given members listen, unless `isWanted` has become false.
- */
+interface MemberStatesPorts {
+  /** Calls its last argument once the given members listen, unless `isWanted` has become false. */
+  whenListening(members: string[], isWanted: () => boolean, then: () => void): void;
+  onStart(member: string): void;
+}
+
+/** `stages` has all members in their start order, which also holds for restarts. */
 export function createMemberStates(
   host: Pick<MemberHost, 'start' | 'end' | 'stop' | 'pause' | 'changeMachine'>,
   stages: readonly (readonly string[])[],
-  whenListening: (members: string[], isWanted: () => boolean, then: () => void) => void,
+  { whenListening, onStart }: MemberStatesPorts,
 ): MemberStates {
   const members = new Map(
     stages.flatMap((stage, index) =>
@@ -40,6 +43,7 @@ export function createMemberStates(
       member.state = 'running';
       member.starts++;
       host.start(name);
+      onStart(name);
       if (member.pauses > 0) host.pause(name, true);
     };
     member.state = 'waiting';

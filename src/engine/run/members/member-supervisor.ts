@@ -12,6 +12,8 @@ import { type AdapterCalls, createAdapterCalls } from './adapter-calls.js';
 import { captureMessage } from './captured-messages.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
+import { createFirstAnswerWatch, type FirstAnswerWatch } from './first-answer.js';
+import { createHealthWatch } from './health-watch.js';
 import { createLeaderPolling, type LeaderPollingPorts } from './leader-polling.js';
 import { createMemberEventReader } from './member-events.js';
 import { createMemberExitHandler } from './member-exits.js';
@@ -39,6 +41,7 @@ export interface MemberSupervisor extends MemberFaults, Pick<MemberStates, 'has'
   restartAll(then: () => void): void;
   callAdapter: AdapterCalls['call'];
   wire: WireWatch;
+  firstAnswer: FirstAnswerWatch;
   hasStarted(): boolean;
   /** Returns whether a member has exited on its own. */
   hasExit(): boolean;
@@ -93,9 +96,18 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     isDisturbed: () => faults.isDisturbed() || hasExit,
     onMistake: blameAdapter,
   });
-  const states: MemberStates = createMemberStates(host, listStartStages(plan), (...args) =>
-    readiness.whenListening(...args),
-  );
+  const states: MemberStates = createMemberStates(host, listStartStages(plan), {
+    whenListening: (...args) => readiness.whenListening(...args),
+    onStart: (member) => health.noteStart(member),
+  });
+  const health = createHealthWatch(plan, {
+    ...states,
+    listListening: host.listListening,
+    call: adapter.call,
+    now,
+    after,
+  });
+  const firstAnswer = createFirstAnswerWatch(run.scenario);
   const { leaders, keepWatching } = createLeaderPolling(run, {
     ...ports,
     call: adapter.call,
@@ -118,6 +130,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     haveAllStarted: (...args) => starts.haveAllStarted(...args),
     listRestarting: (): string[] => restarts.listPending(),
     states,
+    findHealthProblem: health.findProblem,
     leaders,
     call: adapter.call,
     isOver,
@@ -227,6 +240,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       host.finishStartup(revision);
       whenApplied(() => {
         hasStarted = true;
+        firstAnswer.expect();
         starts.finish();
         work.begin();
         recordExecutables();
@@ -263,7 +277,11 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 
   return {
     has: states.has,
-    apply: states.apply,
+    apply(action) {
+      if (action.do === 'start') firstAnswer.expect();
+      states.apply(action);
+    },
+    firstAnswer,
     begin: faults.begin,
     restartAll,
     callAdapter: adapter.call,

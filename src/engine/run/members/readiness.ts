@@ -1,7 +1,7 @@
 import { revisionOf } from '../../../history/revisions.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterCall, AdapterReply } from '../../../runtime/members/api/adapter-protocol.js';
-import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { memberTimeoutOf, readyPatternOf } from '../../../runtime/members/api/members.js';
 import { listTerminalMembers, planMembers } from '../../../runtime/members/cluster-layout.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { RunContext } from '../runner/run-context.js';
@@ -31,6 +31,8 @@ type OnWaited = (problem?: string, member?: string) => void;
 
 export interface MemberReadinessPorts extends Pick<LeaderWatchPorts, 'call'>, Pick<StartWatch, 'haveAllStarted'> {
   states: MemberStates;
+  /** See HealthWatch.findProblem. */
+  findHealthProblem(member: string): string | undefined;
   leaders: readonly LeaderWatch[];
   /** Returns which of these functions the adapter has. */
   hooks(): { leader: boolean; recovered: boolean };
@@ -85,7 +87,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
 
   /** This makes no connection, because a program may take its first one for a peer's. */
   function areListening(members: readonly string[]): boolean {
-    const listening = host.listListening();
+    const listening = host.listListening().filter((name) => ports.findHealthProblem(name) === undefined);
     return listObservableMembers(plan).every((name) => !members.includes(name) || listening.includes(name));
   }
 
@@ -118,13 +120,23 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     if (plan.members.startOrder)
       return then({ observed: `${awaited.join(', ')} must listen first (members.startOrder)` });
     const member = awaited.find((name) => !areListening([name])) ?? awaited[0]!;
-    then({ member, observed: `${member} is not ready, and the other members wait for it` });
+    const problem = ports.findHealthProblem(member) ?? `${member} is not ready`;
+    then({ member, observed: `${problem}, and the other members wait for it` });
+  };
+
+  const isUpOrRestarting = (name: string) => states.isRunning(name) || ports.listRestarting().includes(name);
+
+  const areHealthy: Condition = (_remaining, then) => {
+    for (const { name: member } of planMembers(plan)) {
+      const observed = ports.findHealthProblem(member);
+      if (observed !== undefined && isUpOrRestarting(member)) return then({ member, observed });
+    }
+    then({});
   };
 
   const havePrintedReady: Condition = (_remaining, then) => {
     const late = planMembers(plan).find(
-      ({ name, group }) =>
-        group.ready && (states.isRunning(name) || ports.listRestarting().includes(name)) && !areListening([name]),
+      ({ name, group }) => readyPatternOf(group) && isUpOrRestarting(name) && !areListening([name]),
     );
     then(
       late
@@ -216,8 +228,10 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
         `a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no member reported a "lead" event within ${timeout / 1e9} s (members.timeout)`,
       );
     };
-    const isServing = [areAllStarted, havePrintedReady, haveHadTimeToListen, isPrepared, isRecovered, answers];
-    waitFor([...isServing, haveFinishedStarting, ...haveLeaders, haveClaims], () => false, then);
+    const isUp = [areAllStarted, havePrintedReady, haveHadTimeToListen];
+    // A health check may fail until `prepare` has created the schema.
+    const isServing = [isPrepared, areHealthy, isRecovered, answers];
+    waitFor([...isUp, ...isServing, haveFinishedStarting, ...haveLeaders, haveClaims], () => false, then);
   }
 
   return {
@@ -239,7 +253,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
         : uptime >= leastWait || !plan.nodes.includes(member),
     waitForRecovery: (isPointless, then, extraTime) =>
       waitFor(
-        [areAllReplaced, areAllStarted, listenAgain, isRecovered, ...(hooks().recovered ? [] : [answers])],
+        [areAllReplaced, areAllStarted, listenAgain, areHealthy, isRecovered, ...(hooks().recovered ? [] : [answers])],
         isPointless,
         then,
         timeout + extraTime,

@@ -10,7 +10,12 @@ import {
   type MissingValue,
 } from '../../../runtime/clients/earlier-results.js';
 import { accountEntriesOf, accountsInArguments } from '../../../runtime/clients/operation.js';
-import { type ClientSession, createSession, type OperationRequest } from '../../../runtime/clients/session.js';
+import {
+  type ClientSession,
+  createSession,
+  type OperationCompletion,
+  type OperationRequest,
+} from '../../../runtime/clients/session.js';
 import type { Relay } from '../../../runtime/network/relay.js';
 import { classifyCompletion } from '../drivers/completion-class.js';
 import { isAuxiliaryClient } from '../header.js';
@@ -56,6 +61,7 @@ export interface RunClientsOptions {
   isSilent(node: string): boolean;
   /** See RestartPolicy. */
   holdsRequests?: (() => boolean) | undefined;
+  onCompletion?: ((operation: string, completion: OperationCompletion) => void) | undefined;
   /** Numbers the requests of the harness's own client. */
   nextHarnessMsgId(): number;
 }
@@ -127,6 +133,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
         const start = run.host.now();
         session.perform(timed, (completion) => {
           openCount--;
+          if (completion !== undefined) options.onCompletion?.(request.name, completion);
           if (run.scenario.workload === undefined || isAuxiliary || sources.has(request.name))
             results.remember(request.name, completion);
           if (!isHarness && !isAuxiliary) completedCount++;

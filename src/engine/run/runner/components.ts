@@ -158,6 +158,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
         });
   const clients = createRunClients(run, {
     holdsRequests: members?.holdsRequests,
+    onCompletion: members?.firstAnswer.observe,
     relay,
     processes: clientProcesses,
     nextHarnessMsgId,

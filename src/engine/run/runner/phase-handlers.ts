@@ -3,9 +3,10 @@ import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
 import { runTrials } from '../../service/perform/run-trials.js';
+import { markBeforePreparation, undoPreparation } from '../../service/perform/unserved-requests.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
-import { runGiven } from '../drivers/given.js';
+import { type GivenPorts, runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
@@ -38,21 +39,32 @@ const working: PhaseHandler = {
       components.relay.startFaults();
       return active.driver.takeOver(trialPortsOf(active, context), () => endTrials(active));
     }
-    if (run.scenario.given === undefined) return startDriver(active, context);
-    const session = components.clients.sessions.get(GIVEN_CLIENT)!;
-    runGiven(run.scenario, session, context, components.members?.settling, (why) => {
-      if (run.phase() !== 'working') return;
-      run.record({ v: 'run', k: 'given', why });
-      // Rules about the final state may rely on what `given` creates.
-      if (why === undefined) startDriver(active, context);
-      else run.advanceTo('stopping');
-    });
+    if (run.scenario.trials === undefined) startWithGiven(active, context);
+    else markBeforePreparation(trialPortsOf(active, context), () => startWithGiven(active, context));
   },
   leave({ driver, isDriverDone }) {
     if (!isDriverDone) driver.cancel?.();
   },
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
+
+function startWithGiven(active: ActiveRun, context: DriverContext): void {
+  const { run, components } = active;
+  if (run.scenario.given === undefined) return startDriver(active, context);
+  const ports: GivenPorts = {
+    session: components.clients.sessions.get(GIVEN_CLIENT)!,
+    context,
+    settling: components.members?.settling,
+    restoreStores: (then) => undoPreparation(trialPortsOf(active, context), then),
+  };
+  runGiven(run.scenario, ports, (why) => {
+    if (run.phase() !== 'working') return;
+    run.record({ v: 'run', k: 'given', why });
+    // Rules about the final state may rely on what `given` creates.
+    if (why === undefined) startDriver(active, context);
+    else run.advanceTo('stopping');
+  });
+}
 
 function startDriver(active: ActiveRun, context: DriverContext): void {
   if (active.run.scenario.workload?.episodes === undefined) active.components.relay.startFaults();

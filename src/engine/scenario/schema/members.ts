@@ -30,6 +30,20 @@ const PRINT_FORMS = [
   ),
 ];
 
+const HEALTH_CHECK = recordSchema(
+  {
+    http: {
+      title: 'path that begins with a slash',
+      description: 'The path. Any status below 400 is a success.',
+      type: 'string',
+      pattern: '^/[!-~]*$',
+      examples: ['/health'],
+    },
+    port: { description: 'A name under `ports`. The default is `http`, or the only one.', type: 'string' },
+  },
+  ['http'],
+);
+
 function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
   return {
     count: { type: 'integer', minimum: 1, default: 1, ...count },
@@ -102,9 +116,10 @@ function groupProperties(count: GrammarSchema): Record<string, GrammarSchema> {
       default: '10s',
     },
     ready: {
-      ...PRINT_PATTERN,
-      description: 'What a member prints once it serves requests. Until then, it does not count as listening.',
-      examples: ['ready to accept connections'],
+      description:
+        'What a member prints once it serves requests, or a GET that then succeeds. Until then, it does not count as listening.',
+      anyOf: [PRINT_PATTERN, HEALTH_CHECK],
+      examples: ['ready to accept connections', '{http: /health}'],
     },
     requires: {
       description: 'The programs that must be installed, each with the command that installs it.',

@@ -14,7 +14,7 @@ export function declarePrintedEvents(source: SystemFileSource, members: MembersS
   for (const { group, path: groupPath } of listMemberGroups(members)) {
     if (group.prints !== undefined && group.terminal === false)
       source.report({ path: [...groupPath, 'terminal'], message: '"prints" needs a terminal', expected: 'true' });
-    const readyProblem = group.ready === undefined ? undefined : findPatternProblem(group.ready, {});
+    const readyProblem = typeof group.ready === 'string' ? findPatternProblem(group.ready, {}) : undefined;
     if (readyProblem !== undefined) source.report({ path: [...groupPath, 'ready'], ...readyProblem });
     for (const { kind, pattern, fields, path } of listPrintPatterns(group.prints)) {
       const problem = findPatternProblem(pattern, fields);

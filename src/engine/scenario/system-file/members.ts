@@ -7,8 +7,10 @@ import { assignMemberPorts, requestMemberPorts } from '../../../runtime/members/
 import { expandMemberTemplate, TemplateError } from '../../../runtime/members/api/member-template.js';
 import {
   type Cluster,
+  healthCheckOf,
   listExportedVariables,
   listMemberGroups,
+  listPortNames,
   MEMBER_EVENT_VARIABLES,
   type MemberGroupSection,
   type MembersDefinition,
@@ -78,6 +80,7 @@ export function compileMembers(
     });
   validateTemplates(source, members, configSchema);
   validateFixedPorts(source, members);
+  validateHealthChecks(source, members);
   validateVariables(source, members);
   validateUpgrade(source, members, configSchema);
   const dated = { ...members, ...(members.date !== undefined && { date: compileDate(source, members.date) }) };
@@ -219,6 +222,19 @@ function validateVariables(source: SystemFileSource, members: MembersSection): v
         else if (MEMBER_EVENT_VARIABLES.includes(name)) reject(`Touchstone sets ${name}`, 'another name');
         else if (String(value).includes('\0')) reject(`${name} contains a zero byte`, 'a value without one');
       }
+}
+
+function validateHealthChecks(source: SystemFileSource, members: MembersSection): void {
+  for (const { group, path } of listMemberGroups(members)) {
+    const port = healthCheckOf(group)?.port;
+    const names = listPortNames(group);
+    if (port !== undefined && !names.includes(port))
+      source.report({
+        path: [...path, 'ready'],
+        message: `there is no port "${port}" for this request`,
+        expected: names.length > 0 ? `"port" with one of ${names.join(', ')}` : 'a line such as "ports: {http: 3000}"',
+      });
+  }
 }
 
 /** Each member needs a number for each fixed port, and members that share an address need different ones. */

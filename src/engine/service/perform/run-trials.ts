@@ -2,15 +2,18 @@ import type { Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
 import { describeTrialReply, formatWaiver } from '../../../../checkers/compare/trial-results.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { TrialsEvent } from '../../../history/trials.js';
+import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../support/format-text.js';
+import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
 import { chooseTrialPace } from '../waits.js';
 import { createTrialLedger, type TrialLedger } from './ledger.js';
 import { MovedCountersError, UNMOVED_COUNTERS } from './moved-counters.js';
 import { createSeriesLog, UnsteadyError } from './series-log.js';
-import { hasSavedStore, RestoreError, TrialError, type TrialPorts } from './service-state.js';
-import { runTask, type TrialTask } from './task.js';
+import { RestoreError, TrialError, type TrialPorts } from './service-state.js';
+import { awaitCallback, runTask, type TrialTask } from './task.js';
 import { createTrialRunner, type TrialMode } from './trial-runner.js';
 import { runSeries } from './trial-series.js';
+import { repeatUntilServed, undoPreparation } from './unserved-requests.js';
 
 /**
  * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Restoring the stores is fastest. If two runs
@@ -23,8 +26,16 @@ import { runSeries } from './trial-series.js';
 
 /** Runs the trials of a run's own scenario. Returns a function that describes the current stage, for progress reports. */
 export function runTrials(ports: TrialPorts, done: () => void): () => string {
+  const { scenario } = ports.run;
   const { perform, describeStage } = createTrials(ports, createTrialLedger(ports));
+  function* prepareAgain(): TrialTask {
+    yield* awaitCallback<boolean>((then) => undoPreparation(ports, then));
+    yield* awaitCallback((then) => createScenarioDriver(scenario).start(ports.context, then));
+  }
   function* runAll(): TrialTask {
+    // `given` would have waited for the service.
+    const wasUnserved = scenario.given === undefined && ports.members.firstAnswer.countUnserved() > 0;
+    if (wasUnserved && revisionOf(scenario).awaitedAnswers) yield* repeatUntilServed(ports, prepareAgain);
     yield* perform();
     done();
   }

@@ -6,17 +6,18 @@ import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import type { TrialRequest } from '../../../history/trials.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
 import type { StateCall } from '../../../runtime/members/api/adapter-protocol.js';
-import { listMemberGroups, memberTimeoutOf } from '../../../runtime/members/api/members.js';
+import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import { runGiven } from '../../run/drivers/given.js';
 import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
 import type { RunContext } from '../../run/runner/run-context.js';
-import { listTrialRequests, type OperationStep, type Scenario } from '../../scenario/scenario.js';
+import { listTrialRequests, type OperationStep } from '../../scenario/scenario.js';
 import { isPlainMap } from '../../scenario/system-file/source.js';
 import type { SavedState, TrialLedger } from './ledger.js';
 import { listStubCalls } from './stub-calls.js';
 import { awaitCallback, type TrialTask } from './task.js';
+import { markBeforePreparation, undoPreparation } from './unserved-requests.js';
 
 /** What trials need of a run, on any host. */
 export interface TrialPorts extends MemberRunPorts {
@@ -43,10 +44,6 @@ export interface ServiceState {
   omissions: Set<string>;
 }
 
-export function hasSavedStore({ members }: Pick<Scenario, 'members'>): boolean {
-  return listMemberGroups(members!.members).some(({ group }) => group.state !== undefined);
-}
-
 export function* callStateHook(
   { run, members }: TrialPorts,
   call: StateCall,
@@ -61,9 +58,12 @@ export function* callStateHook(
 }
 
 /** Returns the reason if a request has failed. */
-export function sendGiven({ run, context, members, givenSession }: TrialPorts): TrialTask<string | undefined> {
-  return awaitCallback((then) =>
-    givenSession ? runGiven(run.scenario, givenSession, context, members.settling, then) : then(undefined),
+export function* sendGiven(ports: TrialPorts): TrialTask<string | undefined> {
+  const { run, context, members, givenSession: session } = ports;
+  if (session === undefined) return undefined;
+  const restoreStores = (then: (wasChanged: boolean) => void) => undoPreparation(ports, then);
+  return yield* awaitCallback<string | undefined>((then) =>
+    runGiven(run.scenario, { session, context, settling: members.settling, restoreStores }, then),
   );
 }
 
@@ -86,6 +86,7 @@ export function createServiceState(
 
   function* startAnew(): TrialTask {
     yield* awaitCallback(members.restartAll);
+    yield* awaitCallback((then) => markBeforePreparation(ports, then));
     const failure = yield* sendGiven(ports);
     if (failure !== undefined) throw new TrialError(failure);
     yield* awaitCallback((then) => createScenarioDriver(scenario).start(context, then));

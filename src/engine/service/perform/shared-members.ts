@@ -9,6 +9,7 @@ import { createTrialLedger } from './ledger.js';
 import { createTrials } from './run-trials.js';
 import { callStateHook, sendGiven, type TrialPorts, toTrialRequest } from './service-state.js';
 import { awaitCallback, type TrialTask } from './task.js';
+import { repeatUntilServed } from './unserved-requests.js';
 
 /**
  * Serves many scenarios with members that have started once. The stores have two marks, before and after `given`. A scenario begins
@@ -100,6 +101,19 @@ export function shareMembers(ports: TrialPorts) {
     return outcomes;
   }
 
+  /** Rewinds, and sends the steps. Returns undefined if `given` has failed. */
+  function* sendFromMark(steps: readonly ScenarioStep[], mustRenew?: boolean) {
+    if (!(yield* rewind(mustRenew))) return undefined;
+    return yield* repeatUntilServed(ports, function* (isRepeated) {
+      if (isRepeated) {
+        // The unserved attempt must not be in the scenario's excerpt.
+        endPart();
+        yield* rewind(false);
+      }
+      return { start: context.now(), firstRow: context.eventCount(), outcomes: yield* sendSteps(steps) };
+    });
+  }
+
   function* hasChangedState(): TrialTask<boolean> {
     return ((yield* callStateHook(ports, { hook: 'read-state' }, WornError)) as StoreChange[]).length > 0;
   }
@@ -124,9 +138,9 @@ export function shareMembers(ports: TrialPorts) {
 
   /** Sends the steps of a scenario without trials. */
   function* trace({ steps = [] }: Scenario): TrialTask<SharedPart> {
-    if (!(yield* rewind())) return { isLast: true };
-    const start = context.now();
-    const outcomes = yield* sendSteps(steps);
+    const sent = yield* sendFromMark(steps);
+    if (sent === undefined) return { isLast: true };
+    const { outcomes, start } = sent;
     const window = { start, end: context.now() };
     if (members.hasExit()) return { window, isLast: true };
     const witness = { steps, hasChangedState: yield* hasChangedState() };
@@ -143,10 +157,9 @@ export function shareMembers(ports: TrialPorts) {
     const key = canonicalJson(Object(scenario.source).steps ?? []);
     const isUsed = given !== undefined;
     function* prepare(mustRenew?: boolean): TrialTask<boolean> {
-      if (!(yield* rewind(mustRenew))) return false;
-      const firstRow = context.eventCount();
-      yield* sendSteps(steps);
-      prepared = { key, rows: [firstRow, context.eventCount()], forgetLaterResults: context.results!.save() };
+      const sent = yield* sendFromMark(steps, mustRenew);
+      if (sent === undefined) return false;
+      prepared = { key, rows: [sent.firstRow, context.eventCount()], forgetLaterResults: context.results!.save() };
       return true;
     }
     function* prepareAnew(): TrialTask {

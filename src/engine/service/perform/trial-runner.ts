@@ -15,6 +15,7 @@ import { createServiceState, TrialError, type TrialPorts, toTrialRequest } from 
 import { awaitCallback, type TrialTask } from './task.js';
 import { type AimedFault, planCrashOf, planFaultAt } from './trial-faults.js';
 import type { LoneTrace, TrialPlan } from './trial-plans.js';
+import { repeatUntilServed } from './unserved-requests.js';
 
 /** Performs single trials: resets the state, sends the requests, injects the fault, and waits until the members have settled. */
 
@@ -118,7 +119,13 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
   }
 
   /** Without requests, it watches the idle members for `idleTime` ns. */
-  function* runSerially(order: readonly OperationStep[], idleTime = 0): TrialTask<SerialTrial> {
+  function runSerially(order: readonly OperationStep[], idleTime = 0): TrialTask<SerialTrial> {
+    // Fresh members would only begin to start again.
+    if (modeOf().restarts) return attemptSerially(order, idleTime);
+    return repeatUntilServed(ports, () => attemptSerially(order, idleTime));
+  }
+
+  function* attemptSerially(order: readonly OperationStep[], idleTime: number): TrialTask<SerialTrial> {
     const trial = yield* begin();
     const start = now();
     const requests: TrialRequest[] = [];
@@ -291,7 +298,7 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     state,
     idOf,
     settle,
-    send,
+    send: (step: OperationStep) => repeatUntilServed(ports, () => send(step)),
     readClock,
     findGivenColumns,
     runSerially,

@@ -1,6 +1,7 @@
 import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { nameTrialSubject } from '../../../history/trials.js';
+import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
@@ -19,7 +20,6 @@ import {
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { chooseMembers } from '../observe/step-writer.js';
-import { hasSavedStore } from '../perform/service-state.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';

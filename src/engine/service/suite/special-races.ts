@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { readReference } from '../../../history/references.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
+import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { findLimit, type LimitState } from '../observe/limits.js';
@@ -16,7 +17,6 @@ import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { chooseMembers, createStepWriter } from '../observe/step-writer.js';
-import { hasSavedStore } from '../perform/service-state.js';
 import { hasIdempotencyHeader } from '../perform/stub-calls.js';
 
 /**

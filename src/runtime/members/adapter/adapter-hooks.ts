@@ -22,6 +22,8 @@ export async function callAdapterHook(
   options: { cluster: AdapterCluster; timeoutMs: number },
 ): Promise<AdapterReply> {
   const { cluster } = options;
+  const findMember = (name: string) =>
+    [cluster.members, ...Object.values(cluster.groups)].flat().find((one) => one.name === name)!;
   switch (call.hook) {
     case 'load':
       return { value: listFeatures(adapter) };
@@ -33,6 +35,9 @@ export async function callAdapterHook(
     }
     case 'probe':
       return summarizeProbes(await Promise.all(cluster.members.map((member) => probe(member, call.request))));
+    case 'check-health':
+      // Most runs need no HTTP client, and loading one takes time in each simulated run.
+      return (await import('./health-check.js')).checkHealth(findMember(call.member), call);
     case 'prepare':
       await adapter.prepare?.(cluster);
       return {};
@@ -45,7 +50,7 @@ export async function callAdapterHook(
   }
 
   async function operate({ hook, name, member: subject }: OperatorCall): Promise<AdapterReply> {
-    const member = [cluster.members, ...Object.values(cluster.groups)].flat().find((one) => one.name === subject)!;
+    const member = findMember(subject);
     try {
       const result = hook === 'action' ? adapter.actions![name!]!(cluster, member) : adapter[hook]!(cluster, member);
       // This is how `invoke` reports a failure.

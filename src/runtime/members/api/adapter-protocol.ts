@@ -1,5 +1,6 @@
 import type { MisspelledExport } from '../../../history/member-output.js';
 import type { Body } from '../../node-api/message.js';
+import type { HealthCheck } from './members.js';
 
 /** The JSON lines between a run and a process of its adapter, other than the clients' messages. */
 
@@ -11,8 +12,15 @@ export type AdapterCall =
   | { hook: 'leader'; shard?: string | undefined }
   /** Sends a read to every member. Fails if one refuses the connection, or if none answers. */
   | { hook: 'probe'; request: Body }
+  | HealthCall
   | OperatorCall
   | StateCall;
+
+export interface HealthCall extends Required<HealthCheck> {
+  hook: 'check-health';
+  member: string;
+  timeoutMs: number;
+}
 
 /** The ID counters that stay where they were before a save: the sequences that fill no column, or all. */
 export type UnmovedCounters = 'standalone' | 'all';

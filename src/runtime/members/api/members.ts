@@ -14,6 +14,14 @@ export interface GroupLogin {
 
 export const LOGIN_KEYS = ['user', 'password', 'database'] as const;
 
+/** A GET that succeeds once a member serves requests. */
+export interface HealthCheck {
+  /** The path, with its query. */
+  http: string;
+  /** A name under `ports`. The default is `http`, or the only one. */
+  port?: string;
+}
+
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
 export interface MemberGroupSection extends GroupLogin {
   count?: number;
@@ -41,8 +49,8 @@ export interface MemberGroupSection extends GroupLogin {
   prints?: PrintsSection;
   /** Whether stdin and stdout are a terminal. The compiler sets it where `prints` or the adapter needs one. */
   terminal?: boolean;
-  /** A regular expression. A member counts as listening only once its current incarnation has printed a match. */
-  ready?: string;
+  /** A member counts as listening only once its current incarnation has printed a match of this pattern, or passed this check. */
+  ready?: string | HealthCheck;
   /** The command that installs each program. */
   requires?: Record<string, string>;
   /** All members search the folders of all groups. */
@@ -164,6 +172,28 @@ export function mapMemberGroups(
 ): MembersSection {
   const groups = Object.entries(members.groups ?? {}).map(([name, group]) => [name, { ...group, ...change(group) }]);
   return { ...members, ...change(members), ...(members.groups && { groups: Object.fromEntries(groups) }) };
+}
+
+export function hasSavedStore({ members }: { members?: MembersPlan | undefined }): boolean {
+  return listMemberGroups(members!.members).some(({ group }) => group.state !== undefined);
+}
+
+export function readyPatternOf({ ready }: MemberGroupSection): string | undefined {
+  return typeof ready === 'string' ? ready : undefined;
+}
+
+export function healthCheckOf(group: MemberGroupSection): Required<HealthCheck> | undefined {
+  return typeof group.ready === 'object' ? { port: chooseHttpPort(group), ...group.ready } : undefined;
+}
+
+export function listPortNames({ ports = [] }: MemberGroupSection): string[] {
+  return Array.isArray(ports) ? ports : Object.keys(ports);
+}
+
+/** Returns the name of the port that gets HTTP requests by default. The group may lack it. */
+export function chooseHttpPort(group: MemberGroupSection): string {
+  const names = listPortNames(group);
+  return names.length === 1 ? names[0]! : 'http';
 }
 
 /** Where a member with `hosts` finds its certificate and key, by placeholder. */
