@@ -38,6 +38,7 @@ function objectSource(value: object): SystemFileSource {
       for (const error of errors) report({ ...error, path: [...path, ...error.path] });
       return errors.length === 0;
     },
+    hasErrors: () => problems.length > 0,
     throwIfInvalid() {
       if (problems.length > 0) throw new UsageError(`the system is invalid:\n${problems.join('\n')}`);
     },

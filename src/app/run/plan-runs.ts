@@ -10,6 +10,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';
 import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
+import { ensureMembersRunnable } from './member-setup.js';
 import { ensureMembersSimulable } from './missing-simulator.js';
 import { ensureProgramsRunnable } from './node-programs.js';
 import { ensurePcapPossible } from './pcap-option.js';
@@ -56,6 +57,10 @@ export function planRuns(
   if (first === undefined) throw new UsageError('none of these scenarios can run on the requested host.');
   for (const { scenario, hostChoice } of [first, ...others])
     if (hostChoice.kind === 'sim' && !isRemote) ensureMembersSimulable(scenario);
+  // The scenarios of a suite share their system.
+  const bySystem = new Map([first, ...others].map((run) => [run.scenario.definition, run]));
+  for (const { scenario, hostChoice } of isRemote ? [] : bySystem.values())
+    ensureMembersRunnable(scenario, hostChoice.kind === 'sim');
   const isMoved = ({ scenario, hostChoice }: PlannedRun) => scenario.host === 'sim' && hostChoice.kind !== 'sim';
   if (request.nats === undefined && [first, ...others].some(isMoved))
     onNotice('Note: this machine lacks the native simulator, so kept findings run in real time. --sim shows why.');

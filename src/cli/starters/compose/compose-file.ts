@@ -7,6 +7,7 @@ import { FAILSAFE_SCHEMA, load, mergeTag, nullCoreTag, YAMLException } from 'js-
 import { UsageError } from '../../../app/usage-error.js';
 import { isPlainMap } from '../../../engine/scenario/system-file/source.js';
 import { interpolateVariables } from '../../../support/env-file.js';
+import { splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
 import { COMPOSE_MERGE_TAGS, dropReplacedKeys, stripMergeTags } from './merge-tags.js';
 import {
   findEnvFile,
@@ -15,7 +16,6 @@ import {
   type Repository,
   revealEnvReferences,
 } from './repository.js';
-import { splitShellWords, unquoteShellWord } from './shell-words.js';
 
 type Fields = Record<string, unknown>;
 

@@ -5,9 +5,9 @@
  */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { interpolateVariables } from '../../../support/env-file.js';
+import { splitShellCommands, splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
 import type { ComposeService } from './compose-file.js';
 import { type Repository, revealEnvReferences } from './repository.js';
-import { splitShellCommands, splitShellWords, unquoteShellWord } from './shell-words.js';
 
 /** A command that the user must run in a folder of the repository. */
 export interface BuildStep {

@@ -3,10 +3,10 @@
  * command and from configuration files. The others concern the container, or would conflict with those of the group.
  */
 import { escapeMemberTemplate } from '../../../runtime/members/api/member-template.js';
+import { splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
 import { locateContainerPath } from './container.js';
 import { formatRepositoryPath, type Repository } from './repository.js';
 import type { PlannedService } from './services.js';
-import { splitShellWords, unquoteShellWord } from './shell-words.js';
 
 interface SettingsFormat {
   file: string;

@@ -5,6 +5,7 @@
  * server. A script that is more than a sequence stays as it is.
  */
 import { basename, join, relative, resolve } from 'node:path';
+import { quoteCommandWord, splitShellCommands, unquoteShellWord } from '../../../support/shell-words.js';
 import {
   BUILD_COMMAND,
   type BuildStep,
@@ -15,7 +16,6 @@ import {
   planGoBuild,
 } from './container.js';
 import { formatRepositoryPath, type Repository } from './repository.js';
-import { quoteCommandWord, splitShellCommands, unquoteShellWord } from './shell-words.js';
 
 /** Stands for `{folder}` until the braces that are text have been escaped. */
 export const FOLDER_MARK = '\ue000';

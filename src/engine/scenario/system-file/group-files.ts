@@ -8,8 +8,8 @@ import {
   type GroupLogin,
   LOGIN_KEYS,
   type MemberGroupSection,
-  type MembersDefinition,
   type MembersSection,
+  type SetupPlace,
 } from '../../../runtime/members/api/members.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { GROUP_ALIASES, GROUP_FILE_SCHEMA, READY_MADE_GROUPS } from '../schema/members.js';
@@ -27,8 +27,8 @@ interface GroupFile extends GroupKeys {
   variants?: (GroupKeys & { minVersion?: string; minCount?: number })[];
 }
 
-/** Runs the `version` of a group file with the members' PATH. This layer starts no process itself. */
-export type VersionReader = (command: string, place: Omit<MembersDefinition, 'adapter'>) => string | undefined;
+/** Runs the `version` of a group file with the members' PATH. */
+export type VersionReader = (command: string, place: SetupPlace) => string | undefined;
 
 /** These maps are overridden entry by entry. */
 const MERGED_KEYS = ['env', 'files', 'exports'] as const;

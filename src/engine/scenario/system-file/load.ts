@@ -1,3 +1,4 @@
+import { listMemberGroups, type SetupPlace, type SetupProblem } from '../../../runtime/members/api/members.js';
 import type { System } from '../../../systems/api/system.js';
 import { BANK_SYSTEMS, SYSTEMS } from '../../catalog/registry.js';
 import type { ScenarioRegistries } from '../registries.js';
@@ -9,6 +10,12 @@ import { withoutFunctions } from './functions.js';
 import { expandGroupFiles, type VersionReader } from './group-files.js';
 import { systemFileSchema } from './schema.js';
 import { openSystemSource, type SystemFileSource } from './source.js';
+
+/** What the loader asks of this machine. This layer starts no process itself. */
+interface MachineProbes {
+  readVersion: VersionReader;
+  listSetupProblems(place: SetupPlace): SetupProblem[];
+}
 
 /** Whether the name of a system is the path of a system file. */
 export function isSystemPath(text: string): boolean {
@@ -22,7 +29,7 @@ export function isSystemPath(text: string): boolean {
 export function loadSystemFile(
   path: string,
   { checkers, systems = SYSTEMS }: ScenarioRegistries,
-  readVersion?: VersionReader,
+  machine?: MachineProbes,
 ): System {
   const source = openSystemSource(path);
   const { name, spec } = source.value;
@@ -43,12 +50,17 @@ export function loadSystemFile(
   const members = written.members && expandEnvReferences(source, written.members, ['members']);
   const document = {
     ...written,
-    ...(members && { members: expandEnvFiles(source, expandGroupFiles(source, members, readVersion)) }),
+    ...(members && { members: expandEnvFiles(source, expandGroupFiles(source, members, machine?.readVersion)) }),
   };
-  source.throwIfInvalid();
+  // Other mistakes do not keep the compiler from finding more.
+  if (document.members && listMemberGroups(document.members).some(({ group }) => group.command === undefined))
+    source.throwIfInvalid();
   const base = document.extends === undefined ? undefined : systems[document.extends];
   const variant = base && document.members && BANK_SYSTEMS[base.name]?.forMembers?.(document.members);
   const system = compileSystem(source, document, variant ?? base);
+  // Checking a history needs no program, so these alone are errors only when a run is planned.
+  if (source.hasErrors() && system.cluster !== undefined)
+    for (const problem of machine?.listSetupProblems(system.cluster) ?? []) source.report(problem);
   source.throwIfInvalid();
   return system;
 }

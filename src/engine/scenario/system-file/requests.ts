@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
-import { requestMemberPorts } from '../../../runtime/members/api/member-ports.js';
+import { chooseHttpPort, listPortNames } from '../../../runtime/members/api/members.js';
 import {
   type DeclaredRequest,
   listRequestPlaceholders,
@@ -15,6 +15,13 @@ import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { OperationDefinition, RequestSettings, SystemDocument } from './definition.js';
 import { REQUEST_PROPERTIES } from './request-schema.js';
+import {
+  correctHttpLine,
+  findForeignPlaceholder,
+  findPathParameter,
+  findQuotedJson,
+  type RequestSlip,
+} from './request-slips.js';
 import { requireKnownName } from './sections.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 
@@ -77,6 +84,10 @@ function reject({ source, path }: Scope, keys: FieldPath, message: string, expec
   source.report({ path: [...path, ...keys], key: true, message, expected });
 }
 
+function rejectSlip(scope: Scope, keys: FieldPath, slip: RequestSlip | undefined): void {
+  if (slip !== undefined) reject(scope, keys, slip.message, slip.expected);
+}
+
 function validateKeys(scope: Scope, definition: OperationDefinition): void {
   const isPresent = (key: string) => Object(definition)[key] !== undefined;
   const kind = ['http', 'nats'].find(isPresent);
@@ -97,6 +108,7 @@ function compileRequest(scope: Scope, definition: OperationDefinition): Declared
   validatePlaceholders(scope, [http === undefined ? 'nats' : 'http'], target);
   validatePlaceholders(scope, ['body'], body);
   const headers = mergeHeaders(defaults?.headers, definition.headers);
+  rejectSlip(scope, ['body'], findQuotedJson(body, headers));
   const consumed = listRequestPlaceholders(body === undefined ? http : [target, headers, body]);
   const unsent = scope.argumentNames?.find((name) => !consumed.includes(name));
   if (body !== undefined && !isPlainMap(body) && unsent !== undefined)
@@ -113,11 +125,17 @@ type RequestLine = Pick<DeclaredRequest, 'method' | 'target'>;
 
 function parseHttpLine(scope: Scope, line: string): RequestLine {
   const [, method, target = ''] = HTTP_LINE.exec(line.trim()) ?? [];
-  if (method === undefined)
-    reject(scope, ['http'], 'this is not a method and a path', 'a line such as "POST /bookings", without a host');
-  const [, parameter] = /\/:(\w+)/.exec(target) ?? [];
-  if (scope.argumentNames?.includes(parameter))
-    reject(scope, ['http'], `:${parameter} is not a placeholder`, `{${parameter}}, with the whole line in quotes`);
+  if (method === undefined) {
+    const corrected = correctHttpLine(line) ?? '';
+    scope.source.report({
+      path: [...scope.path, 'http'],
+      key: true,
+      message: 'this is not a method and a path',
+      expected: 'a line such as "POST /bookings", without a host',
+      ...(HTTP_LINE.test(corrected) && { nearest: corrected }),
+    });
+  }
+  rejectSlip(scope, ['http'], findPathParameter(target, scope.argumentNames));
   return { method, target };
 }
 
@@ -149,6 +167,8 @@ function validateSettings(scope: Scope, { headers = {}, timeout }: RequestSettin
 function validatePlaceholders(scope: Scope, keys: FieldPath, template: unknown): void {
   const { source, document, argumentNames } = scope;
   const path = [...scope.path, ...keys];
+  const slip = findForeignPlaceholder(template, keys[0] === 'body');
+  if (slip !== undefined) return rejectSlip(scope, keys, slip);
   const given = listSetupRequests(document.given ?? []).map(({ operation }) => operation);
   const settings = Object.keys(document.config ?? {}).map((key) => `config.${key}`);
   for (const name of listRequestPlaceholders(template)) {
@@ -184,8 +204,9 @@ function chooseDestination(scope: Scope, definition: OperationDefinition): Pick<
       );
     return { group: broker };
   }
-  const ports = Object.keys(requestMemberPorts(group === undefined ? document.members! : groups[group], 0));
-  const chosen = port ?? (ports.length === 1 ? ports[0] : 'http');
+  const server = group === undefined ? document.members! : groups[group];
+  const ports = listPortNames(server);
+  const chosen = port ?? chooseHttpPort(server);
   if (!ports.includes(chosen))
     reject(
       scope,

@@ -20,6 +20,7 @@ export interface SystemFileSource {
   validate(schema: GrammarSchema, value: unknown, path: FieldPath): boolean;
   /** Returns `FILE:LINE` for a key. The file has no folder, because a history must not depend on where it was recorded. */
   locate(path: FieldPath): string;
+  hasErrors(): boolean;
   /** Throws a ScenarioError if any error was reported. */
   throwIfInvalid(): void;
 }
@@ -90,7 +91,8 @@ export function openSystemSource(file: string, noun: 'system' | 'group' = 'syste
     return `${basename(file)}:${line}`;
   }
 
-  return { file, value: value as Fields, locate, report, validate, throwIfInvalid };
+  const hasErrors = () => document.problems(1).length > 0;
+  return { file, value: value as Fields, hasErrors, locate, report, validate, throwIfInvalid };
 }
 
 const validators = new WeakMap<GrammarSchema, SchemaValidator>();

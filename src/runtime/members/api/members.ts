@@ -101,6 +101,17 @@ export interface MembersDefinition {
   folder: string;
 }
 
+/** What the checks of a set-up need, which may run before the whole system file has been compiled. */
+export type SetupPlace = Omit<MembersDefinition, 'adapter'>;
+
+/** A line of the system file that cannot work on this machine. */
+export interface SetupProblem {
+  path: (string | number)[];
+  message: string;
+  expected?: string;
+  nearest?: string;
+}
+
 /** How to stop a member. SIGKILL follows after `timeout` ns. */
 export interface StopRequest {
   signal: string;

@@ -1,5 +1,5 @@
 /** Just enough of the shell's syntax to take a start command apart. Words keep their quotes, so they can be joined again. */
-import { quoteForSh } from '../../../support/quote-for-sh.js';
+import { quoteForSh } from './quote-for-sh.js';
 
 const QUOTED = String.raw`'[^']*'|"(?:\\.|[^"\\])*"|\\.`;
 const WORD = new RegExp(String.raw`(?:${QUOTED}|\S)+`, 'gs');

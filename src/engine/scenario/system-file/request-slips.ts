@@ -1,0 +1,49 @@
+/** Recognizes the syntax of other tools in a declared request. Sent as it is, it would only be refused after a start of the service. */
+
+export interface RequestSlip {
+  message: string;
+  expected: string;
+}
+
+/** Postman's `{{id}}`, the shell's `${id}`, and in a path Express's `:id` and Flask's `<id>`. */
+const FOREIGN_PLACEHOLDER = /(?<!\\)\{\{\s*([A-Za-z_][\w.-]*)\s*\}\}|\$\{([A-Za-z_][\w.-]*)\}/;
+const PATH_PARAMETER = /(?<=\/)(?::(\w+)|<(?:\w+:)?(\w+)>)/g;
+
+/** Searches all strings of a JSON value. */
+export function findForeignPlaceholder(template: unknown, isBody: boolean): RequestSlip | undefined {
+  if (typeof template !== 'string')
+    return Object.values(template ?? {})
+      .map((part) => findForeignPlaceholder(part, isBody))
+      .find(Boolean);
+  const [written, inBraces, afterDollar] = FOREIGN_PLACEHOLDER.exec(template) ?? [];
+  if (written === undefined) return undefined;
+  // In a sentence such as "costs ${amount}", the dollar sign is meant.
+  const rest = template.replace(written, '');
+  if (afterDollar !== undefined && isBody && rest !== '' && !rest.includes('{')) return undefined;
+  return { message: `${written} is not how a placeholder is written`, expected: `{${inBraces ?? afterDollar}}` };
+}
+
+export function findPathParameter(target: string, argumentNames: readonly string[] = []): RequestSlip | undefined {
+  for (const [written, afterColon, inBrackets] of target.matchAll(PATH_PARAMETER)) {
+    const name = afterColon ?? inBrackets;
+    if (argumentNames.includes(name))
+      return { message: `${written} is not a placeholder`, expected: `{${name}}, with the whole line in quotes` };
+  }
+  return undefined;
+}
+
+/** Such a text would be sent as one JSON string, with its quotes escaped. */
+export function findQuotedJson(body: unknown, headers: Record<string, string>): RequestSlip | undefined {
+  const [, type = 'json'] = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type') ?? [];
+  if (typeof body !== 'string' || !type.includes('json') || !/^[\s[]*\\?\{\s*"[^"]*"\s*:/.test(body)) return undefined;
+  return {
+    message: 'this body is JSON in quotes, so it would be sent as one string',
+    expected: 'the value without the outer quotes, as in body: {title: "{title}"}',
+  };
+}
+
+/** Returns the line that was probably meant by one such as `post notes` or `POST http://localhost:3000/notes`. */
+export function correctHttpLine(line: string): string | undefined {
+  const [, method, path] = /^\s*([a-z]+)\s+(?:https?:\/\/[^/\s]+)?\/?(\S*)\s*$/i.exec(line) ?? [];
+  return method && `${method.toUpperCase()} /${path}`;
+}

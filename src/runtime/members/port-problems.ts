@@ -1,0 +1,57 @@
+import {
+  listMemberGroups,
+  listPortNames,
+  type MemberGroupSection,
+  type SetupPlace,
+  type SetupProblem,
+} from './api/members.js';
+
+/** Finds the HTTP ports on which a server cannot be listening, going by its own lines of the system file. */
+
+/** Matches `--port 8000`, `--server.port=8000`, `PORT=8000`, and `--bind 0.0.0.0:8000`. */
+const PORT_IN_COMMAND = /(?:^|\s)(?:--(?:server\.)?port[ =]|PORT=|(?:--bind|runserver)[ =][\w.{}]*:)(\d+)\b/;
+const LOOPBACK_IN_COMMAND = /\s--(?:host|bind)[ =](127\.0\.0\.1|localhost)\b/;
+
+export function listPortProblems({ members, requests = {} }: SetupPlace, isSimulated: boolean): SetupProblem[] {
+  return listMemberGroups(members).flatMap(({ group, path }) => {
+    const groupName = path[2];
+    const isRequested = (name: string) =>
+      Object.values(requests).some((one) => one.method !== undefined && one.group === groupName && one.port === name);
+    const [port] = listPortNames(group).filter(isRequested);
+    const problem = port && (findNumberProblem(group, port) ?? (isSimulated ? findHostProblem(group) : undefined));
+    return problem ? { ...problem, path: [...path, ...problem.path] } : [];
+  });
+}
+
+function findNumberProblem(group: MemberGroupSection, port: string): SetupProblem | undefined {
+  const { command, install, env = {}, files, ports } = group;
+  const templates = JSON.stringify([command, install, env, files]);
+  if (['port', 'listen', 'address'].some((key) => templates.includes(`{${key}.${port}}`))) return undefined;
+  if (Array.isArray(ports))
+    return {
+      path: ['ports'],
+      message: `nothing tells the server the number of the port "${port}"`,
+      expected: `"ports: {${port}: NUMBER}" with the port that it listens on, or "{port.${port}}" in "command" or "env"`,
+    };
+  const declared = Object.values(ports!).flat().map(String);
+  // A server may ignore the variables of a file that it shares with others.
+  const named = PORT_IN_COMMAND.exec(command)?.[1] ?? ('envFile' in group ? undefined : env.PORT?.toString());
+  const numbers: string[] = templates.match(/\d+/g) ?? [];
+  if (!/^\d+$/.test(named ?? '') || declared.some((number) => numbers.includes(number))) return undefined;
+  return {
+    path: ['ports'],
+    message: `requests go to port ${ports![port]}, but the server is told to listen on ${named}`,
+    expected: `"ports: {${port}: ${named}}"`,
+  };
+}
+
+function findHostProblem({ command }: MemberGroupSection): SetupProblem | undefined {
+  const [, host] = LOOPBACK_IN_COMMAND.exec(command) ?? [];
+  // A script may put a proxy in front of the server.
+  if (host === undefined || /0\.0\.0\.0|\{(?:host|listen|address)|[^&]&[^&]/.test(command)) return undefined;
+  return {
+    path: ['command'],
+    message: `a server on ${host} cannot be reached from the other simulated machines`,
+    expected: '0.0.0.0 or {host}',
+  };
+}
