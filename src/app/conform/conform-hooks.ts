@@ -8,6 +8,7 @@ import type { ShrinkObserver } from '../explore/shrink-failures.js';
 import type { RunExecutor } from '../run/execute-runs.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 import type { ConformanceSearch } from './generated-search.js';
+import type { ShownOperation } from './operation-table.js';
 import type { MachineCheck } from './simulation-guard.js';
 
 export interface ConformHooks extends ShrinkObserver {
@@ -17,6 +18,10 @@ export interface ConformHooks extends ShrinkObserver {
   distribute?:
     | ((selected: readonly PlannedRun[], seeds: number) => { execute: RunExecutor; checkMachine: MachineCheck })
     | undefined;
+  /** Receives what each operation of a service has answered and written. */
+  onOperation?: ((row: ShownOperation) => void) | undefined;
+  /** Called before the first scenario runs. */
+  onPlanned?(): void;
   /** Receives each run as soon as its verdict is known. `errorText` explains an error that prevented a result. */
   onVerdict?(run: ConformanceRun, errorText: string | undefined): void;
   /** Receives the runs in the planned order. */

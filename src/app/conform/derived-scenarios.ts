@@ -3,6 +3,10 @@ import { join } from 'node:path';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
 import { createPilotRuns } from '../../engine/explore/pilot-runs.js';
 import type { InterruptedRun } from '../../engine/run/simulation-watch.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { OperationRow } from '../../engine/service/model/operation-row.js';
+import type { TracedRun } from '../../engine/service/model/traced-run.js';
+import { listGivenRows } from '../../engine/service/observe/operation-rows.js';
 import type { SessionPool } from '../../engine/service/perform/session-pool.js';
 import { WornError } from '../../engine/service/perform/shared-members.js';
 import { chooseComparisonUse } from '../../engine/service/suite/comparison.js';
@@ -10,7 +14,9 @@ import { deriveSuite } from '../../engine/service/suite/derive-suite.js';
 import type { DerivedSuite, SuiteInputs } from '../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
+import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import { hasSavedStore } from '../../runtime/members/api/members.js';
+import { addIfAbsent } from '../../support/collections.js';
 import { slugify } from '../../support/slug.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
@@ -23,10 +29,45 @@ import { planRuns } from '../run/plan-runs.js';
 import { countRealTimeJobs } from '../run/shared-run.js';
 import { reportSlowStartups } from '../run/simulated-programs.js';
 import { formatScenarioFor } from '../scenario-files.js';
+import { type ShownOperation, showOperation } from './operation-table.js';
 import { createRealTimeTracer, type TraceAttempt, traceInOwnRuns } from './script-tracers.js';
 import { hasInTitle } from './select-scenarios.js';
 
 const MAX_NAME_LENGTH = 100;
+
+export interface DerivationOptions {
+  signal: AbortSignal;
+  sessions: SessionPool;
+  observer: DerivationObserver;
+}
+
+export interface DerivationObserver {
+  /** A dry run starts the members only once, whatever the suite needs. */
+  isDryRun?: boolean;
+  onOperation?: ((row: ShownOperation) => void) | undefined;
+  /** `failure` says why the script did not finish. */
+  onTrace?(trace: { seconds: number; failure?: string }): void;
+  /** Gets what shared members have printed, piece by piece. */
+  onOutput?(output: readonly NodeOutput[]): void;
+}
+
+/** Passes on each row once, although a suite may be derived a second time. The table is for services, and not for clusters. */
+function createRowListener(pilot: Scenario, { onOperation, isDryRun }: DerivationObserver) {
+  const isService = pilot.members!.requests !== undefined || hasSavedStore(pilot);
+  if (onOperation === undefined || !(isService || isDryRun)) return undefined;
+  const shown = new Set<string>();
+  let hasShownGiven = false;
+  return {
+    add(row: OperationRow): void {
+      if (addIfAbsent(shown, row.operation)) onOperation(showOperation(row));
+    },
+    addGiven({ log, ...run }: Partial<TracedRun>): void {
+      if (hasShownGiven || log === undefined || pilot.given === undefined) return;
+      hasShownGiven = true;
+      for (const row of listGivenRows({ ...run, log }, pilot.given.length)) onOperation(showOperation(row));
+    },
+  };
+}
 
 /**
  * Derives the suite of a system with members, and saves its scenarios in the output directory, so that printed commands can
@@ -36,7 +77,7 @@ export async function saveDerivedSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  { signal, sessions }: { signal: AbortSignal; sessions: SessionPool },
+  { signal, sessions, observer }: DerivationOptions,
 ): Promise<DerivedSuite> {
   const [setup] = restrictSetups(system, request);
   const [{ scenario: pilot, hostChoice: host }] = planRuns(
@@ -54,31 +95,57 @@ export async function saveDerivedSuite(
   const profile = pilot.host === 'sim' ? (await calibrateProfile(pilot, declared, context, runs)).profile : declared;
   const { maxSteps, maxPairs, only = [] } = request;
   const isWanted = only.length === 0 ? undefined : (name: string) => only.some((text) => hasInTitle({ name }, text));
-  const inputs = { pilot, setup, profile, maxSteps, maxPairs, hasAddedCheckers, isWanted };
+  const { isDryRun } = observer;
+  const rows = createRowListener(pilot, observer);
+  const inputs = {
+    pilot,
+    setup,
+    profile,
+    maxSteps,
+    maxPairs,
+    hasAddedCheckers,
+    isWanted,
+    isDryRun,
+    onOperation: rows?.add,
+  };
   const progress = context.openProgress();
   const onNotice = (text: string) => context.onNotice(escapeTerminal(text));
 
   async function derive(attempt: TraceAttempt, given: SuiteInputs): Promise<DerivedSuite> {
-    const shown: TraceAttempt = (scenario) => {
+    const shown: TraceAttempt = async (scenario, settings) => {
       progress.show('finding the steps', scenario.name);
-      return attempt(scenario).finally(() => reportSlowStartups(context));
+      const since = performance.now();
+      const run = await attempt(scenario, settings).finally(() => reportSlowStartups(context));
+      observer.onTrace?.({
+        seconds: (performance.now() - since) / 1000,
+        ...(typeof run === 'string' && { failure: run }),
+      });
+      if (typeof run !== 'string') rows?.addGiven(run);
+      return run;
     };
     if (host.kind === 'sim')
-      return deriveSuite(given, (scenario) =>
-        shown(scenario).then((run) => (typeof run === 'string' ? undefined : run)),
+      return deriveSuite(given, (scenario, settings) =>
+        shown(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run)),
       );
-    const real = createRealTimeTracer(shown, request.jobs ?? countRealTimeJobs(pilot), signal, onNotice);
+    const jobs = isDryRun ? 1 : (request.jobs ?? countRealTimeJobs(pilot));
+    // A dry run reports the failure itself.
+    const real = createRealTimeTracer(shown, jobs, signal, isDryRun ? () => {} : onNotice);
     return real.explain(await deriveSuite(given, real.trace));
   }
 
   /** Rules need a run for each trace, because their faults are aimed by its counts and times. */
   async function deriveOnFewestStarts(): Promise<DerivedSuite> {
-    if (isComparedOnly && hasSavedStore(pilot)) {
+    const traceShared: TraceAttempt = (scenario, settings) =>
+      sessions.trace(scenario, {
+        ...{ ...settings, host, signal, onNotice },
+        onPreparation(run) {
+          rows?.addGiven(run);
+          observer.onOutput?.(run.output ?? []);
+        },
+      });
+    if (isDryRun || (isComparedOnly && hasSavedStore(pilot))) {
       try {
-        return await derive((scenario) => sessions.trace(scenario, { host, signal, onNotice }), {
-          ...inputs,
-          sharesMembers: true,
-        });
+        return await derive(traceShared, { ...inputs, sharesMembers: true });
       } catch (error) {
         if (!(error instanceof WornError)) throw error;
         onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);

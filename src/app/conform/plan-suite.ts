@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { SessionPool } from '../../engine/service/perform/session-pool.js';
 import type { DerivedSuite } from '../../engine/service/suite/suite.js';
 import { nameTrialSubject } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
@@ -17,7 +16,7 @@ import { countRealTimeJobs } from '../run/shared-run.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
-import { saveDerivedSuite } from './derived-scenarios.js';
+import { type DerivationOptions, saveDerivedSuite } from './derived-scenarios.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 
 export interface PlannedSuite {
@@ -28,6 +27,7 @@ export interface PlannedSuite {
   unselected: string[];
   baseline: Baseline | undefined;
   defaultJobs: number;
+  derived?: DerivedSuite | undefined;
 }
 
 /** A simulated run is cheap enough to try several schedules of each scenario by default. */
@@ -43,7 +43,7 @@ export async function planSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  { signal, sessions, isOnWorkers }: { signal: AbortSignal; sessions: SessionPool; isOnWorkers: boolean },
+  { isOnWorkers, ...derivation }: DerivationOptions & { isOnWorkers: boolean },
 ): Promise<PlannedSuite> {
   const { host, seeds: usualSeeds } = conformanceScopeOf(request);
   if (host !== 'sim' && request.shrinkTimeout !== undefined)
@@ -65,14 +65,12 @@ export async function planSuite(
       (nameOf) =>
         `${nameOf('--config')} applies only to derived scenarios, but ${system.name} has scenario files. Set "config" in a system file instead.`,
     );
-  const suite = hasDerivedSuite(system)
-    ? await saveDerivedSuite(system, request, context, { signal, sessions })
-    : undefined;
+  const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, derivation) : undefined;
   const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
   const derivedSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
   // After an interrupt or a failed trace, the suite may lack the scenarios that the user has named.
-  const choice = signal.aborted || suite?.isDiagnostic ? { ...request, only: undefined } : request;
+  const choice = derivation.signal.aborted || suite?.isDiagnostic ? { ...request, only: undefined } : request;
   const { selected, scenarios, unselected } = selectScenarios(
     system.name,
     written,
@@ -98,6 +96,7 @@ export async function planSuite(
   const canOverlap = suite?.isTraced && request.checkers.every((checker) => typeof checker === 'string');
   return {
     plan,
+    derived: suite,
     unselected: [...unselected, ...unobserved.map(({ title }) => title)],
     defaultJobs:
       host === 'sim'

@@ -7,7 +7,7 @@ import { runScenario } from '../../engine/run/run.js';
 import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { type RecordingOptions, recordInterruptibly } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { TracedRun } from '../../engine/service/model/traced-run.js';
+import type { TracedRun, TraceSettings } from '../../engine/service/model/traced-run.js';
 import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suite.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { createConnectionLog } from '../../runtime/network/streams/tap.js';
@@ -16,7 +16,7 @@ import { truncateText } from '../../support/format-text.js';
 /** The ways to run a script and see its traffic. */
 
 /** Returns the reason if the script did not finish. */
-export type TraceAttempt = (scenario: Scenario) => Promise<TracedRun | string>;
+export type TraceAttempt = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | string>;
 
 type TraceOptions = Pick<ScenarioRunOptions, 'host' | 'out'> & { signal: AbortSignal };
 
@@ -69,9 +69,9 @@ export function createRealTimeTracer(
   let problem: string | undefined;
   let hasBypass = false;
 
-  async function traceOne(scenario: Scenario): Promise<TracedRun | string | undefined> {
+  async function traceOne(scenario: Scenario, settings: TraceSettings): Promise<TracedRun | string | undefined> {
     if (problem !== undefined || signal.aborted) return undefined;
-    const traced = await attempt(scenario);
+    const traced = await attempt(scenario, settings);
     const bypass = typeof traced === 'string' ? undefined : findProxyBypass(traced.log);
     if (bypass === undefined) return traced;
     // Connections are only sampled, so another try could miss the bypass.
@@ -80,23 +80,23 @@ export function createRealTimeTracer(
     return undefined;
   }
 
-  async function trace(scenario: Scenario, earlierProblem?: string): ReturnType<ScriptTracer> {
+  async function trace(scenario: Scenario, settings: TraceSettings, earlierProblem?: string): ReturnType<ScriptTracer> {
     while (running >= limit) await new Promise<void>((resolve) => waiting.push(resolve));
     const isAlone = limit === 1;
     running++;
-    const traced = await traceOne(scenario).finally(() => running--);
+    const traced = await traceOne(scenario, settings).finally(() => running--);
     if (typeof traced === 'string') {
       // Members that start at once on a busy machine may run into their own timeouts, so they get another try alone.
       limit = 1;
       if (isAlone) problem ??= earlierProblem ?? traced;
     }
     for (const resume of waiting.splice(0)) resume();
-    return typeof traced === 'string' ? trace(scenario, traced) : traced;
+    return typeof traced === 'string' ? trace(scenario, settings, traced) : traced;
   }
 
   return {
-    async trace(scenario, { isOptional } = { isOptional: false }) {
-      const traced = await (isOptional ? traceOne(scenario) : trace(scenario));
+    async trace(scenario, settings = {}) {
+      const traced = await (settings.isOptional ? traceOne : trace)(scenario, settings);
       return typeof traced === 'string' ? undefined : traced;
     },
     explain(suite) {

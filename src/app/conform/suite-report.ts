@@ -4,6 +4,7 @@ import type { Report } from '../../report/report.js';
 
 const SEARCH_PASSES = obligate('search', 'the generated search passes', '--sim');
 const SUITE_ENDS = obligate('completion', 'the suite runs to its end', 'conform');
+const UPDATES_WORK = obligate('search', 'every update has an effect', '--dry-run');
 
 interface SuiteFacts {
   system: string;
@@ -41,6 +42,17 @@ export function reportOnStop(
   command: Pick<Report, 'program' | 'again'>,
 ): Report | undefined {
   const obligations = [SUITE_ENDS.open(why || 'the suite stopped early')];
+  return reportOnSuite({ system, obligations, search: undefined, interrupted: false }, command);
+}
+
+/** Reports a dry run that did not show an effect of every update. */
+export function reportOnDryRun(
+  system: string,
+  why: string,
+  isBroken: boolean,
+  command: Pick<Report, 'program' | 'again'>,
+): Report | undefined {
+  const obligations = [(isBroken ? SUITE_ENDS : UPDATES_WORK).open(why)];
   return reportOnSuite({ system, obligations, search: undefined, interrupted: false }, command);
 }
 

@@ -71,11 +71,13 @@ export async function testConformance(
         const suite = await planSuite(system, request, quiet, {
           signal,
           sessions,
+          observer: { onOperation: hooks.onOperation },
           isOnWorkers: hooks.distribute !== undefined,
         });
         if (suite.plan.host === 'sim') probeLanguageLinks(suite.selected[0]!.scenario);
         return { request, suite };
       });
+      hooks.onPlanned?.();
       const options = {
         request: planned.request,
         context: withSignal(quiet, signal),

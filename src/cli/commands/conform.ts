@@ -17,6 +17,7 @@ import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
 import { createRunLinePrinter } from '../output/conformance-lines.js';
+import { createOperationPrinter, printDryRun } from '../output/dry-run-report.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { createShrinkPrinter } from '../output/shrink-printer.js';
 
@@ -24,6 +25,7 @@ interface ConformFlags extends WorkersFlags, ReportFlags {
   sim?: boolean;
   jobs?: string;
   badge?: string;
+  dryRun?: boolean;
 }
 
 /** `touchstone conform`. */
@@ -78,6 +80,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('out', 'the directory in which each run gets a subdirectory'),
     'baseline',
   ])
+    .option('--dry-run', 'start a service once, show what each operation answers and writes, and give no verdict')
     .option(...HTML_OPTION)
     .option('--badge <file>', 'write an SVG badge with the number of scenarios that passed');
   addReportFlags(addRequirementFlags(addWorkersFlags(command)))
@@ -97,6 +100,7 @@ Examples:
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
+  touchstone conform ./shop.yaml --sim --dry-run
   touchstone conform ./shop.yaml --sim --only checkout --only "lost reply"
   touchstone conform ./shop.yaml --sim --for 5m
 
@@ -113,6 +117,7 @@ A service without rules is compared with its own serial runs instead: see docs/c
 
 Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario or the search failed, 2 bad usage,
 3 undecided, 4 a run could not complete, 130 interrupted. A baseline never excuses 4 or 130.
+With --dry-run, the exit code is 0 if every update had an effect, and 3 if not.
 `;
 
 async function printConformance(system: string, flags: ConformFlags, console: CliConsole): Promise<number> {
@@ -122,14 +127,23 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   if (workers !== undefined && flags.jobs !== undefined)
     throw new UsageError('--jobs cannot be combined with --workers. Pass it to each "touchstone worker" instead.');
   const request = await parseRunRequest(flags);
+  if (flags.dryRun === true) {
+    const verdictFlags = { '--workers': workers, '--badge': flags.badge, '--baseline': request.baseline };
+    const [flag] = Object.entries(verdictFlags).find(([, value]) => value !== undefined) ?? [];
+    if (flag !== undefined) throw new UsageError(`${flag} cannot be combined with --dry-run, which runs no scenario.`);
+    return printDryRun(system, request, flags, console);
+  }
   const context = contextOf(console);
   const reports = openReports(flags, console);
   ensureFileWritable('--badge', flags.badge);
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
+  const operations = createOperationPrinter(print, layout);
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     layout,
     distribute: workers && distributeConformance(workers, request, context),
+    onOperation: operations.add,
+    onPlanned: operations.finish,
     onUnsupported: lines.addUnsupported,
     onRun: (run, history) => reports.add(run.report, history),
     onVerdict(run, errorText) {

@@ -210,7 +210,7 @@ function createRunFolder(out: string, scenario: Scenario, run: string): string {
 }
 
 /** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
-function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
+export function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
   for (const { node, incarnation, text, file = `${node}.${incarnation}.log` } of output) {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, file), maskUnlessChecked(file, text));

@@ -93,6 +93,9 @@ const REAL_TIME: ServiceWaits = {
 /** For scripts in real time whose traffic is not seen. */
 export const BLIND_WAITS = { between: '200ms', last: '1s' };
 
+/** For the scripts of a dry run in real time, whose user is waiting. */
+export const DRY_RUN_WAITS = { between: '300ms', last: '1s' };
+
 export function serviceWaitsOf(isRealTime = false): ServiceWaits {
   return isRealTime ? REAL_TIME : SIMULATED;
 }

@@ -114,7 +114,7 @@ export function selectExceptionSteps(history: History, run: ComparedRun, logs: r
     const indices = lines.flatMap((_, i) => (!hasTimes || isInside(times[i]) ? i : []));
     // Cutting a line could split a secret, so it is masked first.
     const inside = indices.map((i) => stripVTControlCharacters(maskReportText(lines[i])));
-    const exception = findException(inside);
+    const exception = findLoggedException(inside);
     if (exception === undefined) return [];
     const isOwn = history.header.nodes.includes(member);
     const { message, place, hasTrace } = exception;
@@ -139,10 +139,14 @@ export function selectExceptionSteps(history: History, run: ComparedRun, logs: r
 }
 
 /** Of a chain of exceptions, Python prints the root cause first. Without a trace, words must choose the line. */
-function findException(lines: readonly string[]): { message: string; place?: string; hasTrace: boolean } | undefined {
-  const [trace] = readStackTraces(lines);
+export function findLoggedException(
+  lines: readonly string[],
+  which: 'first' | 'last' = 'first',
+): { message: string; place?: string; hasTrace: boolean } | undefined {
+  const index = which === 'first' ? 0 : -1;
+  const trace = readStackTraces(lines).at(index);
   if (trace) return { message: trace.message, place: `${basename(trace.file)}:${trace.line}`, hasTrace: true };
   const final = findFinalException(lines);
-  const message = final ?? lines.find((text) => startsMessage(text) && looksLikeError({ text }));
+  const message = final ?? lines.filter((text) => startsMessage(text) && looksLikeError({ text })).at(index);
   return message === undefined ? undefined : { message, hasTrace: final !== undefined };
 }

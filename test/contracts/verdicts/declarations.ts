@@ -250,7 +250,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['shell', 'setting', '--input'],
   ['list', 'setting', '--diff'],
   ['conform', 'setting', '--first --only --for --seeds --badge'],
-  ['conform', 'setting', '--max-steps --max-pairs'],
+  ['conform', 'setting', '--max-steps --max-pairs --dry-run'],
   ['conform', 'setting', '--save-failures'],
   ['explore', 'setting', '--without-faults --generate --first-seed --no-fail-fast --shrink --rule --save-failures'],
   ['replay', 'setting', '--at --on'],

@@ -84,7 +84,7 @@ export function runGiven(
       } else if ((isUnavailable || isRedirected) && now() < deadline) {
         const pause = (attempt + 1) % serving.length === 0 ? RETRY_PAUSE : 0;
         schedule(now() + pause, () => send(ordinal, request, attempt + 1, deadline));
-      } else if (mayRepeat() && isUnserved(scenario, request.name, completion!)) repeat(ordinal);
+      } else if (!isUnavailable && mayRepeat() && isUnserved(scenario, request.name, completion!)) repeat(ordinal);
       else {
         const advice = unserved === undefined ? '' : `. ${adviseOnStart(unserved.count)}`;
         done(`"given" failed, so nothing was tested: "${request.name}" ${describeEnding(completion!)}${advice}`);

@@ -14,6 +14,8 @@ export interface OperationScript {
   steps: object[];
   /** How many of the first steps only prepare the state, although they may send a subject. */
   preparingSteps?: number;
+  /** Set if its trace must say what the other steps have changed in the stores, which costs a further read. */
+  listsChanges?: boolean;
   /** The steps without the later requests, if those equal the first. A later one may redo the work that a fault has lost. */
   unrepeated?: object[] | undefined;
   /** The first version of the suite that had it, and ran it in this state. */

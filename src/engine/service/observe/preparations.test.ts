@@ -39,7 +39,15 @@ function prepare(
     const requests = steps.flatMap((step, i): TracedRequest | [] => {
       if (!('do' in step)) return [];
       const [name, args] = typeof step.do === 'string' ? [step.do, {}] : Object.entries(step.do!)[0];
-      const request = { effect: 'done' as const, result: {}, latencyMs: 0, reply: '404', ...serve(name, done, args) };
+      const request = {
+        effect: 'done' as const,
+        result: {},
+        latencyMs: 0,
+        isAnswered: true,
+        status: undefined,
+        reply: '404',
+        ...serve(name, done, args),
+      };
       if (request.effect !== 'refused') done.add(name);
       return i >= preparingSteps! && subjects.includes(name) ? request : [];
     });
@@ -138,17 +146,17 @@ test('a read must succeed in some state', async () => {
     'add: {http: POST /}, show: {http: GET /}, typo: {http: GET /a}',
     'members: {command: shop, ports: [http]}',
   );
-  const { unservedRead } = await prepare(inputs, (name, done) =>
+  const { failingReads } = await prepare(inputs, (name, done) =>
     name === 'add' || (name === 'show' && done.has('add')) ? {} : { effect: 'refused' },
   );
-  expect(unservedRead).toEqual({ name: 'typo', why: 'it was refused (404)' });
+  expect([...failingReads]).toEqual([['typo', 'it was refused (404)']]);
 });
 
 test('on shared members, a write that only time brings about is no further state', async () => {
   const inputs = { ...inputsOf('book: {}, pay: {}'), sharesMembers: true };
   async function listFurther(writes: (before: object[]) => boolean) {
     const { further } = await findPreparations(inputs, async ({ steps, preparingSteps }) => ({
-      requests: [{ effect: 'done', result: {}, latencyMs: 0, reply: '' }],
+      requests: [{ effect: 'done', result: {}, latencyMs: 0, isAnswered: true, status: undefined, reply: '' }],
       steps: writes(steps.slice(0, preparingSteps)) ? [{ id: 'cleanup', effect: 'lasting' } as WireStep] : [],
     }));
     return [...further.keys()];
@@ -170,6 +178,8 @@ test('on shared members, a value that changes with each "given" is no further st
             key: steps.slice(0, preparingSteps).some((step) => 'do' in step) ? 'xYzW' : `x${traces}zW`,
           },
           latencyMs: 0,
+          isAnswered: true,
+          status: undefined,
           reply: '',
         },
       ],

@@ -3,6 +3,7 @@ import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
+import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 import type { WireStep } from '../model/wire-steps.js';
 import {
   isObserved,
@@ -29,6 +30,9 @@ export interface ScriptTrace {
   unsent?: string | undefined;
   /** The requests were refused, and the user's checks assert on that, so the refusal may be what is under test. */
   isCheckedRefusal?: boolean;
+  /** See `TracedRun`. What idle members change too is left out. */
+  changed?: string[] | undefined;
+  output?: readonly NodeOutput[] | undefined;
 }
 
 export interface FoundPreparations {
@@ -38,12 +42,14 @@ export interface FoundPreparations {
   further: Map<string, Preparation & { hasOtherResult: boolean }>;
   /** The updates that never did anything, each with a clause on what happened. */
   ineffective: Map<string, string>;
-  /** The first read with `http` or `nats` that no state lets succeed. It would agree with every serial run. */
-  unservedRead?: { name: string; why: string };
+  /** The states in which the reads succeed that fail alone. */
+  servedAfter: Map<string, Preparation>;
+  /** Likewise, the reads with `http` or `nats` that no state lets succeed. They would agree with every serial run. */
+  failingReads: Map<string, string>;
 }
 
 /** Returns undefined if the run is of no use. It must not run the same script twice. */
-type Tracer = (script: OperationScript) => Promise<ScriptTrace | undefined>;
+export type Tracer = (script: OperationScript) => Promise<ScriptTrace | undefined>;
 
 const DONE = REQUEST_EFFECTS.indexOf('done');
 /** Ranges that differ tend to begin alike, and `given` tends to create their first value. */
@@ -52,7 +58,13 @@ const MAX_REPLY_LENGTH = 120;
 const ID_OUTLINE = '<id>';
 
 export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Promise<FoundPreparations> {
-  const found: FoundPreparations = { needed: new Map(), further: new Map(), ineffective: new Map() };
+  const found: FoundPreparations = {
+    needed: new Map(),
+    further: new Map(),
+    servedAfter: new Map(),
+    ineffective: new Map(),
+    failingReads: new Map(),
+  };
   const { updates, reads } = listScriptedOperations(inputs);
   const attempt = (name: string, preparation?: Preparation) => trace(scriptAlone(inputs, name, preparation));
   const best = new Map<string, ScriptTrace>();
@@ -126,8 +138,12 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
       rankOf(alone) > 0 ||
       alone.isCheckedRefusal ||
       findErrorRow(spec, name, alone.requests[0].result, ownRows) !== undefined;
-    for (const candidate of listCandidates(name)) isServed ||= rankOf(await attempt(name, candidate)) > 0;
-    if (!isServed) return { ...found, unservedRead: { name, why: describeIneffective(alone) } };
+    for (const candidate of listCandidates(name)) {
+      if (isServed) break;
+      isServed = rankOf(await attempt(name, candidate)) > 0;
+      if (isServed) found.servedAfter.set(name, candidate);
+    }
+    if (!isServed) found.failingReads.set(name, describeIneffective(alone));
   }
   return found;
 }
@@ -137,7 +153,7 @@ function rankOf(traced: ScriptTrace | undefined): number {
 }
 
 /** A member may write where no traffic shows it, such as to a file or through a function in a SELECT. */
-async function changesReads(
+export async function changesReads(
   inputs: ScriptInputs,
   name: string,
   states: readonly (Preparation | undefined)[],

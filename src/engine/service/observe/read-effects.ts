@@ -3,6 +3,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { isObserved, listAllReads, listScriptedOperations } from './operation-scripts.js';
+import { hasWritten } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
 import type { ServiceModel } from './service-model.js';
 import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
@@ -49,10 +50,6 @@ export async function findReadEffects(
   for (const update of suspects.length > 0 ? updates.filter((name) => isObserved(inputs, name)) : [])
     found.remembered.set(update, await listRememberedReads(inputs, model, update, suspects));
   return found;
-}
-
-function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
-  return role === 'write' && outcome !== 'error' && changedRows !== 0;
 }
 
 /**

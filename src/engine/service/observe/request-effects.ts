@@ -1,11 +1,13 @@
 import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
+import { statusOfReply } from '../../../history/error-table.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
+import type { RequestEnding } from '../model/operation-row.js';
 
 /**
  * What a request has done, from least to most. `unwritten` needs evidence: its member asked a store, and changed nothing there.
@@ -13,11 +15,8 @@ import { serverKindOf } from '../../../history/traffic/protocols.js';
  */
 export const REQUEST_EFFECTS = ['refused', 'unwritten', 'done'] as const;
 
-export interface TracedRequest {
+export interface TracedRequest extends RequestEnding {
   effect: (typeof REQUEST_EFFECTS)[number];
-  result: Record<string, unknown>;
-  /** The reply or the error, for a message. */
-  reply: string;
   /** How long its client waited. */
   latencyMs: number;
 }
@@ -28,9 +27,16 @@ export function readTracedRequest(log: History, i: number, caused: readonly Traf
   const result = resultOf(i);
   const reply = ending[i] === ENDED_OK || end[i] < 0 ? canonicalJson(result) : log.why(end[i]);
   const latencyMs = end[i] < 0 ? 0 : (log.time[end[i]] - log.time[invoke[i]]) / 1e6;
+  const isAnswered = ending[i] === ENDED_OK;
+  const status = statusOfReply(log.header.spec, { ...operationClassesOf(log)[i].reply, ...result });
+  const request = { result, reply, isAnswered, status, latencyMs };
   if (operationEffectsOf(log)[i] !== TOOK_EFFECT || operationClassesOf(log)[i].class !== 'acknowledged')
-    return { effect: 'refused', result, reply, latencyMs };
-  return { result, reply, latencyMs, ...classifyExchanges(caused) };
+    return { ...request, effect: 'refused' };
+  return { ...request, ...classifyExchanges(caused) };
+}
+
+export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
+  return role === 'write' && outcome !== 'error' && changedRows !== 0;
 }
 
 export function classifyExchanges(

@@ -1,5 +1,6 @@
 import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import type { OperationRow } from '../model/operation-row.js';
 
 /** How a script reaches the state in which an update does its work. */
 export interface Preparation {
@@ -25,6 +26,10 @@ export interface ScriptInputs {
   isComparedOnly?: boolean;
   /** Set if the scripts run one after another on the same members. */
   sharesMembers?: boolean | undefined;
+  /** Set if only one script runs at a time, even in real time. */
+  isDryRun?: boolean | undefined;
+  /** Gets the row of each operation, as soon as it is known. */
+  onOperation?: ((row: OperationRow) => void) | undefined;
   /** See `FoundPreparations`. Finding them takes the traffic. */
   preparations?: { needed: Preparations; further: Preparations } | undefined;
 }

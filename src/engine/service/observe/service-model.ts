@@ -73,9 +73,9 @@ function describeLongLeases(worker: string, waitMs: number): string {
 
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {
   const [[name, why] = []] = preparations.ineffective;
-  const { unservedRead: read } = preparations;
+  const [[read, whyFailing] = []] = preparations.failingReads;
   if (name === undefined && read !== undefined)
-    return `"${read.name}" never succeeded, alone or after the updates: ${read.why}. Check its path or subject, list the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}.`;
+    return `"${read}" never succeeded, alone or after the updates: ${whyFailing}. Check its path or subject, list the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}.`;
   if (name === undefined) return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
   return `"${name}" never did anything, alone or after the other updates: ${why}. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}. If it is not meant to change anything, set "readOnly: true".`;
 }

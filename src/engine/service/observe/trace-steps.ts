@@ -11,10 +11,11 @@ import { listConnections } from '../../explore/generate/member-pilot.js';
 import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import { omitTimerWork } from '../model/timer-work.js';
-import type { TracedRun } from '../model/traced-run.js';
+import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 import { estimateLagMs, findWireSteps, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import type { GroupLookup } from '../plan/aim.js';
 import { limitTimerWatch } from '../waits.js';
+import { createRowReporter } from './operation-rows.js';
 import {
   isObserved,
   isOwnOperation,
@@ -24,7 +25,7 @@ import {
   scriptAlone,
   scriptEachAlone,
 } from './operation-scripts.js';
-import { type FoundPreparations, findPreparations, type ScriptTrace } from './preparations.js';
+import { type FoundPreparations, findPreparations, type ScriptTrace, type Tracer } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
 
@@ -33,7 +34,11 @@ import type { ScriptInputs } from './script-inputs.js';
 type TracedScript = ScriptTrace & { trace: WireTrace };
 
 /** Sends the steps and captures their traffic. Returns undefined if the run did not get to their end. */
-export type ScriptRecorder = (title: string, steps: object[]) => Promise<TracedRun | undefined>;
+export type ScriptRecorder = (
+  title: string,
+  steps: object[],
+  settings?: TraceSettings,
+) => Promise<TracedRun | undefined>;
 
 export interface TracedSteps {
   /** What the scripts have waited. */
@@ -63,13 +68,19 @@ export async function traceSteps(
   /** The age of shared members, in ns. */
   let age = 0;
   let timers: WireTrace | undefined;
-  async function capture(title: string, steps: object[]): Promise<TracedRun | TraceProblem> {
-    const recording = await (started.get(JSON.stringify(steps)) ?? record(title, steps));
+  const changedWhileIdle = new Set<string>();
+  const reported = new Set<string>();
+  async function capture(title: string, steps: object[], settings?: TraceSettings): Promise<TracedRun | TraceProblem> {
+    const recording = await (started.get(JSON.stringify(steps)) ?? record(title, steps, settings));
     if (inputs.sharesMembers) started.set(JSON.stringify(steps), Promise.resolve(recording));
     age = Math.max(age, recording?.window?.end ?? 0);
     return recording?.traffic?.omitted ? 'too-much-traffic' : (recording ?? 'unfinished');
   }
-  const captureIdle = (ms: number) => capture('idle members', [{ wait: toDuration(ms) }]);
+  async function captureIdle(ms: number): Promise<TracedRun | TraceProblem> {
+    const run = await capture('idle members', [{ wait: toDuration(ms) }]);
+    for (const name of (typeof run !== 'string' && run.changed) || []) changedWhileIdle.add(name);
+    return run;
+  }
 
   const spaceBy = (wait: string, end = last) => ({ ...inputs, waits: { between: wait, prepared: wait, last: end } });
 
@@ -93,7 +104,7 @@ export async function traceSteps(
   async function traceInRealTime(): Promise<TracedSteps | TraceProblem> {
     const startAhead = (spaced: ScriptInputs) =>
       Promise.all(
-        listLongestScripts(spaced).map(({ title, steps }) =>
+        (inputs.isDryRun ? [] : listLongestScripts(spaced)).map(({ title, steps }) =>
           getOrCreate(started, JSON.stringify(steps), () => record(title, steps)),
         ),
       );
@@ -120,14 +131,20 @@ export async function traceSteps(
     const traces = new Map<string, Promise<TracedScript | TraceProblem>>();
     const trace = (script: OperationScript) =>
       getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
-        const recording = await capture(script.title, script.steps);
+        const recording = await capture(script.title, script.steps, {
+          changesFrom: script.listsChanges ? script.preparingSteps : 0,
+        });
         if (typeof recording === 'string') return recording;
         const checkers = [...ownCheckersOf(inputs.pilot.definition).values()];
-        return readScriptTrace(recording, script, { idle, timers, groupOf }, checkers);
+        const changed = recording.changed?.filter((name) => !changedWhileIdle.has(name));
+        return { ...readScriptTrace(recording, script, { idle, timers, groupOf }, checkers), changed };
       });
-    const preparations = await findPreparations(spaced, (script) =>
-      trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced)),
-    );
+    const tryTrace: Tracer = (script) =>
+      trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced));
+    const rows = createRowReporter(spaced, tryTrace, reported);
+    await rows.reportWorking();
+    const preparations = await findPreparations(spaced, tryTrace);
+    await rows.reportOthers(preparations);
 
     const result: Pick<TracedSteps, 'found' | 'incomplete'> = { found: [], incomplete: [] };
     async function collect(script: OperationScript, idSuffix = ''): Promise<void> {
@@ -203,6 +220,7 @@ function readScriptTrace(
     steps,
     trace,
     isCheckedRefusal,
+    output: recording.output,
     unsent: unresolved === undefined ? undefined : log.why(unresolved),
   };
 }

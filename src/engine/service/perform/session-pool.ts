@@ -8,7 +8,7 @@ import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import type { RecordedSimulation } from '../../run/run-options.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { TracedRun } from '../model/traced-run.js';
+import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 import type { RowRange } from './excerpt.js';
 import { copyExchanges, keepRecentExchanges } from './ledger.js';
 import { type MemberSessionOptions, openSession, type Session } from './session.js';
@@ -51,6 +51,11 @@ function keyOfMembers({ source, definition, config, limits }: Scenario): string 
   return JSON.stringify([definition.file, config, limits.timeout, canonicalJson(rest)]);
 }
 
+interface SharedTraceOptions extends MemberSessionOptions, Pick<TraceSettings, 'changesFrom'> {
+  /** Gets each script's run, even if it has not finished. Its traffic ends where the script begins, and so has that of `given`. */
+  onPreparation?(run: Partial<TracedRun>): void;
+}
+
 /** So many traces are repeated to test determinism: an idle one, and those of the first operations. */
 const REPEATED_TRACES = 3;
 
@@ -60,7 +65,9 @@ export function createSessionPool() {
   const used = new WeakMap<Session, string>();
   let isSharing = true;
   /** How the first members began. */
-  let beginning: { session: Session; scenarios: Scenario[]; history: Uint8Array } | undefined;
+  let beginning:
+    | { session: Session; scripts: ({ scenario: Scenario } & TraceSettings)[]; history: Uint8Array }
+    | undefined;
 
   async function close(): Promise<void> {
     await Promise.all(free.splice(0).map((session) => session.close()));
@@ -101,18 +108,18 @@ export function createSessionPool() {
     stopSharing,
 
     /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
-    async trace(scenario: Scenario, options: MemberSessionOptions): Promise<TracedRun | string> {
+    async trace(scenario: Scenario, options: SharedTraceOptions): Promise<TracedRun | string> {
       if (options.signal?.aborted) return 'interrupted';
       return withSession(scenario, options, async (session) => {
         const traced = await traceOn(session, scenario, options);
-        const scenarios = [...(beginning?.scenarios ?? []), scenario];
+        const scripts = [...(beginning?.scripts ?? []), { scenario, changesFrom: options.changesFrom }];
         if (
           options.host.kind === 'sim' &&
           session.isOpen() &&
           (beginning?.session ?? session) === session &&
-          scenarios.length <= REPEATED_TRACES
+          scripts.length <= REPEATED_TRACES
         )
-          beginning = { session, scenarios, history: readWhole(session, scenario) };
+          beginning = { session, scripts, history: readWhole(session, scenario) };
         return traced;
       });
     },
@@ -147,15 +154,16 @@ export function createSessionPool() {
       options: MemberSessionOptions,
     ): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
       if (beginning === undefined) return undefined;
-      const { scenarios, history } = beginning;
+      const { scripts, history } = beginning;
       beginning = undefined;
       // New processes also show a dependence on what an earlier run has left in the adapter's.
       discardPooledProcesses();
-      const twin = openSession(scenarios[0], options.host);
+      const twin = openSession(scripts[0].scenario, options.host);
       try {
-        for (const scenario of scenarios) await runPart(twin, options, (shared) => shared.trace(scenario));
-        const histories: [Uint8Array, Uint8Array] = [history, readWhole(twin, scenarios.at(-1)!)];
-        return options.signal?.aborted ? undefined : { scenario: scenarios[0], histories };
+        for (const { scenario, changesFrom } of scripts)
+          await runPart(twin, options, (shared) => shared.trace(scenario, changesFrom));
+        const histories: [Uint8Array, Uint8Array] = [history, readWhole(twin, scripts.at(-1)!.scenario)];
+        return options.signal?.aborted ? undefined : { scenario: scripts[0].scenario, histories };
       } finally {
         await twin.close();
       }
@@ -169,36 +177,41 @@ async function runPart(
   options: MemberSessionOptions,
   task: (shared: SharedMembers) => TrialTask<SharedPart>,
 ) {
-  const { rows, window } = (await session.perform(task, options)) ?? {};
-  if (rows !== undefined && session.isOpen()) return { rows, window };
+  const { rows, ...part } = (await session.perform(task, options)) ?? {};
+  if (rows !== undefined && session.isOpen()) return { ...part, rows };
   await session.close();
-  return { rows: session.listRows(), window };
+  return { ...part, rows: session.listRows() };
 }
 
-async function traceOn(
-  session: Session,
-  scenario: Scenario,
-  options: MemberSessionOptions,
-): Promise<TracedRun | string> {
-  const { rows, window } = await runPart(session, options, (shared) => shared.trace(scenario));
+async function traceOn(session: Session, scenario: Scenario, options: SharedTraceOptions): Promise<TracedRun | string> {
+  const { rows, window, changed } = await runPart(session, options, (shared) =>
+    shared.trace(scenario, options.changesFrom),
+  );
   const { broken, silent } = session.stopped();
-  if (!session.hasStarted()) return broken ?? silent ?? 'the members did not start';
+  const output = session.takeTraceOutput();
+  if (!session.hasStarted()) {
+    options.onPreparation?.({ output });
+    return broken ?? silent ?? 'the members did not start';
+  }
   const log = parseHistory(session.excerpt(scenario, rows), scenario.name);
+  const { exchanges, omitted } = session.readTraffic();
+  const before = exchanges.filter(({ start }) => start < (window?.start ?? Infinity));
+  options.onPreparation?.({ log, output, traffic: { exchanges: before, omitted } });
   if (window === undefined) return findGivenFailure(log) ?? broken ?? silent ?? 'the members stopped';
   // No verdict comes from a trace, and a member may report only the first failure of an assertion.
   if (runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail')) await session.close();
-  const { exchanges, omitted } = session.readTraffic();
-  const earlier = keepRecentExchanges(exchanges.filter(({ start }) => start < window.start));
   const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
   const hasRequests = scenario.steps!.some((step) => !('wait' in step));
   return {
     log,
     traffic: {
-      exchanges: copyExchanges(earlier, sent, hasRequests),
+      exchanges: copyExchanges(keepRecentExchanges(before), sent, hasRequests),
       omitted: exchanges[0]?.start > window.start ? omitted : 0,
     },
     connections: session.listConnections(),
     window,
+    changed,
+    output,
   };
 }
 

@@ -40,7 +40,6 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   const connections = createConnectionLog();
   const stop = new AbortController();
   const ready = createDeferred();
-  const shownLogs = new Map<string, string>();
   let options: MemberSessionOptions = { host };
   let started: StartedRun | undefined;
   let running: { ports: TrialPorts; shared: SharedMembers; finish(): void } | undefined;
@@ -133,6 +132,9 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     }
   }
 
+  const readOutput = () =>
+    outcome === undefined ? (started!.readOutput?.() ?? readLogFiles(folder)) : (outcome.output ?? []);
+
   return {
     perform,
     isOpen: () => outcome === undefined && running?.ports.run.phase() === 'working',
@@ -151,17 +153,9 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
       const ownHeader = { ...createRunHeader(own, own.definition, header), clients: header.clients };
       return writeExcerpt(ownHeader, events, ranges, outcome === undefined);
     },
-    /** Returns what the members have printed since the last call. */
-    takeOutput(): NodeOutput[] {
-      const all = outcome === undefined ? (started!.readOutput?.() ?? readLogFiles(folder)) : (outcome.output ?? []);
-      return all.flatMap((one) => {
-        const key = one.file ?? `${one.node} ${one.incarnation}`;
-        const shown = shownLogs.get(key) ?? '';
-        shownLogs.set(key, one.text);
-        const text = one.text.startsWith(shown) ? one.text.slice(shown.length) : one.text;
-        return text === '' && shown !== '' ? [] : { ...one, text };
-      });
-    },
+    /** Each returns what the members have printed since its last call. A report also quotes what they printed during traces. */
+    takeOutput: createOutputCursor(readOutput),
+    takeTraceOutput: createOutputCursor(readOutput),
     /** Stops the members. */
     async close(): Promise<void> {
       if (running === undefined || idle === undefined) stop.abort();
@@ -170,6 +164,18 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
       await ended.catch(() => {});
     },
   };
+}
+
+function createOutputCursor(readOutput: () => readonly NodeOutput[]): () => NodeOutput[] {
+  const taken = new Map<string, string>();
+  return () =>
+    readOutput().flatMap((one) => {
+      const key = one.file ?? `${one.node} ${one.incarnation}`;
+      const before = taken.get(key) ?? '';
+      taken.set(key, one.text);
+      const text = one.text.startsWith(before) ? one.text.slice(before.length) : one.text;
+      return text === '' && before !== '' ? [] : { ...one, text };
+    });
 }
 
 /** Only excerpts are saved, so the run's own file gets no events. */

@@ -1,6 +1,7 @@
 import { isUpdateRequest } from '../../../../checkers/compare/serial-runs.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import type { StoreChange } from '../../../history/store-changes.js';
+import { groupByKey } from '../../../support/collections.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../run/drivers/steps.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../scenario/scenario.js';
 import { serviceWaitsOf } from '../waits.js';
@@ -29,6 +30,8 @@ export class WornError extends Error {}
 export interface SharedPart {
   /** When its steps began and ended, in ns. */
   window?: { start: number; end: number };
+  /** See `TracedRun`. */
+  changed?: string[];
   /** The events for its excerpt. Absent with `isLast`, because those with which the run ends belong to it too. */
   rows?: RowRange[];
   /** Set if the members must not serve another scenario. */
@@ -114,8 +117,8 @@ export function shareMembers(ports: TrialPorts) {
     });
   }
 
-  function* hasChangedState(): TrialTask<boolean> {
-    return ((yield* callStateHook(ports, { hook: 'read-state' }, WornError)) as StoreChange[]).length > 0;
+  function* readChanges(): TrialTask<StoreChange[]> {
+    return (yield* callStateHook(ports, { hook: 'read-state' }, WornError)) as StoreChange[];
   }
 
   /** The first witness tends to be the shortest. */
@@ -137,18 +140,20 @@ export function shareMembers(ports: TrialPorts) {
   }
 
   /** Sends the steps of a scenario without trials. */
-  function* trace({ steps = [] }: Scenario): TrialTask<SharedPart> {
-    const sent = yield* sendFromMark(steps);
+  function* trace({ steps = [] }: Scenario, changesFrom = 0): TrialTask<SharedPart> {
+    const sent = yield* sendFromMark(steps.slice(0, changesFrom || undefined));
     if (sent === undefined) return { isLast: true };
-    const { outcomes, start } = sent;
-    const window = { start, end: context.now() };
+    const before = changesFrom > 0 ? yield* readChanges() : [];
+    const outcomes = changesFrom > 0 ? yield* sendSteps(steps.slice(changesFrom)) : sent.outcomes;
+    const window = { start: sent.start, end: context.now() };
     if (members.hasExit()) return { window, isLast: true };
-    const witness = { steps, hasChangedState: yield* hasChangedState() };
+    const changes = yield* readChanges();
+    const witness = { steps, hasChangedState: changes.length > 0 };
     for (const [operation, isAcknowledged] of outcomes)
       if (isAcknowledged) addWitness(operation, witness);
       else suspects.set(operation, 'refused');
     ledger.traffic.beginTrial();
-    return { window };
+    return { window, changed: listDifferingNames(before, changes) };
   }
 
   /** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
@@ -211,7 +216,7 @@ export function shareMembers(ports: TrialPorts) {
         'wait' in step ? { wait: Math.min(step.wait, waits.betweenRequests) } : step;
       yield* rewind(renewsGiven);
       const outcomes = yield* sendSteps(mustChange ? witness.steps : witness.steps.map(shorten));
-      if (!outcomes.get(operation) || (mustChange && !(yield* hasChangedState()))) return operation;
+      if (!outcomes.get(operation) || (mustChange && (yield* readChanges()).length === 0)) return operation;
     }
     return undefined;
   }
@@ -245,7 +250,8 @@ export function shareMembers(ports: TrialPorts) {
   }
 
   return {
-    trace: (scenario: Scenario) => serve(() => trace(scenario)),
+    /** See `TraceSettings`. */
+    trace: (scenario: Scenario, changesFrom?: number) => serve(() => trace(scenario, changesFrom)),
     compare: (scenario: Scenario) => serve(() => compare(scenario)),
     /** See `createTrials`. */
     *watchSerialRuns(scenario: Scenario): TrialTask<boolean> {
@@ -257,4 +263,10 @@ export function shareMembers(ports: TrialPorts) {
     listRows,
     describeStage: () => describeStage(),
   };
+}
+
+/** A request may also undo an earlier change, as a cancellation does. */
+function listDifferingNames(before: readonly StoreChange[], after: readonly StoreChange[]): string[] {
+  const byText = groupByKey([...before, ...after], canonicalJson);
+  return [...new Set([...byText.values()].flatMap((equal) => (equal.length === 1 ? equal[0].name : [])))];
 }

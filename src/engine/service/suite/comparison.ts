@@ -133,6 +133,7 @@ export function scriptComparison(
       ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
       since,
       priority: prioritize(rank, steps),
+      size: estimateSize(pilot, caused, requests, readsAfter !== undefined),
     };
   }
 
@@ -205,6 +206,22 @@ export function scriptComparison(
       ...describeUnseen(pilot, model),
     ],
   };
+}
+
+/** Each request runs alone a few times. A race holds each step of its requests, and a fault breaks each write in a few ways. */
+function estimateSize(
+  pilot: Scenario,
+  caused: ServiceModel['found'],
+  requests: readonly object[][],
+  needsFreshMembers: boolean,
+): DerivedScenario['size'] {
+  const steps = [...new Map(caused.map((step) => [step.id, step])).values()];
+  const isRace = requests[0].length > 1;
+  const writes = steps.filter(({ effect }) => effect !== 'none').length;
+  const trials = 4 * requests.length + (isRace ? requests.length * steps.length : 4 * writes);
+  const crashes =
+    isRace || !faultModelOf(pilot).crashes ? 0 : steps.filter(({ effect }) => effect === 'lasting').length;
+  return { trials, starts: needsFreshMembers || !hasSavedStore(pilot) ? trials : crashes };
 }
 
 /** A large API has hundreds of such pairs. They are all those that have no scenario. */

@@ -4,7 +4,8 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { observeService, type ServiceModel, type ServiceObservation } from '../observe/service-model.js';
-import { BLIND_WAITS, serviceWaitsOf } from '../waits.js';
+import type { ScriptRecorder } from '../observe/trace-steps.js';
+import { BLIND_WAITS, DRY_RUN_WAITS, serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, choosePairs } from './choose-pairs.js';
 import { chooseComparisonUse, listNeededOperations, scriptComparison } from './comparison.js';
 import { chooseLoad, faultEachGroup } from './group-faults.js';
@@ -25,19 +26,17 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const comparison = chooseComparisonUse(pilot, inputs.hasAddedCheckers);
   const isCompared = comparison === 'alone' || comparison === 'added';
   const hasLeader = 'lead' in profile.events;
-  const whole: ScriptInputs = { pilot, setup, waits: chooseWaits(pilot, hasLeader), hasLeader };
-  const tracing =
-    comparison === 'alone'
-      ? {
-          ...whole,
-          isComparedOnly: true,
-          sharesMembers: inputs.sharesMembers,
-          observed: listNeededOperations(whole, inputs.isWanted),
-        }
-      : whole;
+  const whole: ScriptInputs = { pilot, setup, waits: chooseWaits(inputs, hasLeader), hasLeader };
+  const tracing: ScriptInputs = {
+    ...whole,
+    sharesMembers: inputs.sharesMembers,
+    isDryRun: inputs.isDryRun,
+    onOperation: inputs.onOperation,
+    ...(comparison === 'alone' && { isComparedOnly: true, observed: listNeededOperations(whole, inputs.isWanted) }),
+  };
   const obstacle = whyNoTraces(pilot, isCompared);
-  const record = (title: string, steps: object[]) =>
-    trace(createSuiteScenario(inputs, title, title, { steps }).scenario);
+  const record: ScriptRecorder = (title, steps, settings) =>
+    trace(createSuiteScenario(inputs, title, title, { steps }).scenario, settings);
   const { model, ...seen } =
     obstacle === undefined ? await observeService(tracing, record) : skipObservation(obstacle, isCompared);
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
@@ -145,7 +144,9 @@ function skipObservation(obstacle: string, isCompared: boolean): ServiceObservat
 }
 
 /** A run waits for the deliveries that its traffic announces. A script must itself outlast the others, as of a stalled job. */
-function chooseWaits({ host, limits, definition }: Scenario, hasLeader: boolean): ScriptInputs['waits'] {
+function chooseWaits({ pilot, isDryRun }: SuiteInputs, hasLeader: boolean): ScriptInputs['waits'] {
+  const { host, limits, definition } = pilot;
+  if (isDryRun && host !== 'sim') return DRY_RUN_WAITS;
   const { betweenRequests, long, longWithLeader, longest } = serviceWaitsOf(host !== 'sim');
   const last = definition.limits?.patience !== undefined ? limits.patience! : hasLeader ? longWithLeader : long;
   return { between: `${betweenRequests / 1e9}s`, last: toDuration(Math.min(last, longest) / 1e6) };

@@ -7,7 +7,8 @@ import type { SystemProfile } from '../../explore/generate/profile.js';
 import { deriveScenario } from '../../explore/generate/setups.js';
 import { listSparedMembers } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { TracedRun } from '../model/traced-run.js';
+import type { OperationRow } from '../model/operation-row.js';
+import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 
 /** `alone` means that the system has no other safety check, and `possible` that `compare: true` would turn it on. */
 export type ComparisonUse = 'alone' | 'added' | 'possible' | 'off';
@@ -43,6 +44,8 @@ export interface DerivedScenario {
   since?: number;
   /** Scenarios run in the order of this number, by default 0. */
   priority?: number;
+  /** For an estimate of its time: about how many trials and serial runs it has, and how many of those start a member. */
+  size?: { trials: number; starts: number };
 }
 
 export interface SuiteInputs {
@@ -55,13 +58,16 @@ export interface SuiteInputs {
   isWanted?: ((title: string) => boolean) | undefined;
   /** Whether the traces share their members. */
   sharesMembers?: boolean;
+  /** A dry run does not wait for late work in real time. */
+  isDryRun?: boolean | undefined;
+  onOperation?: ((row: OperationRow) => void) | undefined;
   /** The limits that the user has set. */
   maxSteps?: number | undefined;
   maxPairs?: number | undefined;
 }
 
 /** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not get that far, which an optional one need not. */
-export type ScriptTracer = (scenario: Scenario, options?: { isOptional: boolean }) => Promise<TracedRun | undefined>;
+export type ScriptTracer = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | undefined>;
 
 export const MAX_DERIVED_TITLE = 200;
 

@@ -56,7 +56,8 @@ export function createDeclaredAdapter(
         ...{ method: method!, host, port, signal, listCookies, isGiven: client === GIVEN_CLIENT },
         onCookie: (cookie) => client && sessions.record({ client, cookie }),
       });
-      remember(route, request, reply);
+      // An attempt that has failed may be repeated, and must not supply the placeholders of the next.
+      if (reply.status < 400) remember(route, request, reply);
       return toStatusResult(reply.status, reply.body);
     }
 

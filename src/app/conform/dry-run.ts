@@ -1,0 +1,91 @@
+import { join } from 'node:path';
+import { writeNodeOutput } from '../../engine/run/run.js';
+import { createSessionPool } from '../../engine/service/perform/session-pool.js';
+import { maskReportText } from '../../history/output-masking.js';
+import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
+import { slugify } from '../../support/slug.js';
+import type { AppContext } from '../context.js';
+import { EXIT } from '../exit-code.js';
+import type { RunRequest } from '../options/run-request.js';
+import { resolveSystemArgument } from '../system-argument.js';
+import { UsageError } from '../usage-error.js';
+import type { DerivationObserver } from './derived-scenarios.js';
+import type { ShownOperation } from './operation-table.js';
+import { planSuite } from './plan-suite.js';
+import { estimateSuiteSeconds } from './time-estimate.js';
+
+/** `conform --dry-run` stops where the scenarios would begin. It shows whether the requests work, and gives no verdict. */
+
+export interface DryRunOutcome {
+  system: string;
+  operations: ShownOperation[];
+  /** Why some operations could not be sent, as when the members did not start. */
+  stopped?: string | undefined;
+  /** Absent if no suite could be derived. */
+  suite?: { scenarios: string[]; seconds: number } | undefined;
+  /** The folder with what the members have printed. */
+  logs?: string | undefined;
+  code: number;
+}
+
+const MAX_NAME_LENGTH = 100;
+const NO_TRAFFIC = "the members' traffic cannot be seen in real time. Add --sim.";
+
+/** Throws UsageError or ScenarioError before anything starts. */
+export async function performDryRun(
+  nameOrPath: string,
+  request: RunRequest,
+  context: AppContext,
+  onOperation: (row: ShownOperation) => void,
+): Promise<DryRunOutcome> {
+  const system = resolveSystemArgument(nameOrPath);
+  if (system.cluster === undefined)
+    throw new UsageError(`--dry-run needs a system file with "members", but ${system.name} has none.`);
+  const operations: ShownOperation[] = [];
+  const traces: Parameters<Required<DerivationObserver>['onTrace']>[0][] = [];
+  const printed = new Map<string, NodeOutput>();
+  const observer: DerivationObserver = {
+    isDryRun: true,
+    onOperation(row) {
+      operations.push(row);
+      onOperation(row);
+    },
+    onTrace: (trace) => void traces.push(trace),
+    onOutput(output) {
+      for (const one of output)
+        printed.set(one.node, {
+          ...one,
+          file: `${one.node}.log`,
+          text: (printed.get(one.node)?.text ?? '') + one.text,
+        });
+    },
+  };
+  const sessions = createSessionPool();
+  const { suite, isInterrupted } = await context
+    .interruptible(async (signal) => ({
+      suite: await planSuite(system, request, context, { signal, sessions, isOnWorkers: false, observer }),
+      isInterrupted: signal.aborted,
+    }))
+    .finally(sessions.close);
+
+  const logs = printed.size > 0 ? join(request.out, `${slugify(system.name, MAX_NAME_LENGTH)}-dry-run`) : undefined;
+  if (logs !== undefined) writeNodeOutput(logs, [...printed.values()]);
+  const outcome = { system: system.name, operations, logs };
+  if (isInterrupted) return { ...outcome, stopped: 'it was interrupted', code: EXIT.interrupted };
+  const hasProblem = operations.some(({ problem }) => problem !== undefined);
+  const failure = traces.find((one) => one.failure !== undefined)?.failure;
+  // A request of `given` that has failed is explained by its row.
+  if (failure !== undefined && !hasProblem) return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
+  const derived = suite.derived!;
+  if (!derived.isTraced)
+    return { ...outcome, stopped: hasProblem ? undefined : (derived.whyUnknown ?? NO_TRAFFIC), code: EXIT.undecided };
+  const scenarios = suite.selected.map(({ scenario }) => scenario.name);
+  const seconds = estimateSuiteSeconds(
+    suite,
+    request,
+    traces.map((one) => one.seconds),
+  );
+  const stopped = hasProblem ? undefined : derived.whyUnknown;
+  const code = hasProblem || stopped !== undefined ? EXIT.undecided : EXIT.asExpected;
+  return { ...outcome, stopped, suite: { scenarios, seconds }, code };
+}

@@ -1,0 +1,102 @@
+import type { OperationProblem, OperationRow } from '../../engine/service/model/operation-row.js';
+import { findReportedError } from '../../history/error-table.js';
+import { canonicalJson } from '../../history/json/exact-json.js';
+import { maskData, maskReportText } from '../../history/output-masking.js';
+import { unwrapResult } from '../../history/references.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { findLoggedException } from '../../report/explanation/server-errors.js';
+import { cleanLogLine } from '../../report/node-log.js';
+import { padToWidth, type TextLayout, truncateToWidth, wrapText } from '../../report/terminal/layout.js';
+import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
+import { joinWithAnd, truncateText } from '../../support/format-text.js';
+
+/** The table of what each operation has answered and written, with advice for those that did nothing. */
+
+/** A row without secrets, as the table and `--json` show it. */
+export interface ShownOperation extends Pick<OperationRow, 'operation' | 'kind' | 'after' | 'wrote'> {
+  reply: string;
+  problem?: { summary: string; errors: { member: string; text: string }[]; advice: string };
+}
+
+const WIDTHS = { operation: 22, reply: 44 };
+const MAX_REPLY_LENGTH = 400;
+const MAX_QUOTED_MEMBERS = 3;
+
+export function showOperation(row: OperationRow): ShownOperation {
+  const { operation, kind, after, wrote, problem } = row;
+  const shown = { operation, kind, after, reply: formatReply(row), wrote: wrote.map(maskReportText) };
+  if (problem === undefined) return shown;
+  const summary = { unsent: 'was never sent', refused: 'did not succeed', unwritten: 'stored nothing' }[problem.cause];
+  return { ...shown, problem: { summary, errors: listLastErrors(problem), advice: advise(row, problem) } };
+}
+
+function formatReply({ request, problem }: OperationRow): string {
+  if (request === undefined) return maskReportText(problem?.why ?? 'none');
+  if (!request.isAnswered) return truncateText(maskData(request.reply), MAX_REPLY_LENGTH);
+  const { status, result } = request;
+  const body = maskData(status !== undefined && 'body' in result ? result.body : unwrapResult(result));
+  const text = body === null || typeof body === 'string' ? (body ?? '') : canonicalJson(body);
+  return truncateText(`${status ?? ''} ${text}`.trim(), MAX_REPLY_LENGTH);
+}
+
+function listLastErrors({ output }: OperationProblem): { member: string; text: string }[] {
+  const errors = output.flatMap(({ node: member, text }) => {
+    const lines = text.split(/\r*\n/).map((line) => splitStamp(line).text);
+    const found = findLoggedException(lines, 'last');
+    return found
+      ? { member, text: cleanLogLine(found.place ? `${found.message} (${found.place})` : found.message) }
+      : [];
+  });
+  return errors.slice(0, MAX_QUOTED_MEMBERS);
+}
+
+const SUPPLY_STATE =
+  'List the requests that it needs under "given", or take an ID from an earlier result, as in {from: OPERATION.body.id}.';
+
+function advise({ request, kind }: OperationRow, { cause }: OperationProblem): string {
+  if (request === undefined) return 'Correct the request that supplies its argument, or the path after "from".';
+  const { status, result, isAnswered } = request;
+  const isReported = isAnswered && (status ?? 0) < 400 && findReportedError(result) !== undefined;
+  if (isReported) return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}`;
+  if (cause === 'unwritten')
+    return `${SUPPLY_STATE} Check that the service uses the groups of this file, and that its workers run. If it is not meant to store anything, set "readOnly: true".`;
+  if (status === undefined && !isAnswered)
+    return 'If a placeholder has no value, correct its path. Otherwise check "ports" or the subject. A slow request needs "timeout: 5s".';
+  if (status === 401 || status === 403)
+    return kind === 'given'
+      ? 'Create the user earlier in "given" or in "migrate", and send the same name and password in both requests.'
+      : 'Log in under "given", and send its token, as in requests: {headers: {Authorization: "Bearer {login.body.token}"}}.';
+  if (status === 404) return `Check the path. ${SUPPLY_STATE}`;
+  if (status === 405) return 'Check the method.';
+  if (status === 400 || status === 415 || status === 422)
+    return 'Correct "args" or "body". The body is JSON, unless you set "form: true".';
+  if (status === 429) return 'Turn off the rate limit, for example under "env".';
+  if (status !== undefined && status >= 502 && status <= 504)
+    return 'Check that the server reaches its back end. If it starts slowly, set "ready: {http: /health}".';
+  if (status !== undefined && status >= 500) return 'Check "migrate" and "env", and what the members print.';
+  return `Choose arguments that the service accepts. ${SUPPLY_STATE}`;
+}
+
+export const OPERATION_HEADING = formatColumns('operation', 'reply', 'wrote');
+
+export function formatOperationRow({ operation, kind, after, reply, wrote, problem }: ShownOperation): string {
+  const name = kind === 'given' ? `${operation} (given)` : operation;
+  const written = wrote.join(', ') || (problem && kind !== 'read' ? 'NOTHING' : '-');
+  return formatColumns(name, reply, after.length > 0 ? `${written} (after ${joinWithAnd(after)})` : written);
+}
+
+function formatColumns(name: string, reply: string, wrote: string): string {
+  const shownReply = truncateToWidth(escapeTerminal(reply.replace(/\s+/g, ' ')), WIDTHS.reply);
+  return `${padToWidth(escapeTerminal(name), WIDTHS.operation)}  ${padToWidth(shownReply, WIDTHS.reply)}  ${escapeTerminal(wrote)}\n`;
+}
+
+/** Returns a paragraph on an operation that did nothing, or else nothing. */
+export function formatOperationProblem({ operation, reply, problem }: ShownOperation, layout: TextLayout): string {
+  if (problem === undefined) return '';
+  const lines = [
+    ...wrapText('', 0, `"${operation}" ${problem.summary}: ${reply}`, layout),
+    ...problem.errors.flatMap(({ member, text }) => wrapText('  ', 4, `${member} printed: ${text}`, layout)),
+    ...wrapText('  ', 2, problem.advice, layout),
+  ];
+  return `\n${lines.join('\n')}\n`;
+}

@@ -1,0 +1,32 @@
+import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
+
+/** What an operation has answered and written without faults. */
+export interface OperationRow {
+  operation: string;
+  kind: 'given' | 'update' | 'read';
+  /** The updates that had to be sent first, other than those that supply its arguments. */
+  after: readonly string[];
+  /** Absent if it was never sent. */
+  request?: RequestEnding;
+  /** The tables, keys, subjects and calls. */
+  wrote: string[];
+  /** Set if it did nothing. */
+  problem?: OperationProblem;
+}
+
+export interface OperationProblem {
+  cause: 'unsent' | 'refused' | 'unwritten';
+  /** Why it was not sent. */
+  why?: string | undefined;
+  /** What the members have printed meanwhile. */
+  output: readonly NodeOutput[];
+}
+
+export interface RequestEnding {
+  /** Whether it has a result. A server error has none. */
+  isAnswered: boolean;
+  result: Record<string, unknown>;
+  status: number | undefined;
+  /** The reply or the error, for a message. */
+  reply: string;
+}

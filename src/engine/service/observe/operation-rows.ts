@@ -1,0 +1,125 @@
+import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
+import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { ADAPTER_NAME, GIVEN_CLIENT } from '../../../history/event.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { hasSavedStore } from '../../../runtime/members/api/members.js';
+import type { OperationProblem, OperationRow } from '../model/operation-row.js';
+import type { TracedRun } from '../model/traced-run.js';
+import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
+import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
+import { hasWritten, readTracedRequest } from './request-effects.js';
+import type { Preparation, ScriptInputs } from './script-inputs.js';
+
+/** Says what each operation has answered and written, so that the user can correct a request before any trial runs. */
+
+/** `reported` has the operations whose rows an earlier round of traces has given. */
+export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported: Set<string>) {
+  const { updates, reads } = listScriptedOperations(inputs);
+  const listOpen = (names: string[]) =>
+    inputs.onOperation === undefined ? [] : names.filter((name) => isObserved(inputs, name) && !reported.has(name));
+
+  function report(row: OperationRow): void {
+    reported.add(row.operation);
+    inputs.onOperation!(row);
+  }
+
+  /** `isCertain` is false for an update that may have stored nothing, as when it only publishes a message. */
+  async function readRow(operation: string, preparation?: Preparation) {
+    const traced = await trace(scriptAlone(inputs, operation, preparation));
+    if (traced === undefined) return undefined;
+    const request = traced.requests.find(({ effect }) => effect !== 'refused') ?? traced.requests[0];
+    const row: OperationRow = {
+      operation,
+      kind: updates.includes(operation) ? 'update' : 'read',
+      after: preparation?.after ?? [],
+      ...(request && { request }),
+      wrote: listWritten(traced.steps.map(({ exchange }) => exchange)),
+    };
+    if (request === undefined || (request.effect === 'refused' && !traced.isCheckedRefusal))
+      return { row: withProblem(row, request ? 'refused' : 'unsent', traced), isCertain: true };
+    const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
+    const hasStored = traced.changed?.length !== 0 && writes.some(({ protocol }) => protocol !== 'nats');
+    const isCertain = row.kind === 'read' || request.effect === 'refused' || hasStored;
+    return { row, isCertain };
+  }
+
+  /** No traffic names what a function in a SELECT writes, or what a member keeps in its memory. */
+  async function reviewUnwritten(row: OperationRow, preparation?: Preparation): Promise<OperationRow> {
+    const script = scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs);
+    const traced = await trace(script);
+    if (traced?.changed === undefined || !hasSavedStore(inputs.pilot)) return row;
+    const named = traced.steps.flatMap(({ exchange }) => (isOwnWrite(exchange) && exchange.resources) || []);
+    const unnamed = traced.changed.filter((name) => !named.includes(name));
+    if (traced.changed.length > 0) return { ...row, wrote: [...row.wrote, ...unnamed] };
+    // A call to a third party is compared like stored data.
+    if (traced.steps.some(({ exchange }) => isOwnWrite(exchange) && exchange.protocol === 'http')) return row;
+    if (await changesReads(inputs, row.operation, [preparation], trace)) return { ...row, wrote: ['memory'] };
+    return withProblem(row, 'unwritten', traced);
+  }
+
+  return {
+    /** Reports the updates that work alone, each as soon as it has been sent. */
+    async reportWorking(): Promise<void> {
+      for (const name of listOpen(updates)) {
+        const found = await readRow(name);
+        if (found?.isCertain && found.row.problem === undefined) report(found.row);
+      }
+    },
+    async reportOthers({ needed, servedAfter, failingReads }: FoundPreparations): Promise<void> {
+      for (const name of listOpen([...updates, ...reads])) {
+        const preparation = needed.get(name) ?? servedAfter.get(name);
+        const found = await readRow(name, preparation);
+        if (found === undefined) continue;
+        const { problem: _problem, ...plain } = found.row;
+        // A refusal may be a read's normal answer.
+        if (plain.kind === 'read' && !failingReads.has(name)) report(plain);
+        else report(found.isCertain ? found.row : await reviewUnwritten(plain, preparation));
+      }
+    },
+  };
+}
+
+function withProblem(row: OperationRow, cause: OperationProblem['cause'], traced: ScriptTrace): OperationRow {
+  return { ...row, problem: { cause, why: traced.unsent, output: traced.output ?? [] } };
+}
+
+/** Leaves out the later requests, because a read may write too. */
+function scriptFirstRequest(script: OperationScript, { waits }: ScriptInputs): OperationScript {
+  const steps = [...script.steps.slice(0, script.preparingSteps! + 1), { wait: waits.last }];
+  return { ...script, steps, listsChanges: true };
+}
+
+/** Returns a row for each request of `given`. If one was repeated, only its last attempt counts. */
+export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: number): OperationRow[] {
+  const { invoke, args } = clientOperationsOf(log);
+  const sent = [...invoke.keys()].filter((i) => log.processes[log.process[invoke[i]]].participant === GIVEN_CLIENT);
+  const isDone = (i: number) => operationClassesOf(log)[i].class === 'acknowledged';
+  const shown = sent.filter((i) => isDone(i) || i === sent.at(-1)).slice(-count);
+  return shown.map((i) => {
+    const [from, to = Infinity] = [log.time[invoke[i]], log.time[invoke[i + 1]]];
+    const caused = (traffic?.exchanges ?? []).filter(({ start }) => from <= start && start < to);
+    return {
+      operation: String(args(i).do),
+      kind: 'given',
+      after: [],
+      request: readTracedRequest(log, i, []),
+      wrote: listWritten(caused),
+      ...(!isDone(i) && { problem: { cause: 'refused', output } }),
+    };
+  });
+}
+
+function listWritten(caused: readonly TrafficExchange[]): string[] {
+  const names = caused
+    .filter(isOwnWrite)
+    .map(({ protocol, to, label, message, request }) =>
+      protocol === 'http' ? `${message} at ${to}` : (label ?? request),
+    );
+  return [...new Set(names)];
+}
+
+/** On NATS, replies and acknowledgements are writes too, but they have neither content nor a key. */
+function isOwnWrite(exchange: TrafficExchange): boolean {
+  const { from, protocol, content, resources } = exchange;
+  return from !== ADAPTER_NAME && hasWritten(exchange) && (protocol !== 'nats' || (content ?? resources) !== undefined);
+}
