@@ -14,7 +14,7 @@ import { findMissingServer, findPathFolders, memberSearchPath } from './requirem
 
 /** A command with such a word may create what a later one needs. That only ever turns a check off. */
 const MAY_CREATE = /\b(?:build|make|install|compile|package|sync|tsc|g?cc|mvnw?|gradlew?|cp|ln|mv|mkdir|tar|tee)\b|>/;
-const USUAL_PROGRAM_FOLDERS = ['{.,*}/{.venv,venv}/bin', '{.,*}/node_modules/.bin', 'bin'];
+const USUAL_PROGRAM_FOLDERS = ['{,*/}{.venv,venv}/bin', 'bin', '{,*/}node_modules/.bin'];
 
 export function listSetupProblems(place: SetupPlace, isSimulated: boolean): SetupProblem[] {
   const groups = listMemberGroups(place.members);
@@ -93,7 +93,9 @@ export function listMissingFolders({ members, folder }: SetupPlace): SetupProble
   const own = listMemberGroups(members).filter(({ group }) => group.requires === undefined);
   return own.flatMap(({ group, path }) =>
     (group.path ?? []).flatMap((entry, index) =>
-      findPathFolders(entry, folder).length > 0 ? [] : { path: [...path, 'path', index], message: `${entry} does not exist` },
+      findPathFolders(entry, folder).length > 0
+        ? []
+        : { path: [...path, 'path', index], message: `${entry} does not exist` },
     ),
   );
 }

@@ -8,5 +8,5 @@ testKinds([
   { name: 'same-key' },
   { name: 'limit', only: 'near a limit' },
   { name: 'expiring-lock', only: 'deposit + deposit' },
-  { name: 'get-writes', isRealTime: true },
+  { name: 'get-writes' },
 ]);

@@ -23,7 +23,6 @@ interface KindTest {
   only?: string;
   /** A file in the case's folder, for `run` instead of `conform`. */
   scenario?: string;
-  isRealTime?: boolean;
 }
 
 /** Declares a test for each version of these cases: a bug must be found, and a corrected version or a habit must pass. */
@@ -32,16 +31,13 @@ export function testKinds(tests: readonly KindTest[]): void {
   afterAll(discardPooledProcesses);
   afterAll(() => rmSync(out, { recursive: true, force: true }));
 
-  for (const { name, only, scenario, isRealTime } of tests) {
+  for (const { name, only, scenario } of tests) {
     const kindCase = KIND_CASES.find((one) => one.name === name);
     if (kindCase === undefined) throw new Error(`the catalog has no case ${name}`);
     const system = locateKindFile(kindCase);
     const command = scenario ? ['run', locateKindFile(kindCase, scenario)] : ['conform', system];
-    const flags = [...(only ? ['--only', only] : []), ...(isRealTime ? [] : ['--sim', '--jobs', '1'])];
-    const testIfInstalled = testUnlessMissing(
-      isRealTime ? undefined : probeNativeLink(),
-      findMissingServer(openSystemFile(system).cluster!),
-    );
+    const flags = [...(only ? ['--only', only] : []), '--sim', '--jobs', '1'];
+    const testIfInstalled = testUnlessMissing(probeNativeLink(), findMissingServer(openSystemFile(system).cluster!));
 
     for (const run of listKindRuns(kindCase))
       testIfInstalled(

@@ -21,6 +21,13 @@ function load(operation: string, rest = '') {
 test.each([
   ['http: /a', /:4:.*not a method and a path/],
   ['http: "GET /:id", args: {id: 1}', /:id is not a placeholder/],
+  ['http: post notes', /did you mean POST \/notes/],
+  ['http: POST http://localhost:3000/notes', /did you mean POST \/notes/],
+  ['http: "GET /<int:id>", args: {id: 1}', /<int:id> is not a placeholder/],
+  ['http: "GET /{{id}}", args: {id: 1}', /\{\{id\}\} is not how a placeholder is written.*expected \{id\}/s],
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the user's mistake.
+  ['http: POST /, body: {note: {id: "${id}"}}, args: {id: 1}', /is not how a placeholder is written/],
+  [`http: POST /, body: '{"id": {id}}', args: {id: 1}`, /JSON in quotes/],
   ['http: "GET /{saet}", args: {seat: 1}', /unknown placeholder.*did you mean seat/s],
   ['http: "GET /{login.body.id}"', /login in "given"/],
   ['http: GET /, nats: a', /"nats" cannot be combined with "http"/],
@@ -33,6 +40,13 @@ test.each([
   ['nats: a', /no NATS server/],
   ['args: {a: 1}', /nothing says how to send op/],
 ])('rejects %s', (operation, message) => expect(() => load(operation)).toThrow(message));
+
+test.each([
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: the dollar sign is text.
+  'http: POST /, body: {note: "costs ${n}"}, args: {n: 1}',
+  `http: POST /, body: '{"id": 1}', headers: {Content-Type: text/plain}`,
+  'http: POST /, body: {query: "mutation {pay(id: {id}) {a {b c}}}"}, args: {id: 1}',
+])('accepts %s', (operation) => expect(load(operation).cluster!.requests!.op).toBeDefined());
 
 test('an operation overrides the defaults, and clients wait for all its attempts', () => {
   const operation = 'http: GET /, retries: 1, headers: {a: null, b: 3}';

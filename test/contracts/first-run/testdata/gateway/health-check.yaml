@@ -1,0 +1,11 @@
+name: gateway
+config: {mode: correct}
+operations:
+  lend: {http: POST /loans}
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.js
+  ports: [http]
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  ready: {http: /health}
+  groups: {redis: {use: redis}}

@@ -1,0 +1,12 @@
+name: gateway
+config: {mode: correct}
+operations:
+  open: {http: POST /shelves, weight: 0}
+  lend: {http: POST /loans}
+given: [open]
+tolerates: {crashes: true}
+members:
+  command: node {folder}/server.js
+  ports: [http]
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  groups: {redis: {use: redis}}

@@ -1,0 +1,9 @@
+name: gateway
+config: {mode: correct}
+operations:
+  lend: {http: POST /loans}
+members:
+  command: node {folder}/server.js
+  ports: [http]
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  groups: {redis: {use: redis}}

@@ -1,0 +1,12 @@
+name: gateway
+config: {mode: correct}
+operations:
+  lend: {http: POST /loans}
+  misspelled: {http: POST /loan}
+  return: {http: POST /returns}
+  visit: {http: POST /visits}
+members:
+  command: node {folder}/server.js
+  ports: [http]
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  groups: {redis: {use: redis}}
