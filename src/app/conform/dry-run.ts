@@ -29,7 +29,6 @@ export interface DryRunOutcome {
 }
 
 const MAX_NAME_LENGTH = 100;
-const NO_TRAFFIC = "the members' traffic cannot be seen in real time. Add --sim.";
 
 /** Throws UsageError or ScenarioError before anything starts. */
 export async function performDryRun(
@@ -77,8 +76,8 @@ export async function performDryRun(
   // A request of `given` that has failed is explained by its row.
   if (failure !== undefined && !hasProblem) return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
   const derived = suite.derived!;
-  if (!derived.isTraced)
-    return { ...outcome, stopped: hasProblem ? undefined : (derived.whyUnknown ?? NO_TRAFFIC), code: EXIT.undecided };
+  if (failure !== undefined || derived.isDiagnostic)
+    return { ...outcome, stopped: hasProblem ? undefined : derived.whyUnknown, code: EXIT.undecided };
   const scenarios = suite.selected.map(({ scenario }) => scenario.name);
   const seconds = estimateSuiteSeconds(
     suite,

@@ -32,6 +32,19 @@ export function findPathParameter(target: string, argumentNames: readonly string
   return undefined;
 }
 
+/** YAML reads `{id}` without quotes as a map whose only value is null. `unused` are the arguments that no placeholder names. */
+export function findUnquotedPlaceholder(body: unknown, unused: readonly string[]): RequestSlip | undefined {
+  if (typeof body !== 'object' || body === null) return undefined;
+  for (const part of Object.values(body)) {
+    const [[key, value] = [], ...others] = typeof part === 'object' ? Object.entries(part ?? {}) : [];
+    if (value === null && others.length === 0 && unused.includes(key!))
+      return { message: `without quotes, {${key}} is a map and not a placeholder`, expected: `"{${key}}"` };
+    const inner = findUnquotedPlaceholder(part, unused);
+    if (inner !== undefined) return inner;
+  }
+  return undefined;
+}
+
 /** Such a text would be sent as one JSON string, with its quotes escaped. */
 export function findQuotedJson(body: unknown, headers: Record<string, string>): RequestSlip | undefined {
   const [, type = 'json'] = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type') ?? [];

@@ -28,6 +28,7 @@ test.each([
   // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the user's mistake.
   ['http: POST /, body: {note: {id: "${id}"}}, args: {id: 1}', /is not how a placeholder is written/],
   [`http: POST /, body: '{"id": {id}}', args: {id: 1}`, /JSON in quotes/],
+  ['http: POST /, body: {items: [{item: {id}}]}, args: {id: 1}', /without quotes, \{id\} is a map/],
   ['http: "GET /{saet}", args: {seat: 1}', /unknown placeholder.*did you mean seat/s],
   ['http: "GET /{login.body.id}"', /login in "given"/],
   ['http: GET /, nats: a', /"nats" cannot be combined with "http"/],

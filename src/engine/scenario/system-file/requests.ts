@@ -20,6 +20,7 @@ import {
   findForeignPlaceholder,
   findPathParameter,
   findQuotedJson,
+  findUnquotedPlaceholder,
   type RequestSlip,
 } from './request-slips.js';
 import { requireKnownName } from './sections.js';
@@ -108,9 +109,10 @@ function compileRequest(scope: Scope, definition: OperationDefinition): Declared
   validatePlaceholders(scope, [http === undefined ? 'nats' : 'http'], target);
   validatePlaceholders(scope, ['body'], body);
   const headers = mergeHeaders(defaults?.headers, definition.headers);
-  rejectSlip(scope, ['body'], findQuotedJson(body, headers));
   const consumed = listRequestPlaceholders(body === undefined ? http : [target, headers, body]);
-  const unsent = scope.argumentNames?.find((name) => !consumed.includes(name));
+  const unused = (scope.argumentNames ?? []).filter((name) => !consumed.includes(name));
+  rejectSlip(scope, ['body'], findQuotedJson(body, headers) ?? findUnquotedPlaceholder(body, unused));
+  const [unsent] = unused;
   if (body !== undefined && !isPlainMap(body) && unsent !== undefined)
     reject(scope, ['body'], `the argument "${unsent}" is never sent`, `"{${unsent}}" in the request`);
   return {

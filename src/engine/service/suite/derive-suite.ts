@@ -37,6 +37,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const obstacle = whyNoTraces(pilot, isCompared);
   const record: ScriptRecorder = (title, steps, settings) =>
     trace(createSuiteScenario(inputs, title, title, { steps }).scenario, settings);
+  // Without the traffic, a dry run still shows the replies.
+  if (obstacle !== undefined && inputs.isDryRun) await observeService(tracing, record);
   const { model, ...seen } =
     obstacle === undefined ? await observeService(tracing, record) : skipObservation(obstacle, isCompared);
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
