@@ -74,7 +74,9 @@ function formatEnding(outcome: DryRunOutcome, layout: TextLayout): string {
 function summarize({ operations, code }: DryRunOutcome): string {
   const count = operations.filter(({ problem }) => problem !== undefined).length;
   if (count > 0) return `${pluralize(count, 'operation')} did nothing.`;
-  return code === EXIT.asExpected ? 'Every update had an effect.' : 'Not every update was tried.';
+  if (code !== EXIT.asExpected) return 'Not every update was tried.';
+  const isUnseen = operations.some(({ kind, wrote }) => kind === 'update' && wrote.length === 0);
+  return isUnseen ? 'No update was refused.' : 'Every update had an effect.';
 }
 
 /** In JUnit and CSV, each scenario is skipped. The pages have the text of the terminal. */

@@ -45,16 +45,18 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
 
   /** No traffic names what a function in a SELECT writes, or what a member keeps in its memory. */
   async function reviewUnwritten(row: OperationRow, preparation?: Preparation): Promise<OperationRow> {
-    const script = scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs);
-    const traced = await trace(script);
-    if (traced?.changed === undefined || !hasSavedStore(inputs.pilot)) return row;
+    // Without shared members, a further script would cost a start, and would not show the stores.
+    if (!inputs.sharesMembers) return row;
+    const traced = await trace(scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs));
+    if (traced?.changed === undefined) return row;
     const named = traced.steps.flatMap(({ exchange }) => (isOwnWrite(exchange) && exchange.resources) || []);
     const unnamed = traced.changed.filter((name) => !named.includes(name));
     if (traced.changed.length > 0) return { ...row, wrote: [...row.wrote, ...unnamed] };
     // A call to a third party is compared like stored data.
     if (traced.steps.some(({ exchange }) => isOwnWrite(exchange) && exchange.protocol === 'http')) return row;
     if (await changesReads(inputs, row.operation, [preparation], trace)) return { ...row, wrote: ['memory'] };
-    return withProblem(row, 'unwritten', traced);
+    // Rules may observe an effect that neither a store nor a read shows.
+    return hasSavedStore(inputs.pilot) || inputs.isComparedOnly ? withProblem(row, 'unwritten', traced) : row;
   }
 
   return {
