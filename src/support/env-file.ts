@@ -3,6 +3,9 @@
 /** `{env:FILE:NAME}` stands for a variable in a file, so that a system file need not contain its value. */
 export const ENV_REFERENCE = /(?<![$\\])\{env:([^:{}\n]+):([\w.-]+)\}/g;
 
+/** `{file:./PATH}` stands for the text of a file, such as a secret of Compose. The dot sets it apart from a GraphQL argument. */
+export const FILE_REFERENCE = /(?<![$\\])\{file:(\.\.?\/[^{}\n]+)\}/g;
+
 /** Returns the value of a variable, or undefined if it is unset. `operator` is `-`, `+`, `?` or empty. */
 export type VariableLookup = (name: string, operator: string) => string | undefined;
 

@@ -1,4 +1,4 @@
-/** Resolves `envFile` and `{env:FILE:NAME}` when a system file is loaded, so no other code knows about them. */
+/** Resolves `envFile`, `{env:FILE:NAME}` and `{file:./PATH}` when a system file is loaded, so no other code knows about them. */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { escapeMemberTemplate } from '../../../runtime/members/api/member-template.js';
@@ -11,7 +11,7 @@ import {
   type MembersSection,
   mapMemberGroups,
 } from '../../../runtime/members/api/members.js';
-import { ENV_REFERENCE, parseEnvFile } from '../../../support/env-file.js';
+import { ENV_REFERENCE, FILE_REFERENCE, parseEnvFile } from '../../../support/env-file.js';
 import { quoteForSh, spliceShWord } from '../../../support/quote-for-sh.js';
 import { addSecretVariables } from '../../../support/redact.js';
 import { readSourceFile } from '../source-file.js';
@@ -19,8 +19,9 @@ import type { FieldPath } from '../validate/field-error.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 
 const COMMAND_KEYS = ['command', 'install', 'migrate', 'failover'];
+const REFERENCE = new RegExp(`${ENV_REFERENCE.source}|${FILE_REFERENCE.source}`, 'g');
 
-/** Replaces each `{env:FILE:NAME}` in a value that stands at `path`. */
+/** Replaces each `{env:FILE:NAME}` and `{file:./PATH}` in a value that stands at `path`. */
 export function expandEnvReferences<Value>(source: SystemFileSource, value: Value, path: FieldPath): Value {
   const expand = (inner: unknown, key: string | number) => expandEnvReferences(source, inner, [...path, key]);
   if (Array.isArray(value)) return value.map(expand) as Value;
@@ -28,21 +29,33 @@ export function expandEnvReferences<Value>(source: SystemFileSource, value: Valu
     return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, expand(inner, key)])) as Value;
   if (typeof value !== 'string') return value;
   const groupKey = String(path[path[1] === 'groups' ? 3 : 1]);
-  return value.replace(ENV_REFERENCE, (_, file: string, name: string, at: number) => {
-    const variables = readEnvFile(source, file);
-    const found = variables?.get(name);
-    if (found === undefined)
-      source.report({
-        path,
-        message: variables === undefined ? `there is no file ${file}` : `${file} does not set ${name}`,
-        expected: `a line for ${name} in that file, or the value here`,
-      });
-    addSecretVariables({ [name]: found });
-    const text = found ?? '';
+  return value.replace(REFERENCE, (_, file: string, name: string, wholeFile: string | undefined, at: number) => {
+    const text = wholeFile ? readSecretFile(source, wholeFile, path) : readVariable(source, file, name, path);
     if (LOGIN_KEYS.some((key) => key === groupKey)) return text;
     const needsQuotes = COMMAND_KEYS.includes(groupKey) && quoteForSh(text) !== text;
     return escapeMemberTemplate(needsQuotes ? spliceShWord(value.slice(0, at), quoteForSh(text)) : text);
   }) as Value;
+}
+
+function readVariable(source: SystemFileSource, file: string, name: string, path: FieldPath): string {
+  const variables = readEnvFile(source, file);
+  const found = variables?.get(name);
+  if (found === undefined)
+    source.report({
+      path,
+      message: variables === undefined ? `there is no file ${file}` : `${file} does not set ${name}`,
+      expected: `a line for ${name} in that file, or the value here`,
+    });
+  addSecretVariables({ [name]: found });
+  return found ?? '';
+}
+
+function readSecretFile(source: SystemFileSource, file: string, path: FieldPath): string {
+  const text = readNamedFile(source, file)?.trimEnd();
+  if (text === undefined)
+    source.report({ path, message: `there is no file ${file}`, expected: 'a path relative to the system file' });
+  addSecretVariables({ FILE_SECRET: text });
+  return text ?? '';
 }
 
 /** Adds the variables of `envFile` to `env`. Exported ones win, because a file's DATABASE_URL may lead to a real database. */
@@ -69,7 +82,11 @@ export function expandEnvFiles(source: SystemFileSource, members: MembersSection
 
 /** As in Compose, a value may refer to the variables of the project's `.env`. */
 function readEnvFile(source: SystemFileSource, name: string): Map<string, string> | undefined {
+  const text = readNamedFile(source, name);
+  return text === undefined ? undefined : parseEnvFile(text, name === '.env' ? undefined : readEnvFile(source, '.env'));
+}
+
+function readNamedFile(source: SystemFileSource, name: string): string | undefined {
   const file = resolve(dirname(source.file), name.replace(/^\{folder\}/, '.'));
-  if (!existsSync(file) || !statSync(file).isFile()) return undefined;
-  return parseEnvFile(readSourceFile(file, 'text'), name === '.env' ? undefined : readEnvFile(source, '.env'));
+  return existsSync(file) && statSync(file).isFile() ? readSourceFile(file, 'text') : undefined;
 }
