@@ -7,9 +7,10 @@ import { escapeMemberTemplate } from '../../../runtime/members/api/member-templa
 import type { GroupLogin } from '../../../runtime/members/api/members.js';
 import { ENV_REFERENCE } from '../../../support/env-file.js';
 import { spliceShWord } from '../../../support/quote-for-sh.js';
+import { FOLDER_MARK, mapContainerPaths } from './command-paths.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 import { LISTENING_PORT, OWN_PORT_VARIABLE, type PlannedService } from './services.js';
-import { FOLDER_MARK, mapContainerPaths } from './start-command.js';
+import { WORKER_VARIABLE } from './workers.js';
 
 /** A service that others can reach. */
 export interface AddressTarget {
@@ -79,6 +80,9 @@ export function createAddressWriter(repository: Repository, targets: AddressTarg
       const [, host, port] = /^((?:0\.0\.0\.0)?:)?(\d+)$/.exec(reveal(text)) ?? [];
       const isPath = /(PATH|DIR|FILE|ROOT|HOME|CONFIG|FOLDER|SOURCE)$|MIGRATION/.test(name);
       if (OWN_PORT_VARIABLE.test(name) && Number(port) === ownPort) written[name] = `${host ?? ''}{port.http}`;
+      else if (WORKER_VARIABLE.test(name) && reveal(text) !== '0') written[name] = '1';
+      // A debugger's agent may wait for its client.
+      else if (text.includes('-agentlib:jdwp')) written[name] = writeText(text.replace(/ ?-agentlib:jdwp\S*/, ''));
       else written[name] = writeText(isPath ? mapContainerPaths(repository, container, text) : text);
     }
     for (const [name, text] of Object.entries(variables)) {

@@ -5,9 +5,14 @@
  */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { interpolateVariables } from '../../../support/env-file.js';
-import { splitShellCommands, splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
-import type { ComposeService } from './compose-file.js';
+import {
+  quoteCommandWord,
+  splitShellCommands,
+  splitShellWords,
+  unquoteShellWord,
+} from '../../../support/shell-words.js';
 import { type Repository, revealEnvReferences } from './repository.js';
+import type { ComposeService } from './service-fields.js';
 
 /** A command that the user must run in a folder of the repository. */
 export interface BuildStep {
@@ -26,21 +31,46 @@ export interface Container {
   command: string[];
   /** Later layers cover earlier ones. `from` is a path in `stage`, or else in the repository. */
   layers: { to: string; from: string; stage?: Container | undefined; isBuilt?: boolean }[];
+  /** The folders that RUN has created. */
+  folders: string[];
   builds: BuildStep[];
+  /** The arguments of each `pip install` in any stage, with the paths of the repository. */
+  pipArguments: string[];
+  /** A shell command, or the empty string. */
+  healthcheck: string;
 }
 
 export const BUILD_COMMAND =
   /^(?:(?:npm|yarn|pnpm|npx|bun) (?:\S+ )*)?(?:build\b|nest build|tsc\b|prisma generate)|^(?:\.\/)?(?:mvnw?|gradlew?|cargo|dotnet) .*\b(?:package|install|build|bootJar|publish)\b|^make\b/;
 
+/** The names of folders that a program only reads. An image may have them in another place than the repository does. */
+export const DATA_FOLDER = /^(migrations?|configs?|templates)$/;
+
+const PIP_INSTALL = /^(?:\S*python[\d.]* -m |uv )?\S*pip3? (?:install|wheel) /;
+
 function createContainer(image: string, context: string | undefined): Container {
   const workdir = /\bgolang\b/.test(image) ? '/go' : '/';
-  return { image, context, workdir, env: {}, exposed: [], entrypoint: [], command: [], layers: [], builds: [] };
+  return {
+    image,
+    context,
+    workdir,
+    env: {},
+    exposed: [],
+    entrypoint: [],
+    command: [],
+    layers: [],
+    folders: [],
+    builds: [],
+    pipArguments: [],
+    healthcheck: '',
+  };
 }
 
-export function describeContainer(repository: Repository, service: ComposeService): Container {
+/** `context` is the folder that an image without a Dockerfile is assumed to be built from. */
+export function describeContainer(repository: Repository, service: ComposeService, context?: string): Container {
   const image = service.build
     ? readDockerfile(repository, service.build)
-    : createContainer(service.image ?? '', undefined);
+    : createContainer(service.image ?? '', context);
   const mounts = Object.entries(service.mounts).flatMap(([to, from]) => (from === '' ? [] : { to, from }));
   return {
     ...image,
@@ -48,6 +78,7 @@ export function describeContainer(repository: Repository, service: ComposeServic
     entrypoint: service.entrypoint ?? image.entrypoint,
     command: service.command ?? (service.entrypoint ? [] : image.command),
     layers: [...image.layers, ...mounts],
+    healthcheck: service.healthcheck ?? image.healthcheck,
   };
 }
 
@@ -88,6 +119,9 @@ function readDockerfile(repository: Repository, build: NonNullable<ComposeServic
     } else if (keyword === 'ENTRYPOINT') {
       stage.entrypoint = list ?? ['sh', '-c', rest];
       if (!hasOwnCommand) stage.command = [];
+    } else if (keyword === 'HEALTHCHECK') {
+      const command = rest.replace(/^\w+\s*/, '');
+      stage.healthcheck = parseExecForm(command)?.join(' ') ?? command;
     } else if (keyword === 'COPY' || keyword === 'ADD') {
       const from = /--from=(\S+)/.exec(flags)?.[1];
       const source = from === undefined ? undefined : stages.get(plain(from).toLowerCase());
@@ -127,27 +161,43 @@ function parseExecForm(text: string): string[] | undefined {
 function addCopy(repository: Repository, container: Container, words: string[], stage: Container | undefined): void {
   const target = words.at(-1) ?? '';
   const to = resolve(container.workdir, target);
-  const isIntoFolder = /(^\.|\/\.?)$/.test(target) || to === container.workdir || /^(\/usr(\/local)?)?\/bin$/.test(to);
+  const isKnownFolder =
+    [container.workdir, ...container.folders].includes(to) ||
+    container.layers.some((layer) => layer.to.startsWith(`${to}/`));
+  const isIntoFolder = isKnownFolder || /(^\.|\/\.?)$/.test(target) || /^(\/usr(\/local)?)?\/bin$/.test(to);
   for (const source of words.slice(0, -1)) {
-    const from = resolve(join(stage ? '/' : container.context!, source));
+    // Docker keeps a source such as ".." inside the build context.
+    const from = resolve(join(stage ? '/' : container.context!, resolve('/', source)));
     const origin = stage ? locateContainerPath(repository, stage, from) : from;
     const kind = origin && repository.kindOf(origin);
     const isProgram = stage && listOrigins(stage, from).some(({ isBuilt, path }) => isBuilt && !path.endsWith('/'));
-    const isFile = isProgram || (kind ? kind === 'file' : /.\.\w+$|\*|\/release\/[^/]+$/.test(source));
+    // A program that is built before the image is missing in a fresh clone.
+    const isPrebuilt =
+      !stage && !kind && !/(^|\/)(dist|build|out|bin)$|\/$/.test(source) && container.folders.includes(to);
+    const isFile = isProgram || isPrebuilt || (kind ? kind === 'file' : /.\.\w+$|\*|\/release\/[^/]+$/.test(source));
     container.layers.push({ to: isFile && isIntoFolder ? join(to, basename(from)) : to, from, stage });
   }
   container.builds = [...new Set([...container.builds, ...(stage?.builds ?? [])])];
+  container.pipArguments = [...container.pipArguments, ...(stage?.pipArguments ?? [])];
 }
 
 function addBuilds(repository: Repository, container: Container, commands: string[][]): void {
   let { workdir } = container;
+  function localize(word: string, folder: string): string {
+    const path = word.startsWith('/') ? locateContainerPath(repository, container, word) : undefined;
+    const local = path && repository.kindOf(path) ? relative(folder, path) || '.' : word;
+    return /\s/.test(local) ? quoteCommandWord(local) : local;
+  }
   for (const all of commands) {
     const words = all.slice(all.findIndex((word) => !/^\w+=/.test(word)));
     const command = words.join(' ');
     const folder = locateContainerFolder(repository, container, workdir)!;
     if (words[0] === 'cd') workdir = resolve(workdir, words[1] ?? '');
+    else if (words[0] === 'mkdir') container.folders.push(...words.slice(1).map((word) => resolve(workdir, word)));
+    else if (PIP_INSTALL.test(command))
+      container.pipArguments.push(...listPipArguments(repository, { ...container, workdir }, words));
     else if (BUILD_COMMAND.test(command) || /^go install .*(migrate|goose)@/.test(command))
-      container.builds.push({ folder, command });
+      container.builds.push({ folder, command: words.map((word) => localize(word, folder)).join(' ') });
     else if (/^go (build|install)\b(?!.*@)/.test(command)) {
       const local = words.map((word, i) =>
         word.startsWith('/') && words[i - 1] !== '-o' ? `./${relative(workdir, word)}` : word,
@@ -161,6 +211,20 @@ function addBuilds(repository: Repository, container: Container, commands: strin
       });
     }
   }
+}
+
+/** Returns the named packages, and the path of each file of requirements. */
+function listPipArguments(repository: Repository, container: Container, words: string[]): string[] {
+  const args = words.slice(words.findIndex((word) => word === 'install' || word === 'wheel') + 1);
+  return args.flatMap((word, i) => {
+    if (/^(-r|--requirement)$/.test(args[i - 1] ?? ''))
+      return locateContainerPath(repository, container, resolve(container.workdir, word)) ?? [];
+    const isOptionValue = /^(-[ceiftw]|--[\w-]*(?<!-cache-)(dir|url|host|timeout|prefix|target|binary|links))$/.test(
+      args[i - 1] ?? '',
+    );
+    const isInstaller = /^(pip|setuptools|wheel|poetry|pipenv|uv|pdm)\b/.test(word);
+    return /^[a-z][^/]*$/i.test(word) && !isOptionValue && !isInstaller ? word : [];
+  });
 }
 
 /** Turns the arguments of `go build` or `go run` into a build for this machine. `rest` are the program's arguments. */
@@ -216,13 +280,18 @@ export function locateContainerFolder(
   container: Container,
   folder: string,
 ): string | undefined {
-  const parents = container.layers.flatMap(({ to }) => {
+  const pieces = container.layers.flatMap(({ to }) => {
     const isPiece = dirname(to) === folder && !listOrigins(container, to).some(({ isBuilt }) => isBuilt);
     const origin = isPiece ? locateContainerPath(repository, container, to) : undefined;
-    if (origin === undefined || basename(origin) !== basename(to)) return [];
-    return repository.kindOf(origin) === 'folder' || /^(package.*json|go\.mod|.*\.py)$/.test(basename(to))
-      ? dirname(origin)
-      : [];
+    return origin !== undefined && basename(origin) === basename(to) ? origin : [];
   });
-  return locateContainerPath(repository, container, folder) ?? parents[0] ?? container.context;
+  const isCode = (path: string) =>
+    repository.kindOf(path) === 'folder'
+      ? !DATA_FOLDER.test(basename(path))
+      : /^(package.*json|go\.mod|.*\.py)$/.test(basename(path));
+  const piece =
+    pieces.find(isCode) ??
+    pieces.find((path) => dirname(path) === container.context) ??
+    pieces.find((path) => repository.kindOf(path) === 'folder');
+  return locateContainerPath(repository, container, folder) ?? (piece && dirname(piece)) ?? container.context;
 }

@@ -1,21 +1,9 @@
 import { load } from 'js-yaml';
-import { convertCompose } from './convert.js';
-
-function convert(compose: string, others: Record<string, string> = {}) {
-  const files = new Map(
-    Object.entries({ 'compose.yaml': compose, ...others }).map(([path, text]) => [`/shop/${path}`, text]),
-  );
-  const kindOf = (path: string) => {
-    if (files.has(path)) return 'file';
-    return [...files.keys()].some((file) => file.startsWith(`${path}/`)) ? 'folder' : undefined;
-  };
-  const { text, preparations } = convertCompose({ folder: '/shop', kindOf, read: (path) => files.get(path) }, [
-    '/shop/compose.yaml',
-  ]);
-  return { text, preparations, members: Object(load(text)).members };
-}
+import { convertComposeText as convert } from '../../../../test/support/compose-projects.js';
 
 const Dockerfile = 'FROM python:3\nWORKDIR /app\nCOPY . .\nEXPOSE 8000\nCMD ["serve"]\n';
+/** The programs that the tests run. */
+const PROGRAMS = { 'requirements.txt': 'serve\nwork\n' };
 
 test('follows anchors, extends, include, profiles and the long forms', () => {
   const { members, text } = convert(
@@ -33,6 +21,7 @@ services:
   mongo: {image: mongo}`,
     {
       Dockerfile,
+      ...PROGRAMS,
       'base/common.yaml': 'services: {base: {build: .., restart: on-failure, environment: [A=a=b, B=old]}}',
       'stores/compose.yaml':
         'services: {db: {image: postgres, volumes: ["./b.sql:/docker-entrypoint-initdb.d/2.sql:ro", {type: bind, source: c.sql, target: /docker-entrypoint-initdb.d/1.sql}]}}',
@@ -46,6 +35,7 @@ services:
     command: 'cd {folder} && serve',
     supervised: true,
     env: { A: 'a=b', B: '1.10', C: '\\{name}', D: '$x' },
+    path: ['./.venv/bin'],
     startOrder: ['worker'],
     groups: {
       db: { use: 'postgres', schema: ['./stores/c.sql', './stores/b.sql'] },
@@ -139,11 +129,17 @@ services:
   db: !reset {}`,
     {
       Dockerfile,
+      ...PROGRAMS,
       'base.yaml':
         'services: {api: {build: ., ports: [80], command: old, environment: [A=1, B=2]}, db: {image: redis}}',
     },
   );
-  expect(members).toEqual({ ports: { http: 81 }, command: 'cd {folder} && serve', env: { B: '2', C: '3' } });
+  expect(members).toEqual({
+    ports: { http: 81 },
+    command: 'cd {folder} && serve',
+    env: { B: '2', C: '3' },
+    path: ['./.venv/bin'],
+  });
 });
 
 test('a second application gets its own libraries, a valid name, and the port that it expects', () => {
@@ -167,7 +163,7 @@ test('a password stands outside the quotes of a command', () => {
 });
 
 test('marks a build only while its result is missing', () => {
-  const compose = 'services: {api: {build: ., command: go run ./cmd/api}}';
+  const compose = 'services: {api: {build: ., ports: [80], command: go run ./cmd/api}}';
   expect(convert(compose, { Dockerfile }).members.UNFINISHED).toBe('build api with: go build -o bin/api ./cmd/api');
   expect(convert(compose, { Dockerfile, 'bin/api': '' }).members.UNFINISHED).toBeUndefined();
 });
@@ -225,7 +221,15 @@ test('writes placeholders for addresses, and copies no secret', () => {
   });
 });
 
+test('rejects aliases that multiply', () => {
+  const level = (n: number) =>
+    `x-${n}: &a${n} {${Array.from({ length: 60 }, (_, i) => `k${i}: *a${n - 1}`).join(', ')}}`;
+  const compose = ['x-0: &a0 {k: v}', ...[1, 2, 3, 4, 5, 6, 7].map(level), 'services: {api: {build: ., labels: *a7}}'];
+  expect(() => convert(compose.join('\n'))).toThrow('once its aliases are expanded');
+});
+
 test.each([
+  ['services: &all {a: {build: ., labels: *all}}', 'once its aliases are expanded'],
   ['name: x', 'has no "services"'],
   ['services: [', '/shop/compose.yaml:'],
   ['services: {a: {extends: a}}', 'extends itself'],

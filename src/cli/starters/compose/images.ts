@@ -56,17 +56,22 @@ const LEFT_OUT: Readonly<Record<string, RegExp>> = {
   telemetry:
     /prometheus|grafana|jaeger|^all-in-one$|zipkin|opentelemetry|^otel|^(loki|tempo|promtail|alloy|cadvisor|alertmanager|kibana|logstash|seq)$|exporter|fluent|surveyor/,
   'a tool for developers':
-    /adminer|pgadmin|pgweb|phpmyadmin|redis-?(insight|commander)|flower|mongo-express|portainer|watchtower|dozzle|-ui$|^nui$/,
+    /adminer|pgadmin|pgweb|phpmyadmin|redis-?(insight|commander)|flower|mongo-express|portainer|watchtower|dozzle|-ui$|^(nui|nats-box)$/,
 };
 
-/** The images of migration tools: the program that is their entry point, and how to install it. */
-export const MIGRATION_IMAGES: ReadonlyMap<string, string> = new Map([
+/** Migration tools, each with the command that installs it. An image of that name has the tool as its entry point. */
+export const MIGRATION_TOOLS: ReadonlyMap<string, string> = new Map([
   ['migrate', 'go install -tags mysql,postgres github.com/golang-migrate/migrate/v4/cmd/migrate@latest'],
+  ['goose', 'go install github.com/pressly/goose/v3/cmd/goose@latest'],
   ['dbmate', 'npm install --global dbmate'],
   ['flyway', 'brew install flyway'],
   ['liquibase', 'brew install liquibase'],
   ['atlas', 'brew install ariga/tap/atlas'],
 ]);
+
+/** Servers that an application may need, and that are never the application itself. */
+export const THIRD_PARTY_IMAGE =
+  /^(mongo(db)?|(cp-)?(kafka|zookeeper)|redpanda|rabbitmq|(elastic|open|meili)search|memcached|minio|localstack|keycloak|mail(pit|hog|catcher|dev))$/;
 
 /** Returns an image's name without its registry, owner, tag and digest. */
 export function nameImage(image: string): string {
@@ -79,7 +84,7 @@ export function findStoreImage(image: string): StoreImage | undefined {
 
 /** Returns what a service is, if a test does not need it. */
 export function whyLeftOut(image: string, command: string): string | undefined {
-  if (/\bcelery\b.* flower\b/.test(command)) return 'a tool for developers';
+  if (/\b(celery\b.* flower|prisma studio)\b/.test(command)) return 'a tool for developers';
   if (/(^|&& )(vite|react-scripts|ng serve|vue-cli-service|webpack|serve -s)( |$)/.test(command)) return 'a front end';
   if (/(^|&& )(pytest|jest|vitest|playwright|go test)( |$)/.test(command)) return 'a test suite';
   return Object.keys(LEFT_OUT).find((what) => LEFT_OUT[what]!.test(nameImage(image)));

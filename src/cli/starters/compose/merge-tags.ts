@@ -4,7 +4,7 @@ import { isPlainMap } from '../../../engine/scenario/system-file/source.js';
 
 const isTagged = (value: unknown): value is { '!value': unknown } => isPlainMap(value) && '!value' in value;
 
-/** No deeper key is read, and an alias may contain itself. */
+/** No deeper key is read. */
 const MAX_DEPTH = 4;
 
 export const COMPOSE_MERGE_TAGS = ['!override', '!reset'].flatMap((tag) => {

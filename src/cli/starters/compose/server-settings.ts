@@ -43,7 +43,7 @@ type Setting = [name: string, value: string];
 
 const normalizeName = (name: string) => name.toLowerCase().replaceAll('_', '-');
 
-export function convertServerSettings(repository: Repository, { store, container }: PlannedService) {
+export function convertServerSettings(repository: Repository, { store, container, contents }: PlannedService) {
   const format = FORMATS[store!.use];
   const isKept = ([name]: Setting) => format?.kept.test(normalizeName(name));
   const [comments, todos]: string[][] = [[], []];
@@ -56,10 +56,13 @@ export function convertServerSettings(repository: Repository, { store, container
     else comments.push(`Left out: the settings of ${shown} that are not under "files".`);
     return readSettingLines(text ?? '');
   });
+  const inline = Object.entries(contents).flatMap(([to, text]) =>
+    CONFIGURATION_PATH.test(to) ? readSettingLines(text) : [],
+  );
   const options = readOptions(container.command);
   const ignored = new Set(options.flatMap((one) => (isKept(one) || IMPLIED.test(one[0]) ? [] : one[0])));
   if (ignored.size > 0) comments.push(`Left out: the server's options ${[...ignored].join(', ')}.`);
-  const lines = [...configured, ...options]
+  const lines = [...configured, ...inline, ...options]
     .filter(isKept)
     .map(([name, value]) => format!.formatLine(normalizeName(name), value));
   const text = escapeMemberTemplate([format?.heading ?? [], lines, ''].flat().join('\n'));

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../app/usage-error.js';
 import { readSourceFile } from '../../../engine/scenario/source-file.js';
@@ -13,8 +13,9 @@ export function createComposeStarter(files: string[], folder: string): Starter {
   const target = join(folder, 'system.yaml');
   if (existsSync(target)) throw new UsageError(`${target} exists already. Remove it, or name another folder.`);
   const { text, preparations } = convertCompose(
-    { folder: resolve(folder), kindOf, read },
+    { folder: resolve(folder), kindOf, read, list },
     files.map((file) => resolve(file)),
+    process.env.COMPOSE_PROFILES,
   );
   return {
     files: { 'system.yaml': text },
@@ -39,5 +40,13 @@ function read(path: string): string | undefined {
     return kindOf(path) === 'file' ? readSourceFile(path, 'text') : undefined;
   } catch {
     return undefined;
+  }
+}
+
+function list(path: string): string[] {
+  try {
+    return readdirSync(path);
+  } catch {
+    return [];
   }
 }
