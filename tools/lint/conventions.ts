@@ -205,6 +205,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   mysql2: ['src/runtime/members/stores/mysql.ts'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
+    'src/runtime/members/setup-problems.ts',
     'tools/build',
     'tools/ci',
     'src/app',

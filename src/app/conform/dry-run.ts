@@ -7,6 +7,7 @@ import { slugify } from '../../support/slug.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
+import { hasDerivedSuite } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import type { DerivationObserver } from './derived-scenarios.js';
@@ -38,7 +39,7 @@ export async function performDryRun(
   onOperation: (row: ShownOperation) => void,
 ): Promise<DryRunOutcome> {
   const system = resolveSystemArgument(nameOrPath);
-  if (system.cluster === undefined)
+  if (!hasDerivedSuite(system))
     throw new UsageError(`--dry-run needs a system file with "members", but ${system.name} has none.`);
   const operations: ShownOperation[] = [];
   const traces: Parameters<Required<DerivationObserver>['onTrace']>[0][] = [];

@@ -17,7 +17,7 @@ import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
 import { createRunLinePrinter } from '../output/conformance-lines.js';
-import { createOperationPrinter, printDryRun } from '../output/dry-run-report.js';
+import { createOperationTable, printDryRun } from '../output/dry-run-report.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { createShrinkPrinter } from '../output/shrink-printer.js';
 
@@ -138,7 +138,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   ensureFileWritable('--badge', flags.badge);
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
-  const operations = createOperationPrinter(print, layout);
+  const operations = createOperationTable(print, layout);
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     layout,
     distribute: workers && distributeConformance(workers, request, context),

@@ -23,7 +23,7 @@ import { type CliConsole, contextOf } from '../console.js';
 import { type ReportFlags, textOutputOf } from './report-files.js';
 
 /** Prints the table of operations row by row. `finish` explains the rows that did nothing. */
-export function createOperationPrinter(print: (text: string) => void, layout: TextLayout) {
+export function createOperationTable(print: (text: string) => void, layout: TextLayout) {
   let rows: ShownOperation[] = [];
   return {
     add(row: ShownOperation): void {
@@ -46,7 +46,7 @@ export async function printDryRun(
 ): Promise<number> {
   ensureReportFilesWritable(flags);
   const { print, layout } = textOutputOf(flags, console);
-  const table = createOperationPrinter(print, layout);
+  const table = createOperationTable(print, layout);
   const outcome = await performDryRun(system, request, contextOf(console), table.add);
   table.finish();
   print(formatEnding(outcome, layout));
@@ -86,7 +86,7 @@ function writeReportFiles(
   command: Pick<Report, 'program' | 'again'>,
 ): void {
   let text = '';
-  const table = createOperationPrinter((part) => (text += part), PLAIN_LAYOUT);
+  const table = createOperationTable((part) => (text += part), PLAIN_LAYOUT);
   for (const row of outcome.operations) table.add(row);
   table.finish();
   text += formatEnding(outcome, PLAIN_LAYOUT);

@@ -41,7 +41,7 @@ export function runGiven(
   const { nodes, accounts, config, operations, placement, now, schedule } = context;
   const results = context.results!;
   const shared = { nodes, accounts, config, at: nodes[0]!, client: GIVEN_CLIENT, amount: [1, 1] as const, state: {} };
-  const startTimeout = members && revisionOf(context).awaitedAnswers ? memberTimeoutOf(members.members) : 0;
+  const awaitsAnswer = traitsOf(definition.spec).mayListenEarly && revisionOf(context).awaitedAnswers;
   /** The attempts that were unserved, and until when another may follow. See first-answer.ts. */
   let unserved: { count: number; deadline: number } | undefined;
 
@@ -93,11 +93,11 @@ export function runGiven(
   }
 
   function mayRepeat(): boolean {
-    return startTimeout > 0 && now() < (unserved?.deadline ?? Infinity);
+    return awaitsAnswer && now() < (unserved?.deadline ?? Infinity);
   }
 
   function repeat(ordinal: number): void {
-    unserved ??= { count: 0, deadline: now() + startTimeout };
+    unserved ??= { count: 0, deadline: now() + memberTimeoutOf(members!.members) };
     schedule(now() + pauseBeforeRepeat(unserved.count++), () =>
       restoreStores((wasChanged) => start(wasChanged ? 0 : ordinal)),
     );
