@@ -63,6 +63,31 @@ for (const size of [3, 500])
     expect([await dump(), await store.read()]).toEqual([before, []]);
   });
 
+/** Each has a table `t` with the column `n`. */
+const VALID_SCHEMAS = {
+  'rows that are older than a check': `CREATE TABLE t (n int CHECK (n > 0));
+    SET check_constraint_checks = 0; INSERT INTO t VALUES (-1); SET check_constraint_checks = 1`,
+  'invisible, virtual and computed columns': `CREATE TABLE t (n int, hidden int INVISIBLE DEFAULT 7, twice int AS (2 * n) VIRTUAL,
+    stored int AS (n + 1) PERSISTENT, id char(36) DEFAULT (UUID()), UNIQUE (twice)); CREATE VIEW v AS SELECT n FROM t`,
+  'rarer types': `CREATE TABLE t (n int(5) ZEROFILL, id uuid DEFAULT UUID(), address inet6 DEFAULT '::1', tags set('a', 'b') DEFAULT 'a,b',
+    born year DEFAULT 0, day date DEFAULT '0000-00-00', span time(3) DEFAULT '-100:00:00.5', raw binary(4) DEFAULT 'a', big double DEFAULT 1e300)`,
+  'partitions and a unique text': `CREATE TABLE t (n int PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2;
+    CREATE TABLE u (note text UNIQUE, FULLTEXT (note)) ENGINE MyISAM; INSERT INTO u VALUES ('a')`,
+  'system versioning': `CREATE TABLE t (n int, since timestamp(6) AS ROW START INVISIBLE, until timestamp(6) AS ROW END INVISIBLE,
+    PERIOD FOR SYSTEM_TIME (since, until)) WITH SYSTEM VERSIONING`,
+  'a sequence': 'CREATE SEQUENCE ids; CREATE TABLE t (n int, id bigint PRIMARY KEY DEFAULT NEXTVAL(ids))',
+};
+
+for (const [name, schema] of Object.entries(VALID_SCHEMAS))
+  testServer(`restores a schema with ${name}`, async () => {
+    await saveSchema(`${schema}; INSERT INTO t (n) VALUES (1), (2)`);
+    const dump = () => sql('SELECT * FROM t ORDER BY n');
+    const saved = await dump();
+    await sql('UPDATE t SET n = n + 10');
+    await store.restore();
+    expect([await dump(), await store.read()]).toEqual([saved, []]);
+  });
+
 testServer('triggers fire in their order for the service, and not in a restore', async () => {
   await saveSchema(`CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY, s text CHECK (s IS NOT NULL)); INSERT INTO t VALUES (1, 'old');
     CREATE DEFINER = root TRIGGER a BEFORE INSERT ON t FOR EACH ROW BEGIN SET NEW.s = CONCAT(NEW.s, '''$1'); END;

@@ -28,10 +28,13 @@ import {
   StoreError,
 } from './store.js';
 
-/** Without the checks of foreign keys, nothing cascades either. MySQL 8 would report cached AUTO_INCREMENT counters. */
+/**
+ * Without the checks of foreign keys, nothing cascades either. MySQL 8 would report cached AUTO_INCREMENT counters. In MariaDB, a
+ * saved row may violate a check.
+ */
 const SESSION_SETTINGS = `SET ${MYSQL_RESTORE_MODE}, ${MYSQL_STORE_MARK}, foreign_key_checks = 0, time_zone = '+00:00',
   autocommit = 1, sql_safe_updates = 0, innodb_lock_wait_timeout = 2, lock_wait_timeout = 2
-  /*!80003 , information_schema_stats_expiry = 0 */`;
+  /*!80003 , information_schema_stats_expiry = 0 */ /*M!100201 , check_constraint_checks = 0 */`;
 const LOCK_WAIT_TIMEOUT = 1205;
 const BUCKET_ROWS = 100;
 /** Every call scans them all. */

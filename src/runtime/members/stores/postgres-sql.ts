@@ -160,11 +160,39 @@ BEGIN
   END;
 END $$;`;
 
+/**
+ * An insertion runs the functions of indexes, checks, domains and generated columns, which may use names without a schema. They get
+ * the database's own search path. All other schemas follow it, because a service may set a path for its connections.
+ */
+const INSERTING = `
+CREATE OR REPLACE FUNCTION ${OWN}_insert(target regclass, literals text[]) RETURNS void LANGUAGE plpgsql ${FIXED_FORMATS} AS $$
+DECLARE insertion text; violated text; definition text;
+BEGIN
+  SELECT format('INSERT INTO %1$s %2$s OVERRIDING SYSTEM VALUE SELECT %3$s FROM unnest($1::%1$s[])',
+    target, '(' || columns || ')', columns) INTO insertion
+  FROM (SELECT string_agg(quote_ident(attname), ',') FROM pg_attribute
+    WHERE attrelid = target AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS listed (columns);
+  SET LOCAL search_path TO DEFAULT;
+  PERFORM set_config('search_path', string_agg(quote_ident(nspname), ',' ORDER BY
+    array_position(current_schemas(false), nspname), n.oid <> relnamespace, nspname), true)
+  FROM pg_namespace n, pg_class c WHERE c.oid = target AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema';
+  EXECUTE insertion USING literals;
+EXCEPTION WHEN check_violation THEN
+  -- A saved row may violate a check that was added as NOT VALID, or one that reads the clock or another table.
+  GET STACKED DIAGNOSTICS violated = CONSTRAINT_NAME;
+  SELECT pg_get_constraintdef(oid) INTO definition FROM pg_constraint
+  WHERE conrelid = target AND conname = violated AND contype = 'c' AND coninhcount = 0;
+  IF NOT FOUND THEN RAISE; END IF;
+  EXECUTE format('ALTER TABLE %s DROP CONSTRAINT %I', target, violated);
+  PERFORM ${OWN}_insert(target, literals);
+  EXECUTE format('ALTER TABLE %s ADD CONSTRAINT %I %s NOT VALID', target, violated, definition);
+END $$;`;
+
 /** The restore is logged too. Once the rows written since the save are deleted, the log therefore lists what to insert. */
 const RESTORING = `
 CREATE OR REPLACE FUNCTION ${OWN}_restore_table(target regclass, places tid[], top int, is_outer boolean)
 RETURNS void LANGUAGE plpgsql AS $$
-DECLARE missing text[]; moved text[]; columns text; disabling text; enabling text;
+DECLARE missing text[]; moved text[]; disabling text; enabling text;
 BEGIN
   -- session_replication_role turns off all other triggers, including those of foreign keys.
   SELECT string_agg(format('DISABLE TRIGGER %I', tgname), ','),
@@ -187,12 +215,7 @@ BEGIN
     END IF;
     SELECT array_agg(literal) INTO missing FROM ${OWN}_changes, generate_series(1, -count) WHERE relation = target;
   END IF;
-  IF missing IS NOT NULL THEN
-    SELECT string_agg(quote_ident(attname), ',') INTO columns FROM pg_attribute
-    WHERE attrelid = target AND attnum > 0 AND NOT attisdropped AND attgenerated = '';
-    EXECUTE format('INSERT INTO %1$s (%2$s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM unnest($1::%1$s[])', target, columns)
-      USING missing;
-  END IF;
+  IF missing IS NOT NULL THEN PERFORM ${OWN}_insert(target, missing); END IF;
   IF enabling IS NOT NULL THEN EXECUTE format('ALTER TABLE %s %s', target, enabling); END IF;
 END $$;
 
@@ -236,7 +259,7 @@ export const POSTGRES_SQL = {
   databases: `SELECT datname AS name, datname = current_database() AS "isDefault" FROM pg_database
     WHERE datallowconn AND NOT datistemplate ORDER BY 1`,
   /** It also saves level 0. */
-  install: `${TABLES} ${LOGGING} ${SAVING} ${RESTORING} ${MARKING} SELECT ${OWN}_save(0)`,
+  install: `${TABLES} ${LOGGING} ${SAVING} ${INSERTING} ${RESTORING} ${MARKING} SELECT ${OWN}_save(0)`,
   save: `SELECT ${OWN}_save($1)`,
   markSequences: `SELECT ${OWN}_mark_sequences($1)`,
   omissions: `SELECT CASE relkind WHEN 'm' THEN 'the materialized view ' ELSE 'the foreign table ' END || name AS phrase

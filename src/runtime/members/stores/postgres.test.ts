@@ -91,6 +91,53 @@ for (const size of [3, 1000])
     expect(await sql("SELECT tgenabled FROM pg_trigger WHERE tgname = 'always'")).toEqual([{ tgenabled: 'A' }]);
   });
 
+const SLUG_FUNCTIONS = (schema: string) => `
+  CREATE FUNCTION ${schema}.fold(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower($1)';
+  CREATE FUNCTION ${schema}.slug(text) RETURNS text LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN fold($1); END';`;
+
+/** Each has a table `t` with the column `n`. */
+const VALID_SCHEMAS = {
+  'functions that rely on the search path': `${SLUG_FUNCTIONS('public')}
+    CREATE DOMAIN title AS text CHECK (slug(VALUE) <> '');
+    CREATE TABLE t (n int, a title DEFAULT 'A', b text GENERATED ALWAYS AS (slug(a)) STORED CHECK (slug(b) = b));
+    CREATE INDEX ON t (slug(a))`,
+  "functions on a connection's own search path": `${SLUG_FUNCTIONS('other')} SET search_path = other;
+    CREATE TABLE t (n int, a text DEFAULT 'A'); CREATE INDEX ON t (slug(a))`,
+  'rows that are older than a check': `CREATE TABLE t (n int); INSERT INTO t VALUES (-1);
+    ALTER TABLE t ADD CHECK (n > 0) NOT VALID, ADD CHECK (n >= 0) NOT VALID`,
+  'columns that name objects': `CREATE TABLE t (n int, owner regclass DEFAULT 'pg_class'); INSERT INTO t VALUES (0, 't')`,
+  'deferred and exclusion constraints': `CREATE TABLE t (n int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED,
+    during int4range, EXCLUDE USING gist (during WITH &&)); INSERT INTO t VALUES (0, '[1,2)')`,
+  'row security, a rule and an inheriting table': `CREATE TABLE t (n int); CREATE TABLE child (m int) INHERITS (t);
+    INSERT INTO child VALUES (0, 0); ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+    CREATE RULE keep AS ON DELETE TO t DO INSTEAD NOTHING`,
+  'composite and rarer types': `CREATE TYPE address AS (street text, zip int); CREATE DOMAIN code AS int NOT NULL;
+    CREATE TABLE t (n code, home address DEFAULT (NULL, NULL), words tsvector DEFAULT 'a:1', price money DEFAULT 1.5,
+      grid int[] DEFAULT '[0:1][1:1]={{1},{2}}', span interval DEFAULT '-1 day 2 hours', ratio float8 DEFAULT 'NaN')`,
+};
+
+for (const [name, schema] of Object.entries(VALID_SCHEMAS))
+  testServer(`restores a schema with ${name}`, async () => {
+    const sql = await saveSchema(`${schema}; INSERT INTO t (n) VALUES (1), (2)`);
+    const dump = () =>
+      sql(`SELECT x::text FROM t x UNION ALL
+        SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass ORDER BY 1`);
+    const saved = await dump();
+    for (const change of ['UPDATE t SET n = n + 10', 'TRUNCATE t']) {
+      await sql(change);
+      await store.restore();
+      expect([await dump(), await store.read()]).toEqual([saved, []]);
+    }
+  });
+
+testServer('a restore that fails quotes the server, and does not blame the URL', async () => {
+  const sql =
+    await saveSchema(`CREATE TABLE t AS SELECT 1 AS n; CREATE DOMAIN small AS int; ALTER TABLE t ALTER n TYPE small;
+    ALTER DOMAIN small ADD CONSTRAINT even CHECK (VALUE % 2 = 0) NOT VALID`);
+  await sql('DELETE FROM t');
+  await expect(store.restore()).rejects.toThrow(/^cannot restore .* violates check constraint "even"$/);
+});
+
 testServer('keeps the order of a small table in every trial', async () => {
   const sql = await saveSchema("CREATE TABLE t AS SELECT generate_series(1, 30) AS id, repeat('x', 80) AS text");
   const saved = await sql('SELECT id FROM t');
