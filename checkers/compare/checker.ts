@@ -91,6 +91,7 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
     'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
   'refusal-writes': 'a refused request changed the state',
   'refused-under-conflict': 'a request was refused or timed out because of a concurrent one',
+  'failed-restore': 'a restore failed, so each trial got fresh members, which is slow',
   'fresh-members':
     'restoring the stores did not suffice, so each trial got fresh members, which is slow. A member may keep data or stay broken after a trial, or a token of "given" may expire',
 };
@@ -115,13 +116,14 @@ function listPartlyCompared({ rows, serial }: TrialResults): string[] {
 
 /** The lesser anomalies of a `failing` subject would seem to contradict its finding. */
 function listNotes(
-  { tests, rows, serial, neededFreshMembers }: TrialResults,
+  { tests, rows, serial, neededFreshMembers, restoreError }: TrialResults,
   failing: readonly string[],
 ): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
+  if (restoreError !== undefined) add('failed-restore', restoreError);
   for (const { anomaly, subject, looks } of tests) {
-    if (neededFreshMembers) add('fresh-members', subject);
+    if (neededFreshMembers && restoreError === undefined) add('fresh-members', subject);
     if (anomaly === undefined || failing.includes(subject)) continue;
     const findTraces = anomaly === 'attempt-trace' ? findAttemptTraces : anomaly === 'lost-trace' && findLostTraces;
     if (!findTraces) add(anomaly, subject);

@@ -40,7 +40,13 @@ export function trialEventSchemas(length: number) {
     },
     trials: closedRecord(
       { omissions: listOf(TEXT) },
-      { problem: TEXT, lastTest: TEXT, neededFreshMembers: { type: 'boolean' }, borrowedRuns: COUNT },
+      {
+        problem: TEXT,
+        lastTest: TEXT,
+        neededFreshMembers: { type: 'boolean' },
+        restoreError: TEXT,
+        borrowedRuns: COUNT,
+      },
     ),
   };
 }

@@ -82,6 +82,8 @@ export interface TrialsEvent {
   omissions: string[];
   /** Set if restoring the stores did not suffice, so that the trials began again with fresh members. */
   neededFreshMembers?: boolean;
+  /** The error of the restore, if that was the reason. */
+  restoreError?: string;
   /** How many of the serial runs an earlier scenario on the same members has performed. */
   borrowedRuns?: number;
   /** Why the trials ended early, and the name of the test that had begun last. */

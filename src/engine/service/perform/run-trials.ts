@@ -66,6 +66,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
   ];
   let [mode] = attempts;
   let lastTest: string | undefined;
+  let restoreError: string | undefined;
   let series = 0;
   const runner = createTrialRunner(ports, ledger, pace, () => mode);
   const onTest = (name: string) => void (lastTest = name);
@@ -118,6 +119,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
         mayWaitHelp &&= error instanceof UnsteadyError && error.unsteadiness.requests === undefined;
         cause =
           error instanceof UnsteadyError ? describeUnsteadiness(error.unsteadiness) : `Touchstone ${error.message}`;
+        restoreError = error instanceof RestoreError ? error.message : undefined;
         ledger.saved?.serialRuns.clear();
       }
     }
@@ -130,7 +132,7 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
     const borrowedRuns = series === 1 ? ledger.used.filter(({ event }) => event.number < firstNumber).length : 0;
     const ending: TrialsEvent = {
       omissions: [...runner.state.omissions, ...(ledger.unmoved ? [UNMOVED_COUNTERS] : [])],
-      ...(mode.name === 'fresh' && { neededFreshMembers: true }),
+      ...(mode.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
       ...(borrowedRuns > 0 && { borrowedRuns }),
       ...(problem && { problem, lastTest }),
     };

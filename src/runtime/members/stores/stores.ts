@@ -47,7 +47,9 @@ export function combineStores(
         results.push(await retryOnce(store, () => call(store, label)));
       } catch (error) {
         const remedy =
-          error instanceof StoreError ? '' : '. Check that it is running, and that its "url" has full access';
+          error instanceof StoreError || isAboutSchema(error)
+            ? ''
+            : '. Check that it is running, and that its "url" has full access';
         throw new Error(`cannot ${verb} the state of ${label}: ${describeAdapterError(error)}${remedy}`);
       }
     return results;
@@ -76,6 +78,15 @@ export function combineStores(
       for (const { store } of stores) store.disconnect();
     },
   };
+}
+
+/** The classes of SQLSTATE for connections, logins, missing databases and shutdowns, and the code of a missing privilege. */
+const ACCESS_ERRORS = /^(?:08|28|3D|53|57|42501|42000|HY000|70100)/;
+
+/** Whether an SQL server has run a statement and rejected it, so that neither the server nor the URL is to blame. */
+function isAboutSchema(error: unknown): boolean {
+  const { severity, code, sqlState = severity && code } = Object(error);
+  return typeof sqlState === 'string' && !ACCESS_ERRORS.test(sqlState);
 }
 
 async function saveStore(store: Store, label: string, point: SavePoint): Promise<string[]> {
