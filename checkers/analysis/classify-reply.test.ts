@@ -9,6 +9,8 @@ const rows = {
   INTERNAL_SERVER_ERROR: 'unknown',
   conflict: 'refused',
   200: 'unknown',
+  '-32001': 'refused',
+  4001: 'refused',
 };
 const spec = { members: {}, errorClasses: { '*': rows } } as unknown as SystemSpec;
 const failWith = (code: string) => ({ data: null, errors: [{ message: 'not reserved', extensions: { code } }] });
@@ -19,6 +21,13 @@ test.each([
   [failWith('INTERNAL_SERVER_ERROR'), 'unknown'],
   [{ ok: false, error: 'conflict' }, 'refused'],
   [{ error: { code: -32000, message: 'Conflict' } }, 'refused'],
+  [{ error: { code: -32001, message: 'no' } }, 'refused'],
+  [{ errors: [{ message: 'no', extensions: { code: 4001 } }] }, 'refused'],
+  [{ error: { code: -32002, data: 4001 } }, 'acknowledged'],
+  [[failWith('ROOM_TAKEN'), { jsonrpc: '2.0', id: 1, error: { code: -32001 } }], 'refused'],
+  [[failWith('ROOM_TAKEN'), { data: { add: true } }], 'unknown'],
+  [[{ data: { add: true } }, null], 'acknowledged'],
+  [[{ id: 1, error: 'conflict' }], 'acknowledged'],
   [failWith('UNDECLARED'), 'acknowledged'],
   [{ errors: ['not leader'] }, 'acknowledged'],
   [{ data: { title: 'conflict', error: 'conflict' } }, 'acknowledged'],

@@ -6,6 +6,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { type Diagnosis, failingStep, step } from '../core/findings.js';
 import type { Verdict, Violation } from '../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
+import { formatReportedErrorRow } from '../diagnosis/error-rows.js';
 import { isAttemptTrace } from './attempt-traces.js';
 import { findFinalLook, listNearestRuns } from './compare-trial.js';
 import { LINK_TABLE } from './id-links.js';
@@ -60,6 +61,12 @@ export function explainFinding(
 
   const listPaths = (rows: readonly ChangedRow[]) => [...new Set(listChangedPaths(rows).map(generalizePath))];
 
+  // An error after a fault may follow a write, but one in a race is more often a refusal.
+  const meaning = trial.requests.length > 1 ? 'refused' : 'unknown';
+  const [errorRow] = trial.requests
+    .filter(isAcknowledged)
+    .flatMap(({ reply }) => formatReportedErrorRow(reply, meaning) ?? []);
+
   const details: ComparisonDetails = {
     kind: 'comparison',
     test: trial.test!,
@@ -73,6 +80,7 @@ export function explainFinding(
     allPaths: [...new Set(all.flatMap((one) => listPaths(listNearestRuns(one.looks, serial)[0].rows)))].sort(),
     ignorable: listPaths(findIgnorableRows(looks, serial)),
     repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(looks, serial),
+    ...(errorRow && { errorRow }),
     waiver: formatWaiver('allow', [subject]),
   };
   const diagnosis: Diagnosis = [
@@ -153,7 +161,10 @@ const TAKEN_JOB =
 const REPEATED_CALL =
   'A call was repeated. Send the same Idempotency-Key with each attempt or, if a repetition is harmless, add:';
 
+const REPORTED_ERROR = 'A reply reports an error, but counts as acknowledged. If it is no success, add:';
+
 export function listWaiverChoices({
+  errorRow,
   waiver,
   ignorable,
   repeated,
@@ -166,6 +177,7 @@ export function listWaiverChoices({
       ({ table, column = '', observed }) => observed !== undefined && TAKEN_JOB.test(`${table} ${column} ${observed}`),
     );
   return [
+    ...(errorRow === undefined ? [] : [{ when: REPORTED_ERROR, line: errorRow }]),
     ...(mayBeLeased
       ? [
           {

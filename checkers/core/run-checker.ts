@@ -6,6 +6,7 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
 import { findGivenFailure } from '../analysis/operations.js';
+import { adviseOnReportedErrors } from '../diagnosis/error-rows.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
@@ -30,8 +31,12 @@ export function runChecker(
   );
   const { counts, warnings = [], unjudged = [], facts, certificate } = findings;
   // Lost state is no reason for a malformed message.
-  const violations =
+  const attributed =
     checker.name === 'protocol' ? findings.violations : attributeToUntoleratedCrash(history, findings.violations);
+  // The comparison knows which replies a finding rests on, and gives its own advice.
+  const violations = ['protocol', 'compare'].includes(checker.name)
+    ? attributed
+    : adviseOnReportedErrors(history, attributed);
   const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged, ...facts } };
   const undecided = violations.length > 0 ? undefined : whyUnknown(checker, history, findings);
   if (undecided === undefined)

@@ -58,6 +58,8 @@ export interface ComparisonDetails {
   ignorable: string[];
   /** The routes of stubs that a fault has made the service call again. */
   repeated: string[];
+  /** The line that declares the error which an acknowledged request of the trial has reported, as GraphQL does. */
+  errorRow?: string;
   /** The line of the system file that accepts the finding. */
   waiver: string;
 }

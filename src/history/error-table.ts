@@ -1,4 +1,4 @@
-import { HTTP_STATUS } from './event.js';
+import { HTTP_STATUS, WHOLE_RESULT } from './event.js';
 import type { SystemSpec } from './header.js';
 import { LATEST_SETTINGS } from './revisions.js';
 import { traitsOf } from './traits.js';
@@ -58,15 +58,35 @@ export function errorTableOf({ errorClasses, errorResults }: SystemSpec, operati
  * or in its `body`, or else `{ok: false}` if its body has that. A field that is empty, false or 0 reports none.
  */
 export function findReportedError(reply: unknown): unknown {
+  const batch = listBatchedReplies(reply);
+  if (batch !== undefined) return batch.map(findReportedError).find((one) => one !== undefined);
   const { body } = Object(reply);
   const isFilled = (value: unknown) => (typeof value === 'object' ? Object.keys(value ?? {}).length > 0 : value);
   const reported = [Object(reply), Object(body)].flatMap(({ errors, error }) => [errors, error]).find(isFilled);
   return reported ?? (Object(body).ok === false ? { ok: false } : undefined);
 }
 
+const GRAPHQL_FIELDS = ['data', 'errors', 'extensions'];
+
+/** Returns the replies to a batch of GraphQL or JSON-RPC. Any other list is data, although its records may have a field `error`. */
+function listBatchedReplies(reply: unknown): Fields[] | undefined {
+  const list = [reply, Object(reply).body, Object(reply)[WHOLE_RESULT]].find(Array.isArray);
+  const isReply = (item: unknown) =>
+    'jsonrpc' in Object(item) || Object.keys(Object(item)).every((key) => GRAPHQL_FIELDS.includes(key));
+  return list?.length && list.every(isReply) ? list.map(Object) : undefined;
+}
+
+/** Returns the codes of a reported error or a list of them, as in `{code: -32000}` or `{extensions: {code: "SOLD_OUT"}}`. */
+export function listReportedCodes(error: unknown): (string | number)[] {
+  return [error]
+    .flat()
+    .flatMap((one) => [Object(Object(one).extensions).code, Object(one).code])
+    .filter((code) => typeof code === 'string' || typeof code === 'number');
+}
+
 /**
  * Returns the row for an error, or for a result with `ok: false` or a status from 400 up. The most specific row applies: the
- * longest text, then the status, then the code. Any other result has a row only if a text matches the error that it reports.
+ * longest text, then the status, then the code. Any other result has a row only for a text or a code of the error that it reports.
  */
 export function findErrorRow(
   spec: SystemSpec,
@@ -75,14 +95,21 @@ export function findErrorRow(
   table = errorTableOf(spec, operation),
 ): ErrorRow | undefined {
   const status = statusOfReply(spec, reply);
-  const hasFailed = reply.type === 'error' || reply.ok === false || (status ?? 0) >= 400;
-  const searched = hasFailed ? reply : { error: findReportedError(reply) };
+  if (reply.type === 'error' || reply.ok === false || (status ?? 0) >= 400)
+    return chooseRow(table, reply, [status, reply.code]);
+  const [first, ...others] = (listBatchedReplies(reply) ?? [reply]).map((one) => {
+    const error = findReportedError(one);
+    return chooseRow(table, { error }, listReportedCodes(error));
+  });
+  // If the calls of a batch have ended differently, some of them may have taken effect.
+  return others.every((row) => row === first) ? first : 'unknown';
+}
+
+function chooseRow(table: Record<string, ErrorRow>, searched: Fields, codes: unknown[]): ErrorRow | undefined {
   const [text] = Object.keys(table)
     .filter((key) => !isNumericKey(key) && containsText(searched, key))
     .sort((a, b) => b.length - a.length);
-  const key = (hasFailed ? [text, status, reply.code] : [text]).find(
-    (one) => one !== undefined && Object.hasOwn(table, String(one)),
-  );
+  const key = [text, ...codes].find((one) => one !== undefined && Object.hasOwn(table, String(one)));
   return key === undefined ? undefined : table[String(key)];
 }
 
