@@ -113,6 +113,11 @@ export const REVISION_CHANGES = {
     7,
     'A first request of `given` or of trials is repeated while it gets no reply, or 502, 503 or 504.',
   ],
+  decodedReplies: [7, 'The body of an HTTP reply is decompressed, and read in its charset.'],
+  replyHeaders: [7, 'The result of an HTTP request has the headers that references name.'],
+  defaultCookiePaths: [7, 'A cookie without `Path` applies only to the folder of the request that received it.'],
+  filledKeys: [7, "Placeholders in the keys of a request's `body` are filled in."],
+  spreadRetries: [7, 'The retries of a request are spread over its `timeout`.'],
   wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
   watchedTimers: [
     7,

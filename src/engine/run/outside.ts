@@ -10,6 +10,7 @@ import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../..
 import { groupByKey } from '../../support/collections.js';
 import { maskPasswords } from '../../support/redact.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { findRequestConventions } from './members/request-conventions.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { hasRules } from './open-system.js';
 
@@ -73,7 +74,10 @@ function findMemberNeeds(scenario: Scenario, proxyUse: MemberNeeds['proxyUse']):
 
 export function findAdapterNeeds(
   scenario: Scenario,
-): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'recordsReplyFacts' | 'requestTimeoutMs' | 'replyFields'> {
+): Pick<
+  MemberNeeds,
+  'ownCodes' | 'readOnly' | 'recordsReplyFacts' | 'requestTimeoutMs' | 'replyFields' | 'requestConventions'
+> {
   const { limits, definition } = scenario;
   // Rules get a result as it was returned, but other checkers need named fields.
   const whole = hasRules(definition) ? [WHOLE_RESULT] : [];
@@ -83,6 +87,7 @@ export function findAdapterNeeds(
     ),
     recordsReplyFacts: revisionOf(scenario).classifiedReplies,
     readOnly: declareReadOnlyRequests(definition),
+    requestConventions: findRequestConventions(scenario),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,
     replyFields: Object.fromEntries(
       Object.entries(definition.spec.messages).map(([type, { body }]) => [

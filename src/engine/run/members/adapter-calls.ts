@@ -4,6 +4,7 @@ import {
   type AdapterReply,
   parseAdapterOutput,
 } from '../../../runtime/members/api/adapter-protocol.js';
+import { addIfAbsent } from '../../../support/collections.js';
 
 /** The run's side of the conversation with the adapter. */
 export interface AdapterCalls {
@@ -19,12 +20,16 @@ export interface AdapterCallPorts extends Pick<Host, 'now' | 'schedule'> {
   send(line: string): void;
   isDisturbed(): boolean;
   onMistake(text: string): void;
+  /** Ends the run as undecided. */
+  abort(why: string): void;
+  notify(text: string): void;
 }
 
 export function createAdapterCalls(ports: AdapterCallPorts): AdapterCalls {
   const pending = new Map<number, (reply: AdapterReply) => void>();
   const suspects = new Map<string, string>();
   const served = new Set<string>();
+  const notes = new Set<string>();
   let lastId = 0;
 
   return {
@@ -45,6 +50,9 @@ export function createAdapterCalls(ports: AdapterCallPorts): AdapterCalls {
       const output = parseAdapterOutput(line);
       if (output?.adapter === 'reply') pending.get(output.id)?.(output);
       else if (output?.adapter === 'mistake') ports.onMistake(output.text);
+      else if (output?.adapter === 'limit')
+        ports.abort(`Touchstone cannot read a reply to "${output.type}": ${output.text}`);
+      else if (output?.adapter === 'note' && addIfAbsent(notes, output.text)) ports.notify(`Note: ${output.text}`);
       else if (output?.adapter === 'served') served.add(output.type);
       else if (output?.adapter === 'suspect' && !ports.isDisturbed()) suspects.set(output.type, output.text);
     },

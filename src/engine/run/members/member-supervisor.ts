@@ -95,6 +95,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     send: host.sendToAdapter,
     isDisturbed: () => faults.isDisturbed() || hasExit,
     onMistake: blameAdapter,
+    abort: run.abort,
+    notify: run.notify,
   });
   const states: MemberStates = createMemberStates(host, listStartStages(plan), {
     whenListening: (...args) => readiness.whenListening(...args),

@@ -37,6 +37,11 @@ test.each([
   ['http: GET /, headers: {a b: c}', /not the name of a header/],
   ['http: GET /, timeout: 0s', /cannot be zero/],
   ['http: POST /, body: [1], args: {a: 1}', /"a" is never sent/],
+  ['http: "GET {/a"', /not a method and a path/],
+  ['http: POST /, body: {"tag-{saet}": 1}, args: {seat: 1}', /unknown placeholder.*did you mean seat/s],
+  ['http: "GET /notes/{url}", args: {url: {from: login.headers.location}}', /as in "GET \{url\}"/],
+  ['http: GET /, args: {a: {from: login.headers.Set-Cookie}}', /is a secret.*\{cookie.NAME\}/s],
+  ['http: GET /, args: {a: {from: login.headers.authorization}}', /is a secret.*\{login.headers.authorization\}/s],
   ['nats: a.*', /wildcards/],
   ['nats: a', /no NATS server/],
   ['args: {a: 1}', /nothing says how to send op/],
@@ -48,6 +53,11 @@ test.each([
   `http: POST /, body: '{"id": 1}', headers: {Content-Type: text/plain}`,
   'http: POST /, body: {query: "mutation {pay(id: {id}) {a {b c}}}"}, args: {id: 1}',
 ])('accepts %s', (operation) => expect(load(operation).cluster!.requests!.op).toBeDefined());
+
+test('other braces in a key are text', () => {
+  const { cluster } = load('http: POST /, args: {seat: 1}, body: {"/users/{name}": [{"{seat}": 1}]}');
+  expect(cluster!.requests!.op.keyPlaceholders).toEqual(['seat']);
+});
 
 test('an operation overrides the defaults, and clients wait for all its attempts', () => {
   const operation = 'http: GET /, retries: 1, headers: {a: null, b: 3}';

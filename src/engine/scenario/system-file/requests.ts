@@ -1,9 +1,13 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { sourceOfReference } from '../../../history/references.js';
+import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
+import { isSecretField } from '../../../history/traffic/masking.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
 import { chooseHttpPort, listPortNames } from '../../../runtime/members/api/members.js';
 import {
   type DeclaredRequest,
+  findLeadingPlaceholder,
+  headerOfReference,
+  listKeyPlaceholders,
   listRequestPlaceholders,
   REQUEST_RETRY_PAUSE_MS,
 } from '../../../runtime/members/api/requests.js';
@@ -28,7 +32,7 @@ import { isPlainMap, type SystemFileSource } from './source.js';
 
 /** Compiles `http`, `nats` and `requests` into the data from which src/runtime/members/requests makes an adapter. */
 
-const HTTP_LINE = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) +(\/[^\s#]*)$/;
+const HTTP_LINE = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) +([/{][^\s#]*)$/;
 const SUBJECT = /^[^\s.*>]+(\.[^\s.*>]+)*$/;
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 /** The least default of `limits.timeout`. */
@@ -75,6 +79,8 @@ export function compileRequests(
         `nothing says how to send ${name}`,
         '"http: METHOD PATH" or "nats: SUBJECT" in the operation, or an adapter',
       );
+  for (const [name, one] of Object.entries(definitions))
+    validateHeaderReferences(scopeOf(['operations', name], [one]), one, definitions);
   validateSettings(scopeOf(['requests'], Object.values(definitions)), document.requests ?? {});
   return Object.fromEntries(
     declared.map(([name, one]) => [name, compileRequest(scopeOf(['operations', name], [one]), one)]),
@@ -101,6 +107,26 @@ function validateKeys(scope: Scope, definition: OperationDefinition): void {
       reject(scope, [key], `"${key}" cannot be combined with "${kind}"`, 'only one of them');
 }
 
+function validateHeaderReferences(
+  scope: Scope,
+  { http = '', args = {} }: OperationDefinition,
+  definitions: Record<string, OperationDefinition>,
+): void {
+  const [, path = ''] = http.trim().split(/ +|\?/);
+  const pathParts = listRequestPlaceholders(path).slice(findLeadingPlaceholder(path) === undefined ? 0 : 1);
+  for (const [name, value] of Object.entries(args))
+    for (const reference of listReferences([value])) {
+      const source = sourceOfReference(reference);
+      const header = definitions[source]?.http && headerOfReference(reference)?.toLowerCase();
+      if (header && isSecretField(header)) {
+        const placeholder = header === 'set-cookie' ? '{cookie.NAME}' : `{${source}.headers.${header}}`;
+        const message = `the header ${header} is a secret, so it cannot be an argument, which histories record`;
+        reject(scope, ['args', name], message, `${source} in "given", and ${placeholder} in the request`);
+      } else if (header === 'location' && readReference(value) !== undefined && pathParts.includes(name))
+        reject(scope, ['http'], `{${name}} is a whole path or URL`, `it in place of the path, as in "GET {${name}}"`);
+    }
+}
+
 function compileRequest(scope: Scope, definition: OperationDefinition): DeclaredRequest {
   const { requests: defaults } = scope.document;
   const { http, nats, body, form, envelope, retries = 0, timeout } = { ...defaults, ...definition };
@@ -110,13 +136,14 @@ function compileRequest(scope: Scope, definition: OperationDefinition): Declared
   validatePlaceholders(scope, ['body'], body);
   const headers = mergeHeaders(defaults?.headers, definition.headers);
   const consumed = listRequestPlaceholders(body === undefined ? http : [target, headers, body]);
+  const keyPlaceholders = findKeyPlaceholders(scope, body);
   const unused = (scope.argumentNames ?? []).filter((name) => !consumed.includes(name));
   rejectSlip(scope, ['body'], findQuotedJson(body, headers) ?? findUnquotedPlaceholder(body, unused));
   const [unsent] = unused;
   if (body !== undefined && !isPlainMap(body) && unsent !== undefined)
     reject(scope, ['body'], `the argument "${unsent}" is never sent`, `"{${unsent}}" in the request`);
   return {
-    ...{ method, target, headers, body, consumed, form, retries },
+    ...{ method, target, headers, body, consumed, keyPlaceholders, form, retries },
     ...chooseDestination(scope, definition),
     envelope: envelope ?? (isPlainMap(nats) ? 'nestjs' : undefined),
     timeoutMs: timeout === undefined ? undefined : (parseDuration(timeout) ?? 0) / 1e6,
@@ -127,14 +154,14 @@ type RequestLine = Pick<DeclaredRequest, 'method' | 'target'>;
 
 function parseHttpLine(scope: Scope, line: string): RequestLine {
   const [, method, target = ''] = HTTP_LINE.exec(line.trim()) ?? [];
-  if (method === undefined) {
+  if (method === undefined || !(target.startsWith('/') || findLeadingPlaceholder(target))) {
     const corrected = correctHttpLine(line) ?? '';
     scope.source.report({
       path: [...scope.path, 'http'],
       key: true,
       message: 'this is not a method and a path',
       expected: 'a line such as "POST /bookings", without a host',
-      ...(HTTP_LINE.test(corrected) && { nearest: corrected }),
+      ...(corrected !== line && HTTP_LINE.test(corrected) && { nearest: corrected }),
     });
   }
   rejectSlip(scope, ['http'], findPathParameter(target, scope.argumentNames));
@@ -167,26 +194,46 @@ function validateSettings(scope: Scope, { headers = {}, timeout }: RequestSettin
 }
 
 function validatePlaceholders(scope: Scope, keys: FieldPath, template: unknown): void {
-  const { source, document, argumentNames } = scope;
-  const path = [...scope.path, ...keys];
+  const { source, document } = scope;
   const slip = findForeignPlaceholder(template, keys[0] === 'body');
   if (slip !== undefined) return rejectSlip(scope, keys, slip);
-  const given = listSetupRequests(document.given ?? []).map(({ operation }) => operation);
-  const settings = Object.keys(document.config ?? {}).map((key) => `config.${key}`);
   for (const name of listRequestPlaceholders(template)) {
+    const { isKnown, candidates } = lookUpPlaceholder(scope, name);
+    if (isKnown) continue;
     const first = sourceOfReference(name);
-    const known = [...(argumentNames ?? [first]), ...settings];
-    if (known.includes(name) || (first !== name && [...given, 'cookie'].includes(first))) continue;
     if (first !== name && Object.hasOwn(document.operations!, first))
       reject(scope, keys, `{${name}} needs a result of "given"`, `${first} in "given", or an argument {from: ${name}}`);
     else
       source.report({
-        path,
+        path: [...scope.path, ...keys],
         message: `unknown placeholder {${name}}`,
         expected: 'an argument, {OPERATION.PATH}, {cookie.NAME} or {config.KEY}. Write \\{ for a brace that is text',
-        ...suggestionField(name, [...known, ...[...given, 'cookie'].map((one) => one + name.slice(first.length))]),
+        ...suggestionField(name, candidates),
       });
   }
+}
+
+/** `candidates` are the placeholders that a misspelled one may stand for. */
+function lookUpPlaceholder({ document, argumentNames }: Scope, name: string) {
+  const first = sourceOfReference(name);
+  const sources = [...listSetupRequests(document.given ?? []).map(({ operation }) => operation), 'cookie'];
+  const settings = Object.keys(document.config ?? {}).map((key) => `config.${key}`);
+  const known = [...(argumentNames ?? [first]), ...settings];
+  return {
+    isKnown: known.includes(name) || (first !== name && sources.includes(first)),
+    candidates: [...known, ...(first === name ? [] : sources.map((one) => one + name.slice(first.length)))],
+  };
+}
+
+/** Braces in a key are text unless they resemble a placeholder, because system files may have keys such as "/users/{id}". */
+function findKeyPlaceholders(scope: Scope, body: unknown): string[] {
+  const names = listKeyPlaceholders(body).filter((name) => {
+    const { isKnown, candidates } = lookUpPlaceholder(scope, name);
+    const isResult = name.includes('.') && Object.hasOwn(scope.document.operations!, sourceOfReference(name));
+    return isKnown || isResult || suggestionField(name, candidates).nearest !== undefined;
+  });
+  for (const name of names) validatePlaceholders(scope, ['body'], `{${name}}`);
+  return names;
 }
 
 function chooseDestination(scope: Scope, definition: OperationDefinition): Pick<DeclaredRequest, 'group' | 'port'> {

@@ -1,6 +1,5 @@
 /** HTTP/1.1, as RFC 9112 frames it. */
 
-import { brotliDecompressSync, constants, unzipSync } from 'node:zlib';
 import { type ByteExcerpt, type ByteStream, MAX_KEPT_BYTES, type Parsing, UndecodableError } from '../byte-stream.js';
 import {
   type DecodedMessage,
@@ -13,6 +12,7 @@ import {
 } from '../decoder.js';
 import { maskHeaderLine } from '../masking.js';
 import { generalizeIds } from '../message-pattern.js';
+import { decompressHttpBody } from './content-encoding.js';
 
 interface HttpHead {
   /** The first line and the headers, with secrets masked. */
@@ -125,14 +125,6 @@ function formatBody({ parts, size }: ByteExcerpt, { headers }: HttpHead): string
 
 /** Accepts the start of a body. Returns undefined if it is damaged or too large, or if the encoding is unknown. */
 function decompress(bytes: Buffer, encoding = 'identity'): Buffer | undefined {
-  const limit = { maxOutputLength: MAX_INFLATED_BYTES };
-  try {
-    if (/^(?:gzip|deflate)$/i.test(encoding))
-      return unzipSync(bytes, { ...limit, finishFlush: constants.Z_SYNC_FLUSH });
-    if (encoding === 'br')
-      return brotliDecompressSync(bytes, { ...limit, finishFlush: constants.BROTLI_OPERATION_FLUSH });
-  } catch {
-    return undefined;
-  }
-  return encoding === 'identity' ? bytes : undefined;
+  const body = decompressHttpBody(bytes, encoding, { maxBytes: MAX_INFLATED_BYTES, isPartial: true });
+  return body === 'too large' ? undefined : body;
 }

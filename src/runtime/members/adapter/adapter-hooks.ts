@@ -12,6 +12,7 @@ import {
   describeAdapterError,
   isAdapterMistake,
   isSuspectError,
+  ReplyLimitError,
   withDeadline,
 } from './adapter.js';
 
@@ -94,8 +95,8 @@ export async function callAdapterHook(
       if (error === undefined || ANSWER_CODES.includes(error)) return { outcome: 'answered' };
       throw new Error(text ?? `error ${error}`);
     } catch (error) {
-      // The workload reports a mistake, if it meets it too.
-      if (isAdapterMistake(error)) return { outcome: 'answered' };
+      // The workload reports a mistake or a limit, if it meets it too.
+      if (isAdapterMistake(error) || error instanceof ReplyLimitError) return { outcome: 'answered' };
       const text = describeAdapterError(error);
       const isRefused = /ECONNREFUSED|connection.refused/i.test(text);
       const outcome = isRefused ? 'refused' : error instanceof DeadlineError ? 'silent' : 'failed';

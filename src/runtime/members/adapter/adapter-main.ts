@@ -6,11 +6,13 @@ import { stripVTControlCharacters } from 'node:util';
 import { assertOrThrow, locateFailedAssertion } from '../../../support/assertion-errors.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { importModuleFile } from '../../../support/typescript/user-modules.js';
+import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from '../../network/payload.js';
 import type { Message } from '../../node-api/message.js';
 import type { AdapterCall, AdapterNotice, AdapterReply, StateCall } from '../api/adapter-protocol.js';
 import type { ConsoleReply } from '../api/console-protocol.js';
 import type { GroupState } from '../api/group-state.js';
 import type { Cluster, MembersDefinition } from '../api/members.js';
+import type { RequestConventions } from '../api/requests.js';
 import { createRequestSessions } from '../requests/sessions.js';
 import {
   type Adapter,
@@ -40,6 +42,7 @@ export interface AdapterSettings extends Pick<MembersDefinition, 'adapter' | 're
   readOnly: Record<string, boolean>;
   ownCodes: number[];
   recordsReplyFacts: boolean;
+  requestConventions: RequestConventions;
   /** Gets the notices of the processes that are nodes. */
   noticesFile?: string;
   /** The adapter's event files, by their variables. */
@@ -154,10 +157,10 @@ async function loadAdapter(path: string | undefined): Promise<Adapter | undefine
 const sessions = createRequestSessions(settings.sessionsFile);
 
 async function addDeclaredRequests(own: Adapter | undefined): Promise<Adapter> {
-  const { requests, requestTimeoutMs: timeoutMs } = settings;
+  const { requests, requestTimeoutMs: timeoutMs, requestConventions: conventions } = settings;
   if (requests === undefined) return own!;
   const { createDeclaredAdapter } = await import('../requests/declared-adapter.js');
-  return createDeclaredAdapter({ requests, sessions, timeoutMs }, own);
+  return createDeclaredAdapter({ requests, sessions, timeoutMs, conventions, notify }, own);
 }
 
 let trials: TrialState | undefined;
@@ -169,7 +172,20 @@ async function serveRequest(adapter: Adapter, { src, dest, body: { msg_id, ...re
   const handle = getOrCreate(handlers, dest, () => createRequestHandler(adapter, { ...options, member }));
   const reply = request.type === 'init' ? { type: 'init_ok' } : await handle(src, request);
   if (reply?.type === 'error' && 'text' in reply) reviewError(String(reply.text));
-  if (reply !== undefined) send({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
+  if (reply === undefined) return;
+  const line = JSON.stringify({ src: dest, dest: src, body: { ...reply, in_reply_to: msg_id } });
+  const excess = describeExcess(Buffer.from(line));
+  if (excess === undefined) writeLine(`${line}\n`);
+  else notify({ adapter: 'limit', type: request.type, text: excess });
+}
+
+/** The relay would take such a message for a garbled one of the member. */
+function describeExcess(message: Buffer): string | undefined {
+  if (message.length > MAX_PAYLOAD)
+    return `its result has ${message.length} bytes as JSON, and the limit is ${MAX_PAYLOAD / 2 ** 20} MiB. Ask for less data, such as one page of a list`;
+  // Only its depth can be wrong with what JSON.stringify has written.
+  if (scanPayload(message, 'message').malformed === undefined) return undefined;
+  return `its result is nested too deeply. The limit for a message is ${MAX_DEPTH} levels`;
 }
 
 async function loadForTrials(): Promise<Adapter | undefined> {

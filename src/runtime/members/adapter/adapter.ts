@@ -94,6 +94,9 @@ export class DeadlineError extends Error {}
 /** The request never reached its member, so it has had no effect. */
 export class UnsentRequestError extends Error {}
 
+/** Touchstone cannot read the reply. As an error it would count against the server, and a part of it could mislead a rule. */
+export class ReplyLimitError extends Error {}
+
 /** An error in this last share of a request's time is a timeout, because a wait at a console ends a little early. */
 const LAST_SHARE = 0.1;
 
@@ -213,6 +216,7 @@ export function createRequestHandler(
       close(opening);
       const text = describeAdapterError(error);
       if (isAdapterMistake(error)) return void onMistake(text);
+      if (error instanceof ReplyLimitError) return void notify({ adapter: 'limit', type, text });
       if (isSuspectError(error) && !served.has(type)) notify({ adapter: 'suspect', type, text });
       const leftMs = deadline - performance.now();
       if (leftMs > PAUSE_AFTER_EXCEPTION_MS) await sleep(PAUSE_AFTER_EXCEPTION_MS);

@@ -96,6 +96,10 @@ export interface AdapterReply {
 /** What the adapter says about itself. The node protocol has no way to say that the test is broken. */
 export type AdapterNotice =
   | { adapter: 'mistake'; text: string }
+  /** A reply to this type of request is beyond a limit of Touchstone. The client gets none, and the run is undecided. */
+  | { adapter: 'limit'; type: string; text: string }
+  /** Advice for the user, which changes nothing. */
+  | { adapter: 'note'; text: string }
   /** A request has ended with what is either a programming error, or a reaction to a server's unusual response. */
   | { adapter: 'suspect'; type: string; text: string }
   /** This type of request has succeeded for the first time. */

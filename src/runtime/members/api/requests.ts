@@ -1,4 +1,5 @@
 import { unwrapLargeIntegers } from '../../../history/json/exact-json.js';
+import type { RevisionSettings } from '../../../history/revisions.js';
 
 /** An operation with `http` or `nats`, as the loader hands it to the adapter. Its texts may have placeholders. */
 export interface DeclaredRequest {
@@ -14,6 +15,8 @@ export interface DeclaredRequest {
   body?: unknown;
   /** The arguments that are sent only through placeholders. */
   consumed: string[];
+  /** The placeholders in the keys of the body. Their arguments are consumed too. */
+  keyPlaceholders?: string[];
   form?: boolean | undefined;
   envelope?: 'nestjs' | 'none' | undefined;
   retries: number;
@@ -21,6 +24,14 @@ export interface DeclaredRequest {
   timeoutMs?: number | undefined;
 }
 
+/** What the declared requests take from the scenario. */
+export interface RequestConventions
+  extends Pick<RevisionSettings, 'decodedReplies' | 'defaultCookiePaths' | 'filledKeys' | 'spreadRetries'> {
+  /** The headers that the results of each operation have, spelled as its references do. */
+  recordedHeaders: Record<string, string[]>;
+}
+
+/** The shortest pause between two attempts. */
 export const REQUEST_RETRY_PAUSE_MS = 50;
 
 /** Many APIs have a field `type`. Such an argument has this name in a client's message, whose own type is the operation. */
@@ -35,6 +46,27 @@ export function listRequestPlaceholders(template: unknown): string[] {
   return [...template.matchAll(PLACEHOLDER)].flatMap(([, name]) => name ?? []);
 }
 
+/** Lists what looks like a placeholder in the keys of a JSON value. */
+export function listKeyPlaceholders(template: unknown): string[] {
+  if (typeof template !== 'object' || template === null) return [];
+  return Object.entries(template).flatMap(([key, part]) => [
+    ...listRequestPlaceholders(key),
+    ...listKeyPlaceholders(part),
+  ]);
+}
+
+/** Returns the placeholder that begins a target such as `{url}/comments`. It stands for a path or a URL. */
+export function findLeadingPlaceholder(target: string): string | undefined {
+  const [name] = listRequestPlaceholders(target);
+  return target.startsWith(`{${name}}`) ? name : undefined;
+}
+
+/** Returns the header that a reference such as `create.headers.location` names. */
+export function headerOfReference(reference: string): string | undefined {
+  const [, field, header] = reference.split('.');
+  return field === 'headers' ? header : undefined;
+}
+
 export type PlaceholderLookup = (name: string) => unknown;
 
 /** A value is never searched for further placeholders. */
@@ -43,14 +75,19 @@ export function fillRequestText(template: string, lookUp: PlaceholderLookup, enc
 }
 
 /** A string that is just one placeholder takes the type of its value. */
-export function fillRequestBody(template: unknown, lookUp: PlaceholderLookup): unknown {
+export function fillRequestBody(
+  template: unknown,
+  lookUp: PlaceholderLookup,
+  fillKey: (key: string) => string,
+): unknown {
   if (typeof template === 'string') {
     const [name] = listRequestPlaceholders(template);
     return template === `{${name}}` ? lookUp(name!) : fillRequestText(template, lookUp);
   }
   if (typeof template !== 'object' || template === null) return template;
-  if (Array.isArray(template)) return template.map((part) => fillRequestBody(part, lookUp));
-  return Object.fromEntries(Object.entries(template).map(([key, part]) => [key, fillRequestBody(part, lookUp)]));
+  const fillPart = (part: unknown) => fillRequestBody(part, lookUp, fillKey);
+  if (Array.isArray(template)) return template.map(fillPart);
+  return Object.fromEntries(Object.entries(template).map(([key, part]) => [fillKey(key), fillPart(part)]));
 }
 
 export const formatRequestJson = (value: unknown): string => unwrapLargeIntegers(JSON.stringify(value));

@@ -61,6 +61,7 @@ export interface MachineOptions {
   readOnly: Record<string, boolean>;
   ownCodes: number[];
   recordsReplyFacts: boolean;
+  requestConventions: AdapterSettings['requestConventions'];
   config: Record<string, unknown>;
   /** The run's folder. */
   logFolder: string;
@@ -146,6 +147,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     replyFields,
     readOnly: options.readOnly,
     recordsReplyFacts: options.recordsReplyFacts,
+    requestConventions: options.requestConventions,
     ownCodes: options.ownCodes,
     callsFile: join(folder, 'state-calls'),
     states: listGroupStates(plan.members),

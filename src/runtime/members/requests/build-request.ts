@@ -6,13 +6,14 @@ import {
   type DeclaredRequest,
   fillRequestBody,
   fillRequestText,
+  findLeadingPlaceholder,
   formatRequestJson,
   formatRequestValue,
   listRequestPlaceholders,
   type PlaceholderLookup,
   TYPE_ARGUMENT,
 } from '../api/requests.js';
-import type { SessionCookie } from './sessions.js';
+import type { SessionCookie } from './cookies.js';
 
 /** Turns an operation into what is sent. Each value is encoded for its place, so that it cannot change the request's structure. */
 
@@ -30,9 +31,13 @@ export interface PlaceholderScope {
   config: Fields;
   cookies: readonly SessionCookie[];
   results: ReadonlyMap<string, unknown>;
+  filledKeys: boolean;
 }
 
 const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'DELETE', 'OPTIONS'];
+
+/** The base for parsing a URL of which only the path and the query count. */
+export const ANY_ORIGIN = 'http://localhost';
 
 const createEncoder = (unsafe: RegExp) => (text: string) =>
   text.replace(unsafe, (found) => Buffer.from(found).toString('hex').toUpperCase().replace(/../g, '%$&'));
@@ -48,11 +53,12 @@ export function buildDeclaredRequest(
 ): BuiltRequest {
   const args = { ...fields, ...(type !== undefined && { type }) };
   const find = (name: string) => findValue(name, operation, args, scope);
+  const pathPlaceholder = declared.method && findLeadingPlaceholder(declared.target);
   function lookUp(name: string): unknown {
     const found = find(name);
     if ('value' in found) return found.value;
     // Any reply satisfies a probe, which may precede `given`.
-    if (scope.client === undefined) return 0;
+    if (scope.client === undefined) return name === pathPlaceholder ? '/' : 0;
     throw new UnsentRequestError(`it needs {${name}}, but ${found.why}`);
   }
 
@@ -61,9 +67,12 @@ export function buildDeclaredRequest(
       .filter(([, template]) => !listRequestPlaceholders(template).some((name) => find(name).omitsHeader))
       .map(([name, template]) => [name, encodeUnprintable(fillRequestText(template, lookUp))]),
   );
-  const others = Object.fromEntries(Object.entries(args).filter(([name]) => !declared.consumed.includes(name)));
-  const { body: template = {} } = declared;
-  const filled = fillRequestBody(template, lookUp);
+  const { body: template = {}, keyPlaceholders = [] } = declared;
+  const consumed = [...declared.consumed, ...(scope.filledKeys ? keyPlaceholders : [])];
+  const others = Object.fromEntries(Object.entries(args).filter(([name]) => !consumed.includes(name)));
+  const lookUpInKey = (name: string) => (keyPlaceholders.includes(name) ? lookUp(name) : `{${name}}`);
+  const fillKey = (key: string) => (scope.filledKeys ? fillRequestText(key, lookUpInKey) : key);
+  const filled = fillRequestBody(template, lookUp, fillKey);
   const body = template?.constructor === Object ? { ...others, ...(filled as Fields) } : filled;
   return (declared.method === undefined ? buildNats : buildHttp)(declared, lookUp, headers, body);
 }
@@ -97,6 +106,18 @@ function fillAddress(template: string, lookUp: PlaceholderLookup, encode: (text:
   throw new UnsentRequestError(`{${empty}} is empty, so ${template} would lead elsewhere`);
 }
 
+/** The host of a URL is dropped. It often names the production site, and a request must never leave the system under test. */
+function fillPath(template: string, lookUp: PlaceholderLookup): { path: string; query?: string } {
+  const name = findLeadingPlaceholder(template);
+  if (name === undefined) return { path: fillAddress(template, lookUp, encodeUrlPart) };
+  const value = formatRequestValue(lookUp(name));
+  if (!/^(?:https?:\/)?\//i.test(value) || !URL.canParse(value, ANY_ORIGIN))
+    throw new UnsentRequestError(`{${name}} begins the path, so it must be a URL or begin with "/"`);
+  const { pathname, search } = new URL(value, ANY_ORIGIN);
+  const rest = fillAddress(template.slice(`{${name}}`.length), lookUp, encodeUrlPart);
+  return { path: (rest.startsWith('/') ? pathname.replace(/\/$/, '') : pathname) + rest, query: search.slice(1) };
+}
+
 type Builder = (
   declared: DeclaredRequest,
   lookUp: PlaceholderLookup,
@@ -112,12 +133,13 @@ const buildNats: Builder = ({ target: subject, envelope }, lookUp, headers, data
 };
 
 const buildHttp: Builder = (declared, lookUp, written, body) => {
-  const [path, ownQuery = ''] = declared.target.split(/\?(.*)/);
+  const [pathTemplate, ownQuery = ''] = declared.target.split(/\?(.*)/);
+  const { path, query: urlQuery } = fillPath(pathTemplate, lookUp);
   const hasBody = declared.body !== undefined || !METHODS_WITHOUT_BODY.includes(declared.method!);
-  const query = [fillRequestText(ownQuery, lookUp, encodeUrlPart), ...(hasBody ? [] : listFormPairs(body))]
+  const query = [urlQuery, fillRequestText(ownQuery, lookUp, encodeUrlPart), ...(hasBody ? [] : listFormPairs(body))]
     .filter(Boolean)
     .join('&');
-  const target = encodeUnprintable(fillAddress(path, lookUp, encodeUrlPart) + (query && `?${query}`));
+  const target = encodeUnprintable(path + (query && `?${query}`));
   const headers: BuiltRequest['headers'] = {
     accept: 'application/json, */*;q=0.8',
     ...(hasBody && { 'content-type': declared.form ? FORM_TYPE : 'application/json' }),

@@ -5,11 +5,15 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
+import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { findErrorRow } from '../../../history/error-table.js';
 import { HTTP_STATUS, THROWN, WHOLE_RESULT } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import { type AdapterMember, createRequestHandler } from '../adapter/adapter.js';
-import type { DeclaredRequest } from '../api/requests.js';
+import type { AdapterNotice } from '../api/adapter-protocol.js';
+import type { DeclaredRequest, RequestConventions } from '../api/requests.js';
+import { planRetry } from './attempts.js';
 import { buildDeclaredRequest } from './build-request.js';
 import { createDeclaredAdapter } from './declared-adapter.js';
 import { toNatsResult } from './replies.js';
@@ -22,7 +26,13 @@ const declare = (fields: Partial<DeclaredRequest>): DeclaredRequest => ({
 const LARGE = { $integer: '9007199254740993' };
 
 describe('a request', () => {
-  const scope = { client: 'c1', config: {}, cookies: [], results: new Map([['login', { body: { jwt: 1 } }]]) };
+  const scope = {
+    client: 'c1',
+    config: {},
+    cookies: [],
+    filledKeys: true,
+    results: new Map([['login', { body: { jwt: 1 } }]]),
+  };
   const build = (fields: Partial<DeclaredRequest>, args = {}) =>
     buildDeclaredRequest(declare(fields), { type: 'op', ...args }, scope);
 
@@ -39,6 +49,17 @@ describe('a request', () => {
       { a: 1, b: 2 },
       { payload: '{"b":2,"list":[1,"{a}1"]}' },
     ],
+    [
+      { body: { tags: { 'tag-{a}': 1, '/{id}': 2, '\\{a}': 3 } }, keyPlaceholders: ['a'] },
+      { a: 1 },
+      { payload: '{"tags":{"tag-1":1,"/{id}":2,"{a}":3}}' },
+    ],
+    [{ target: '{a}', consumed: ['a'] }, { a: '/notes/a%20b' }, { target: '/notes/a%20b' }],
+    [
+      { target: '{a}/{b}?y=2' },
+      { a: 'https://shop.example/notes/1/?x=1#top', b: '/' },
+      { target: '/notes/1/%2F?x=1&y=2' },
+    ],
     [{ form: true, body: 'a={a}&b=1' }, { a: '&b=+' }, { payload: 'a=%26b%3D%2B&b=1' }],
     [{ headers: { key: '{a}' } }, { a: '1\r\nB: 2' }, { headers: { key: '1%0D%0AB: 2' } }],
     [{ method: undefined, target: 'a.{a}' }, { a: '*.> \n' }, { target: 'a.%2A%2E%3E%20%0A' }],
@@ -52,7 +73,13 @@ describe('a request', () => {
   test('is not sent without its values', () => {
     expect(() => build({ headers: { a: '{login.body.token}' } })).toThrow('has login.body.jwt');
     expect(() => build({ target: '/items/{a}' }, { a: '' })).toThrow('{a} is empty');
+    expect(() => build({ target: '{a}' }, { a: 5 })).toThrow('must be a URL or begin with "/"');
   });
+});
+
+test('the first retry comes soon, and the last at the end of the time', () => {
+  const plan = (count: number) => Array.from({ length: count }, (_, i) => Math.round(planRetry(i, count, 5000)));
+  expect([plan(1), plan(2), plan(3)]).toEqual([[5000], [50, 5000], [50, 500, 5000]]);
 });
 
 describe('a reply on NATS', () => {
@@ -78,7 +105,9 @@ describe('a reply on NATS', () => {
 
 describe('over HTTP', () => {
   /** The status 0 is never answered. After the last of these, the server echoes the request. */
-  let replies: [status: number, headers?: OutgoingHttpHeaders, body?: string][] = [];
+  let replies: [status: number, headers?: OutgoingHttpHeaders, body?: string | Buffer][] = [];
+  let notices: AdapterNotice[] = [];
+  beforeEach(() => void (notices = []));
   const server = createServer(async (request, response) => {
     const echo = JSON.stringify({ url: request.url, ...request.headers, sent: await readText(request) });
     const [status, headers, body] = replies.shift() ?? [200, {}, echo];
@@ -89,14 +118,20 @@ describe('over HTTP', () => {
   afterAll(() => once(server.close(), 'close'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  function open(fields: Partial<DeclaredRequest>, journal?: string) {
+  function open(fields: Partial<DeclaredRequest>, journal?: string, changes?: Partial<RequestConventions>) {
     const ports: AdapterMember['ports'] = { http: (server.address() as AddressInfo).port };
     const member = { name: 'n1', host: '127.0.0.1', ports } as AdapterMember;
-    const options = { requests: { op: declare(fields) }, sessions: createRequestSessions(journal), timeoutMs: 60_000 };
+    const options = {
+      requests: { op: declare(fields) },
+      sessions: createRequestSessions(journal),
+      timeoutMs: 60_000,
+      conventions: { ...LATEST_SETTINGS, spreadRetries: false, recordedHeaders: { op: [] }, ...changes },
+      notify: (notice: AdapterNotice) => void (notice.adapter === 'served' || notices.push(notice)),
+    };
     const own = { open: () => 'own', invoke: (token: unknown) => ({ token }) };
     const handle = createRequestHandler(createDeclaredAdapter(options, own), {
       ...options,
-      ...{ replyFields: {}, readOnly: {}, ownCodes: [], recordsReplyFacts: true, notify() {} },
+      ...{ replyFields: {}, readOnly: {}, ownCodes: [], recordsReplyFacts: true },
       member,
       cluster: { members: [member], groups: {}, config: {}, password: '' },
     });
@@ -123,6 +158,62 @@ describe('over HTTP', () => {
   ])('reads %s', async (_, scripted, result) => {
     replies = scripted;
     expect(await open({ retries: 1 })()).toMatchObject(result);
+  });
+
+  const ZOE = '{"name":"Zoë"}';
+  const encodedAs = (coding: string) => ({ 'content-encoding': coding });
+  const inCharset = (charset: string) => ({ 'content-type': `application/json; charset=${charset}` });
+
+  test.each<[string, OutgoingHttpHeaders, string | Buffer]>([
+    ['gzip', encodedAs('GZIP'), gzipSync(ZOE)],
+    ['deflate', encodedAs('deflate'), deflateSync(ZOE)],
+    ['deflate without its header', encodedAs('deflate'), deflateRawSync(ZOE)],
+    ['Brotli over gzip', encodedAs('gzip, br'), brotliCompressSync(gzipSync(ZOE))],
+    ['a plain body that claims to be gzip', encodedAs('gzip'), ZOE],
+    ['a byte order mark', {}, `\ufeff${ZOE}`],
+    ['UTF-16', inCharset('utf-8'), Buffer.from(`\ufeff${ZOE}`, 'utf16le').swap16()],
+    ['Latin-1', inCharset('"ISO-8859-1"'), Buffer.from(ZOE, 'latin1')],
+    ['UTF-8 that claims to be Latin-1', inCharset('ISO-8859-1'), ZOE],
+    ['an unknown charset', inCharset('utf8mb4'), ZOE],
+  ])('decodes %s', async (_, headers, body) => {
+    replies = [[200, headers, body]];
+    expect(await open({})()).toMatchObject({ body: { name: 'Zoë' } });
+  });
+
+  test.each<[string, OutgoingHttpHeaders, Buffer, string]>([
+    ['a long body', {}, Buffer.alloc(17 * 2 ** 20), '16 MiB'],
+    ['one that is long after decompression', encodedAs('gzip'), gzipSync(Buffer.alloc(17 * 2 ** 20)), '16 MiB'],
+    ['zstd', encodedAs('zstd'), Buffer.alloc(1), 'Accept-Encoding'],
+  ])('%s is a limit, and neither an error nor a reason to retry', async (_, headers, body, text) => {
+    replies = [[200, headers, body]];
+    expect(await open({ retries: 1 })()).toBeUndefined();
+    expect(notices).toEqual([{ adapter: 'limit', type: 'op', text: expect.stringContaining(text) }]);
+  });
+
+  test.each([
+    ['/notes/1', '/notes/1'],
+    ['http://localhost/notes/1', 'http://localhost/notes/1'],
+    ['1?a', '/notes/1?a'],
+  ])('a result has only the headers that are needed, with the Location %s as %s', async (location, Location) => {
+    replies = [[201, { location, etag: 'a' }]];
+    const reply = await open({ target: '/notes/' }, undefined, { recordedHeaders: { op: ['Location', 'link'] } })();
+    expect(reply!.headers).toEqual({ Location });
+  });
+
+  test('a cookie without a path stays in its folder, and a denial says so', async () => {
+    async function sendAfterLogin(defaultCookiePaths: boolean) {
+      const journal = join(folder, `paths-${defaultCookiePaths}`);
+      const send = (target: string) => open({ target }, journal, { defaultCookiePaths })();
+      replies = [[200, { 'set-cookie': 'id=1' }]];
+      await send('/auth/login?next=/a/b');
+      const cookies = [await send('/auth/me'), await send('/authors')].map((reply) => Object(reply!.body).cookie);
+      replies = [[401]];
+      await send('/orders');
+      return cookies;
+    }
+    expect([await sendAfterLogin(false), notices]).toEqual([['id=1', 'id=1'], []]);
+    expect(await sendAfterLogin(true)).toEqual(['id=1', undefined]);
+    expect(notices).toEqual([{ adapter: 'note', text: expect.stringMatching(/only to \/auth .*"id=\{cookie.id\}"/) }]);
   });
 
   test('no row of "errors" matches the text of only one attempt', async () => {

@@ -3,10 +3,12 @@ import { connect } from 'node:net';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { unwrapResult } from '../../../history/references.js';
 import type { Adapter, AdapterCluster, AdapterMember, AdapterRequest, AdapterRoute } from '../adapter/adapter.js';
-import type { DeclaredRequest } from '../api/requests.js';
+import type { AdapterNotice } from '../api/adapter-protocol.js';
+import type { DeclaredRequest, RequestConventions } from '../api/requests.js';
 import { sendWithRetries } from './attempts.js';
 import { buildDeclaredRequest } from './build-request.js';
-import { sendHttpRequest } from './http.js';
+import { explainWithheldCookie } from './cookies.js';
+import { pickReplyHeaders, sendHttpRequest } from './http.js';
 import { type BrokerConnections, sendNatsRequest } from './nats.js';
 import { toNatsResult, toStatusResult } from './replies.js';
 import type { RequestSessions } from './sessions.js';
@@ -24,11 +26,15 @@ export interface DeclaredAdapterOptions {
   requests: Record<string, DeclaredRequest>;
   sessions: RequestSessions;
   timeoutMs: number;
+  conventions: RequestConventions;
+  notify(notice: AdapterNotice): void;
 }
+
+const DENYING_STATUSES = [401, 403];
 
 /** Returns the adapter for the operations with `http` or `nats`. The user's adapter, if there is one, supplies everything else. */
 export function createDeclaredAdapter(
-  { requests, sessions, timeoutMs }: DeclaredAdapterOptions,
+  { requests, sessions, timeoutMs, conventions, notify }: DeclaredAdapterOptions,
   own?: Adapter,
 ): Adapter<Connection> {
   async function send(connection: Connection, request: AdapterRequest, cluster: AdapterCluster, route: AdapterRoute) {
@@ -38,7 +44,14 @@ export function createDeclaredAdapter(
     const server = chooseServer(declared, connection.member, cluster);
     const [host, port] = [server.host, declared.port ? server.ports[declared.port] : 0];
     const listCookies = () => sessions.cookiesOf(client);
-    const scope = { client, config: cluster.config, cookies: listCookies(), results: sessions.givenResults() };
+    const { filledKeys, spreadRetries, recordedHeaders } = conventions;
+    const scope = {
+      client,
+      config: cluster.config,
+      cookies: listCookies(),
+      results: sessions.givenResults(),
+      filledKeys,
+    };
     const built = buildDeclaredRequest(declared, request, scope);
     connection.isDiverted = method !== undefined && server !== connection.member;
     if (connection.isDiverted) route.asks(server);
@@ -53,15 +66,24 @@ export function createDeclaredAdapter(
     async function sendOnHttp(signal: AbortSignal) {
       const reply = await sendHttpRequest({
         ...built,
-        ...{ method: method!, host, port, signal, listCookies, isGiven: client === GIVEN_CLIENT },
+        ...{ method: method!, host, port, signal, conventions, listCookies, isGiven: client === GIVEN_CLIENT },
         onCookie: (cookie) => client && sessions.record({ client, cookie }),
       });
+      const { status, headers, body } = reply;
       // An attempt that has failed may be repeated, and must not supply the placeholders of the next.
-      if (reply.status < 400) remember(route, request, reply);
-      return toStatusResult(reply.status, reply.body);
+      if (status < 400) remember(route, request, { status, headers, body });
+      if (DENYING_STATUSES.includes(status) && built.headers.cookie === undefined) {
+        const advice = explainWithheldCookie(scope.cookies, reply.target);
+        if (advice)
+          notify({ adapter: 'note', text: `"${request.type}" was denied with the status ${status}. ${advice}` });
+      }
+      const names = recordedHeaders[request.type];
+      return { ...toStatusResult(status, body), ...(names.length > 0 && { headers: pickReplyHeaders(reply, names) }) };
     }
 
-    return sendWithRetries(declared, timeoutMs, method === undefined ? sendOnNats : sendOnHttp);
+    // A probe is repeated anyway, and long pauses would delay the start.
+    const schedule = { totalMs: timeoutMs, spread: spreadRetries && client !== undefined };
+    return sendWithRetries(declared, schedule, method === undefined ? sendOnNats : sendOnHttp);
   }
 
   function remember({ client }: AdapterRoute, { type: operation }: AdapterRequest, result: unknown): void {

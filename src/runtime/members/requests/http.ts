@@ -4,9 +4,11 @@
  */
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { UnsentRequestError } from '../adapter/adapter.js';
-import type { BuiltRequest } from './build-request.js';
+import type { RequestConventions } from '../api/requests.js';
+import { ANY_ORIGIN, type BuiltRequest } from './build-request.js';
+import { listCookiePairs, parseSetCookie, type SessionCookie } from './cookies.js';
+import { createBodyLimitError, decodeHttpBody, MAX_HTTP_BODY_BYTES } from './http-body.js';
 import { createReplyError, parseReplyBody, readErrorPage } from './replies.js';
-import { listCookiePairs, parseSetCookie, type SessionCookie } from './sessions.js';
 
 export interface HttpCall extends BuiltRequest {
   method: string;
@@ -14,18 +16,20 @@ export interface HttpCall extends BuiltRequest {
   port: number;
   isGiven: boolean;
   signal: AbortSignal;
+  conventions: RequestConventions;
   listCookies(): SessionCookie[];
   onCookie(cookie: SessionCookie): void;
 }
 
-interface HttpReply {
+export interface HttpReply {
+  /** That of the last request, after any redirects. */
+  target: string;
   status: number;
   headers: IncomingHttpHeaders;
   body: unknown;
 }
 
 const MAX_REDIRECTS = 5;
-const MAX_REPLY_MIB = 16;
 
 /** Follows the redirects that ask for the same request at another path. Others, such as a 302 after a form, are the answer. */
 export async function sendHttpRequest(call: HttpCall, redirects = 0): Promise<HttpReply> {
@@ -35,7 +39,8 @@ export async function sendHttpRequest(call: HttpCall, redirects = 0): Promise<Ht
   const reply = await exchange({ ...call, headers: { ...call.headers, host, ...(cookie && { cookie }) } });
   const { status } = reply;
   const { location, date = '', 'set-cookie': cookies = [] } = reply.headers;
-  for (const header of cookies) call.onCookie(parseSetCookie(header, Date.parse(date) || Date.now()));
+  const cookieTarget = call.conventions.defaultCookiePaths ? call.target : '/';
+  for (const header of cookies) call.onCookie(parseSetCookie(header, cookieTarget, Date.parse(date) || Date.now()));
   if (status < 300 || status >= 400 || location === undefined) return reply;
   const base = new URL(`http://${host}${call.target}`);
   const next = URL.canParse(location, base.href) ? new URL(location, base) : undefined;
@@ -67,8 +72,27 @@ function demandsLogin({ method, isGiven }: HttpCall, from: URL, to: URL): boolea
   return leadsBack || (method === 'GET' && !ACCOUNT_PAGE.test(from.pathname));
 }
 
-function exchange({ method, host, port, target: path, headers, payload, signal }: HttpCall): Promise<HttpReply> {
-  return new Promise((resolve, reject) => {
+/** Returns the headers of a reply that have these names, in any case. A relative Location would be useless without its request. */
+export function pickReplyHeaders({ target, headers }: HttpReply, names: readonly string[]): Record<string, unknown> {
+  const all = { ...headers };
+  const { location } = headers;
+  const base = ANY_ORIGIN + target;
+  if (location !== undefined && !location.startsWith('/') && !URL.canParse(location) && URL.canParse(location, base))
+    all.location = new URL(location, base).href.replace(ANY_ORIGIN, '');
+  const present = names.filter((name) => Object.hasOwn(all, name.toLowerCase()));
+  return Object.fromEntries(present.map((name) => [name, all[name.toLowerCase()]]));
+}
+
+async function exchange(call: HttpCall): Promise<HttpReply> {
+  const { status, headers, bytes } = await transfer(call);
+  const text = call.conventions.decodedReplies ? decodeHttpBody(bytes, headers) : bytes.toString();
+  const isErrorPage = status >= 400 && /^\s*<(!doctype )?html/i.test(text);
+  const body = parseReplyBody(isErrorPage ? readErrorPage(text) : text, headers['content-type']);
+  return { target: call.target, status, headers, body };
+}
+
+function transfer({ method, host, port, target: path, headers, payload, signal }: HttpCall) {
+  return new Promise<Pick<HttpReply, 'status' | 'headers'> & { bytes: Buffer }>((resolve, reject) => {
     const outgoing = request({ method, host, port, path, headers, signal, agent: false }, (incoming) => {
       const chunks: Buffer[] = [];
       let size = 0;
@@ -76,14 +100,13 @@ function exchange({ method, host, port, target: path, headers, payload, signal }
       incoming.on('data', (chunk: Buffer) => {
         chunks.push(chunk);
         size += chunk.length;
-        if (size > MAX_REPLY_MIB * 2 ** 20) incoming.destroy(new Error(`the reply exceeds ${MAX_REPLY_MIB} MiB`));
+        if (size <= MAX_HTTP_BODY_BYTES) return;
+        reject(createBodyLimitError());
+        incoming.destroy();
       });
-      incoming.on('end', () => {
-        const [status, text] = [incoming.statusCode!, Buffer.concat(chunks).toString()];
-        const isErrorPage = status >= 400 && /^\s*<(!doctype )?html/i.test(text);
-        const body = parseReplyBody(isErrorPage ? readErrorPage(text) : text, incoming.headers['content-type']);
-        resolve({ status, headers: incoming.headers, body });
-      });
+      incoming.on('end', () =>
+        resolve({ status: incoming.statusCode!, headers: incoming.headers, bytes: Buffer.concat(chunks) }),
+      );
     });
     outgoing.on('error', (error: NodeJS.ErrnoException) =>
       reject(error.code === 'ECONNREFUSED' ? new UnsentRequestError(error.message) : error),

@@ -6,13 +6,7 @@
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import type { StateCall } from '../api/adapter-protocol.js';
-
-export interface SessionCookie {
-  name: string;
-  path: string;
-  /** Null if the server has deleted it. */
-  value: string | null;
-}
+import type { SessionCookie } from './cookies.js';
 
 type Change = { client: string; cookie: SessionCookie } | { operation: string; result: unknown } | StateCall;
 
@@ -72,21 +66,4 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
     },
     givenResults: () => catchUp().results,
   };
-}
-
-/** `Secure` and `Domain` describe the production site, so they are ignored. A later expiry is left to the server. */
-export function parseSetCookie(header: string, now: number): SessionCookie {
-  const [[name, value], ...others] = header.split(';').map((part) => part.split(/=(.*)/).map((text) => text.trim()));
-  const attributes = Object.fromEntries(others.map(([key, text]) => [key.toLowerCase(), text]));
-  const { path, expires = '', 'max-age': maxAge } = attributes;
-  const isDeleted = maxAge ? Number(maxAge) <= 0 : Date.parse(expires) <= now;
-  return { name, path: path || '/', value: isDeleted ? null : (value ?? null) };
-}
-
-export function listCookiePairs(cookies: readonly SessionCookie[], target: string): string[] {
-  const folder = `${target.split('?', 1)[0]}/`;
-  return cookies
-    .filter(({ path }) => folder.startsWith(path.replace(/\/?$/, '/')))
-    .sort((a, b) => b.path.length - a.path.length)
-    .map(({ name, value }) => `${name}=${value}`);
 }

@@ -1,0 +1,38 @@
+import { GIVEN_CLIENT } from '../../../history/event.js';
+import { listReferences, sourceOfReference } from '../../../history/references.js';
+import { revisionOf } from '../../../history/revisions.js';
+import { isSecretField } from '../../../history/traffic/masking.js';
+import { headerOfReference, type RequestConventions } from '../../../runtime/members/api/requests.js';
+import { listTrialRequests, type Scenario } from '../../scenario/scenario.js';
+
+export function findRequestConventions(scenario: Scenario): RequestConventions {
+  const { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, replyHeaders } = revisionOf(scenario);
+  const references = replyHeaders ? listReferencesWithOperations(scenario) : [];
+  // Other headers, such as Date, would make equal results differ. A secret one must not reach a history.
+  function listRecordedHeaders(name: string): string[] {
+    const own = references.filter(({ operation }) => operation === name);
+    const headers = new Set(own.flatMap(({ reference }) => headerOfReference(reference) ?? []));
+    return [...headers].filter((header) => !isSecretField(header));
+  }
+  const names = Object.keys(scenario.members?.requests ?? {});
+  const recordedHeaders = Object.fromEntries(names.map((name) => [name, listRecordedHeaders(name)]));
+  return { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, recordedHeaders };
+}
+
+/** Lists the references of the system and the scenario, each with the operation whose result it reads. */
+function listReferencesWithOperations({ definition, given = [], steps = [], trials }: Scenario) {
+  const requests = [
+    ...given.map((request, i) => ({ ...request, as: `${GIVEN_CLIENT}-${i + 1}` })),
+    ...steps.flatMap((step) => ('together' in step ? step.together : 'operation' in step ? step : [])),
+    ...listTrialRequests(trials),
+  ];
+  const operationByName = new Map(requests.map(({ as, operation }) => [as, operation]));
+  const references = [
+    ...Object.values(definition.operations).flatMap((operation) => operation.references ?? []),
+    ...requests.flatMap((request) => listReferences(request.arguments)),
+  ];
+  return references.map((reference) => {
+    const source = sourceOfReference(reference);
+    return { reference, operation: operationByName.get(source) ?? source };
+  });
+}
