@@ -105,6 +105,12 @@ export function findGivenFailure(history: History): string | undefined {
   return (row !== undefined && history.why(row)) || undefined;
 }
 
+/** Returns the limit of Touchstone that has ended the run, if one has. */
+export function findExceededLimit(history: History): string | undefined {
+  const [row] = rowsOfKind(history, 'run', 'unsettled');
+  return row !== undefined && history.body(row).isLimit === true ? history.why(row) : undefined;
+}
+
 const ENDINGS: Record<string, number> = { ok: ENDED_OK, fail: ENDED_FAIL, info: ENDED_INFO };
 const NOT_A_CLIENT_EVENT = -1;
 

@@ -33,6 +33,20 @@ describe('the suggested waivers', () => {
     expect(listWaivers(LOST_UPDATE, createFakeScenario(['pay', 'pay']))).toEqual(['compare: {allow: [pay + pay]}']);
   });
 
+  test('begin with a row of "errors" if an acknowledged reply reports an error', () => {
+    const swallowing: FakeService = {
+      *pay() {
+        try {
+          yield* add('balance', 5);
+          return { status: 200, body: { data: { pay: true } } };
+        } catch {
+          return { status: 200, body: { errors: [{ message: 'failed', extensions: { code: 'INTERNAL' } }] } };
+        }
+      },
+    };
+    expect(listWaivers(swallowing)).toEqual(["errors: {'INTERNAL': unknown}", ALLOW]);
+  });
+
   test('begin with "repeatable" if a call was repeated', () => {
     const mailing: FakeService = {
       *pay() {

@@ -1,6 +1,6 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_OK, findGivenFailure } from '../../../checkers/analysis/operations.js';
+import { clientOperationsOf, ENDED_OK, findExceededLimit, findGivenFailure } from '../../../checkers/analysis/operations.js';
 import { isBetweenGroups } from '../../../checkers/analysis/transfer-groups.js';
 import { faultImpactOf, scenarioFaultsOf } from '../../../checkers/core/exercise/faults.js';
 import { type ExpectedVerdict, matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';
@@ -195,6 +195,9 @@ export function requireCompletion(
   const stuck = stuckReason(history);
   if (findUnsupportedFeature(history) !== undefined)
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
+  const limit = findExceededLimit(history);
+  if (limit !== undefined)
+    return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(limit, { cause: 'defect' })];
   if (findGivenFailure(history) !== undefined) {
     const given = obligate('completion', GIVEN_SUCCEEDS, 'given');
     return [...obligations.filter(({ state }) => state === 'violated'), given.open(stuck!, { cause: 'defect' })];

@@ -20,8 +20,7 @@ export interface AdapterCallPorts extends Pick<Host, 'now' | 'schedule'> {
   send(line: string): void;
   isDisturbed(): boolean;
   onMistake(text: string): void;
-  /** Ends the run as undecided. */
-  abort(why: string): void;
+  giveUp(why: string): void;
   notify(text: string): void;
 }
 
@@ -51,7 +50,7 @@ export function createAdapterCalls(ports: AdapterCallPorts): AdapterCalls {
       if (output?.adapter === 'reply') pending.get(output.id)?.(output);
       else if (output?.adapter === 'mistake') ports.onMistake(output.text);
       else if (output?.adapter === 'limit')
-        ports.abort(`Touchstone cannot read a reply to "${output.type}": ${output.text}`);
+        ports.giveUp(`Touchstone cannot read a reply to "${output.type}": ${output.text}`);
       else if (output?.adapter === 'note' && addIfAbsent(notes, output.text)) ports.notify(`Note: ${output.text}`);
       else if (output?.adapter === 'served') served.add(output.type);
       else if (output?.adapter === 'suspect' && !ports.isDisturbed()) suspects.set(output.type, output.text);

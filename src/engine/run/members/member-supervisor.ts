@@ -95,7 +95,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     send: host.sendToAdapter,
     isDisturbed: () => faults.isDisturbed() || hasExit,
     onMistake: blameAdapter,
-    abort: run.abort,
+    giveUp: run.giveUp,
     notify: run.notify,
   });
   const states: MemberStates = createMemberStates(host, listStartStages(plan), {

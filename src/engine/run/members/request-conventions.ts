@@ -4,6 +4,7 @@ import { revisionOf } from '../../../history/revisions.js';
 import { isSecretField } from '../../../history/traffic/masking.js';
 import { headerOfReference, type RequestConventions } from '../../../runtime/members/api/requests.js';
 import { listTrialRequests, type Scenario } from '../../scenario/scenario.js';
+import { listStepOperations } from '../expectations.js';
 
 export function findRequestConventions(scenario: Scenario): RequestConventions {
   const { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, replyHeaders } = revisionOf(scenario);
@@ -23,7 +24,7 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
 function listReferencesWithOperations({ definition, given = [], steps = [], trials }: Scenario) {
   const requests = [
     ...given.map((request, i) => ({ ...request, as: `${GIVEN_CLIENT}-${i + 1}` })),
-    ...steps.flatMap((step) => ('together' in step ? step.together : 'operation' in step ? step : [])),
+    ...steps.flatMap(listStepOperations),
     ...listTrialRequests(trials),
   ];
   const operationByName = new Map(requests.map(({ as, operation }) => [as, operation]));

@@ -43,7 +43,7 @@ export interface Runner {
   broken(): string | undefined;
   /** Returns the error that prevented the history from being written. Such an error aborts the run. */
   writeError(): Error | undefined;
-  /** Describes the unresponsive nodes or client that made the run end early. */
+  /** Describes the unresponsive nodes or client, or the limit, that made the run end early. */
   silent(): string | undefined;
 }
 
@@ -101,6 +101,7 @@ export function createRunner(options: RunnerOptions): Runner {
       phase: () => phase,
       advanceTo,
       abort,
+      giveUp,
       notify: (text) => options.onNotice?.(text),
     };
     const components = createRunComponents(run, {
@@ -139,6 +140,13 @@ export function createRunner(options: RunnerOptions): Runner {
     abortReason ??= problem;
     if (active === undefined) return;
     active.run.record({ v: 'run', k: 'unsettled', why: problem });
+    advanceTo('stopping');
+  }
+
+  function giveUp(why: string): void {
+    if (!isPhaseBefore(phase, 'stopping')) return;
+    firstSilent ??= why;
+    active!.run.record({ v: 'run', k: 'unsettled', why, body: JSON.stringify({ isLimit: true }) });
     advanceTo('stopping');
   }
 

@@ -1,0 +1,1 @@
+export default { open() {}, invoke: () => ({ text: 'a'.repeat(2 ** 20) }) };
