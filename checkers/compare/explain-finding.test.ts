@@ -34,11 +34,12 @@ describe('the suggested waivers', () => {
   });
 
   test('begin with a row of "errors" if an acknowledged reply reports an error', () => {
+    // Without the warning, the trials would take the error for a refusal.
     const swallowing: FakeService = {
       *pay() {
         try {
           yield* add('balance', 5);
-          return { status: 200, body: { data: { pay: true } } };
+          return { status: 200, body: { data: { pay: true }, errors: [{ message: 'deprecated' }] } };
         } catch {
           return { status: 200, body: { errors: [{ message: 'failed', extensions: { code: 'INTERNAL' } }] } };
         }

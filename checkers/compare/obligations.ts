@@ -21,7 +21,8 @@ import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-result
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
   const finishes = obligate('effect', 'the trials run to their end', 'trials');
-  if (problem !== undefined) return [finishes.open(findGivenFailure(history) ?? findExceededLimit(history) ?? problem, { cause: 'defect' })];
+  if (problem !== undefined)
+    return [finishes.open(findGivenFailure(history) ?? findExceededLimit(history) ?? problem, { cause: 'defect' })];
   const attempts = tests.map(({ subject, looks: [{ test }], problem, isSuspect }) => {
     const trial = `the trial "${subject}: ${test!.name}"`;
     const obligation = obligate('effect', `${trial} is decided`, 'trials', !isWaived(history, subject));

@@ -71,9 +71,11 @@ const GRAPHQL_FIELDS = ['data', 'errors', 'extensions'];
 /** Returns the replies to a batch of GraphQL or JSON-RPC. Any other list is data, although its records may have a field `error`. */
 function listBatchedReplies(reply: unknown): Fields[] | undefined {
   const list = [reply, Object(reply).body, Object(reply)[WHOLE_RESULT]].find(Array.isArray);
-  const isReply = (item: unknown) =>
-    'jsonrpc' in Object(item) || Object.keys(Object(item)).every((key) => GRAPHQL_FIELDS.includes(key));
-  return list?.length && list.every(isReply) ? list.map(Object) : undefined;
+  function isReply(item: unknown): boolean {
+    const keys = Object.keys(item ?? {});
+    return keys.includes('jsonrpc') || (keys.length > 0 && keys.every((key) => GRAPHQL_FIELDS.includes(key)));
+  }
+  return list?.length && list.every(isReply) ? list : undefined;
 }
 
 /** Returns the codes of a reported error or a list of them, as in `{code: -32000}` or `{extensions: {code: "SOLD_OUT"}}`. */

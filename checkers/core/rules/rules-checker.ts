@@ -3,7 +3,7 @@ import { maskQuotedData } from '../../../src/history/output-masking.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
-import { clientOperationsOf } from '../../analysis/operations.js';
+import { clientOperationsOf, findExceededLimit } from '../../analysis/operations.js';
 import type { Checker, Findings } from '../checker.js';
 import { createFindings, type Diagnosis, endSentence, type FindingsBuilder, failingStep, step } from '../findings.js';
 import { findGeneratingAuthor, scenarioFieldsOf } from '../obligations/run-facts.js';
@@ -177,7 +177,9 @@ type CheckedRun = ReturnType<typeof readRun>;
 function readRun(history: History, recorded: readonly RecordedOperation[], realm: Realm) {
   const { invoke, end, byEnd } = clientOperationsOf(history);
   const operations = recorded.map((one) => toRuleOperation(one, realm));
-  const order = [...byEnd, ...[...end.keys()].filter((i) => end[i] < 0)];
+  // A rule that demands a reply must not see the requests that a limit of ours has left without one.
+  const unfinished = findExceededLimit(history) === undefined ? [...end.keys()].filter((i) => end[i] < 0) : [];
+  const order = [...byEnd, ...unfinished];
   const open = new Set<RuleOperation>();
   let invoked = 0;
   const pending = order.map((i) => {

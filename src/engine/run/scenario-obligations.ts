@@ -1,6 +1,11 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
-import { clientOperationsOf, ENDED_OK, findExceededLimit, findGivenFailure } from '../../../checkers/analysis/operations.js';
+import {
+  clientOperationsOf,
+  ENDED_OK,
+  findExceededLimit,
+  findGivenFailure,
+} from '../../../checkers/analysis/operations.js';
 import { isBetweenGroups } from '../../../checkers/analysis/transfer-groups.js';
 import { faultImpactOf, scenarioFaultsOf } from '../../../checkers/core/exercise/faults.js';
 import { type ExpectedVerdict, matchesExpectedVerdict } from '../../../checkers/core/expected-verdict.js';

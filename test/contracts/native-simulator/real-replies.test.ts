@@ -38,6 +38,12 @@ describe.each(['simulated', 'real time'] as const)('%s', (host) => {
 
   if (host === 'real time') return;
 
+  testService('a limit leaves the comparison undecided too', async () => {
+    const races = [['c1', 'c2'].map((client) => ({ client, at: 'n1', do: 'tree' }))];
+    const result = await run([], { steps: undefined, trials: { races } });
+    expect(result).toEqual([3, expect.stringMatching(/^UNKNOWN Touchstone cannot read a reply to "tree"/)]);
+  });
+
   testService('a violation after an undeclared error shows the row to add', async () => {
     expect(await run(['buy'])).toEqual([1, expect.stringContaining(`add "errors: {'SOLD_OUT': refused}"`)]);
   });

@@ -65,6 +65,8 @@ export interface FakeService {
   given?: unknown[];
   /** What the store's traffic looks like. By default it is Redis. */
   protocol?: 'postgresql' | 'mysql';
+  /** The error with which each restore of its store fails. */
+  restoreError?: string;
   /** Runs in the background of each incarnation. */
   start?(member: FakeMember): FakeTask;
 }

@@ -146,7 +146,7 @@ function deployFakeService(service: FakeService, scenario: Scenario, host: RunRe
       },
       awaitFaults: (then: () => void) => then(),
     },
-    members: { ...createSupervisor(machines, clock), firstAnswer },
+    members: { ...createSupervisor(machines, clock, service), firstAnswer },
   };
 
   function runUntil(start: (done: () => void) => void): void {
@@ -224,7 +224,7 @@ function createClient(
   };
 }
 
-function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) {
+function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, { restoreError }: FakeService) {
   const { hooks } = machines.store;
   function waitBetweenRequests(then: () => void): void {
     if (machines.isBusy()) schedule(now() + 1e6, () => waitBetweenRequests(then));
@@ -239,7 +239,8 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock) 
       call: StateHookCall & { hook: keyof typeof hooks },
       _timeout: number,
       then: (reply: object) => void,
-    ) => then({ value: hooks[call.hook](call) }),
+    ) =>
+      then(call.hook === 'restore-state' && restoreError ? { error: restoreError } : { value: hooks[call.hook](call) }),
     restartAll(then: () => void) {
       machines.restartWithEmptyStore();
       then();

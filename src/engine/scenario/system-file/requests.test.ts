@@ -54,6 +54,11 @@ test.each([
   'http: POST /, body: {query: "mutation {pay(id: {id}) {a {b c}}}"}, args: {id: 1}',
 ])('accepts %s', (operation) => expect(load(operation).cluster!.requests!.op).toBeDefined());
 
+test('a row of "errors" may be a negative code of JSON-RPC', () => {
+  const { spec } = load('http: POST /', 'errors: {-32001: refused}');
+  expect(spec.errorClasses).toEqual({ '*': { '-32001': 'refused' } });
+});
+
 test('other braces in a key are text', () => {
   const { cluster } = load('http: POST /, args: {seat: 1}, body: {"/users/{name}": [{"{seat}": 1}]}');
   expect(cluster!.requests!.op.keyPlaceholders).toEqual(['seat']);

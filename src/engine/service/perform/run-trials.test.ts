@@ -70,6 +70,12 @@ describe.each(['sim', 'nats'] as const)('with the waits of the host %s', (host) 
     expect(run(service, FAULTS)).toMatch(/^fail: .*lost reply to INCRBY total.*is 10 instead of 5/);
   });
 
+  test('a restore that fails is quoted, and no member is blamed', () => {
+    expect(run({ ...ATOMIC, restoreError: 'no function slug' })).toMatch(
+      /^pass; [^;]*a restore failed[^;]*no function slug/,
+    );
+  });
+
   test('a member that remembers earlier trials gets fresh members, and passes', () => {
     const remembering: FakeService = {
       *pay({ memory }) {
