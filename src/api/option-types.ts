@@ -72,6 +72,8 @@ export interface RunOptions extends CommonOptions, WholeProgramOptions {
   system?: SystemOption;
   /** Overrides the scenario's seed. */
   seed?: number;
+  /** Run this mutant on every node, to see whether the scenario can fail. */
+  mutant?: string;
   /** Run in the deterministic simulator, where the same seed always gives the same history. Works with `node`. */
   sim?: boolean;
   /** With `sim`: the file for the run's packets, which Wireshark reads. Passwords in them are not masked. */

@@ -21,11 +21,12 @@ import { resolveSystemOption } from './system-option.js';
  * expect(result.verdict).toBe('pass');
  */
 export async function run(scenario: string | object, options: RunOptions = {}): Promise<Result> {
-  const names = ['system', 'seed', 'sim', 'pcap', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
+  const names = ['system', 'seed', 'mutant', 'sim', 'pcap', 'checkers', 'config', ...WHOLE_PROGRAM_OPTIONS] as const;
   return await performCall(
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {
       if (wantsWholeProgram(request, ['input', 'sets'])) {
+        if (request.mutant !== undefined) throw new UsageError('mutant requires a scenario, so it cannot be combined with program.');
         if (request.sim !== true) await ensureTimersAdvance();
         const { report, result } = await runWholeProgram(scenario, request, context);
         return createRunResult(report, result.log, result.scenario);

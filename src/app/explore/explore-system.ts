@@ -18,7 +18,8 @@ import type { RunRequest } from '../options/run-request.js';
 import { withNativeFallback } from '../run/native-fallback.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
-import { UsageError, unknownValueError } from '../usage-error.js';
+import { applyMutantOption } from '../run/scenario-overrides.js';
+import { UsageError } from '../usage-error.js';
 import { type ExploredScenario, type ExploreHooks, explorePlanned, type NeedsFinder } from './explore-scenario.js';
 import { findFailureNeeds } from './failure-needs.js';
 import { parseFaultChoice, refuseFaultKinds, refuseForeignKinds } from './fault-choice.js';
@@ -64,7 +65,7 @@ async function exploreGenerated(
   const isAlone = isSingleMachine(system, setups);
   if (isAlone) refuseFaultKinds(faults, ['partition'], 'there is only one node');
   const createPilot = (setup: SearchSetup) =>
-    withMutant({ ...createPilotScenario(system, setup, faults, repeatsRuns), file: nameOrPath }, given.mutant);
+    applyMutantOption({ ...createPilotScenario(system, setup, faults, repeatsRuns), file: nameOrPath }, given.mutant);
   const unplanned = createPilot(setups[0]!);
   const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? repeatsRuns };
   const runPilot = showsMessages ? runNodePilot : runMemberPilot;
@@ -194,18 +195,4 @@ export function restrictSetups(system: System, request: RunRequest): readonly Se
     (nameOf) =>
       `cannot generate a scenario for ${system.name}: ${problem!.message}. Set ${nameOf('--nodes')} or ${nameOf('--config')}, or ${WAY_OUT}.`,
   );
-}
-
-function withMutant(pilot: Scenario, mutant: string | undefined): Scenario {
-  if (mutant === undefined) return pilot;
-  const { name, mutants } = pilot.definition;
-  const known = Object.keys(mutants);
-  if (known.length === 0) throw new UsageError((nameOf) => `${name} has no mutants. Remove ${nameOf('--mutant')}.`);
-  if (!known.includes(mutant)) throw unknownValueError('mutant', mutant, known);
-  const run = { mutant };
-  return {
-    ...pilot,
-    nodes: pilot.nodes.map(({ id }) => ({ id, run })),
-    source: { ...(pilot.source as object), nodes: { count: pilot.nodes.length, run } },
-  };
 }

@@ -12,11 +12,7 @@ type DeploymentSettings = Pick<ParsedOptions, 'nodes' | 'config' | 'mutant' | 'n
 
 /** Returns the `nodes` and `config` of a scenario: the given defaults, overridden by the flags. Throws UsageError. */
 export function applyDeploymentFlags(count: number, config: Record<string, unknown>, flags: DeploymentSettings) {
-  if (flags.mutant !== undefined && flags.node !== undefined && flags.mix !== true)
-    throw new UsageError(
-      (nameOf) =>
-        `${nameOf('--mutant')} cannot be combined with ${nameOf('--node')}, because each replaces the program of every node.`,
-    );
+  ensureMutantHasNodes(flags);
   return {
     nodes: {
       count: flags.nodes === undefined ? count : parseCountFlag('--nodes', flags.nodes, MAX_SCENARIO_NODES),
@@ -24,6 +20,15 @@ export function applyDeploymentFlags(count: number, config: Record<string, unkno
     },
     config: Object.fromEntries([...Object.entries(config), ...(flags.config ?? []).flatMap(parseSettings)]),
   };
+}
+
+/** Throws UsageError if `--node` leaves no node to run the mutant. */
+export function ensureMutantHasNodes(flags: Pick<ParsedOptions, 'mutant' | 'node' | 'mix'>): void {
+  if (flags.mutant !== undefined && flags.node !== undefined && flags.mix !== true)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--mutant')} cannot be combined with ${nameOf('--node')}, because each replaces the program of every node.`,
+    );
 }
 
 /** Opens a scenario with the settings of `--config`. Throws UsageError if it is valid only without them, and otherwise what `open` throws. */

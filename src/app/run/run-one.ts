@@ -214,6 +214,7 @@ export function rerunArguments(
   source: readonly string[] = [
     asPathArgument(scenario.file),
     ...formatOptions(request.flags, scenario.hasConfigOverride ? ['system', 'config'] : ['system']),
+    ...formatOptions(request.flags, ['mutant']),
   ],
 ): string[] {
   return [

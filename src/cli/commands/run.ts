@@ -34,7 +34,7 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
     'nats',
     'sim',
     declareOption('seed', "override the scenario's seed"),
-    ...(['node', 'transport', 'simulator', 'mix'] as const),
+    ...(['node', 'mutant', 'transport', 'simulator', 'mix'] as const),
     declareOption('jobs', 'run this many scenarios in parallel, each with its own broker').default('1'),
     ...PROGRAM_OPTIONS,
     'out',
@@ -55,7 +55,9 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
   ]);
   addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
-    .action(async (files: string[], options: ReportFlags & AssignmentFlags & { pcap?: string }) => {
+    .action(async (files: string[], options: ReportFlags & AssignmentFlags & { pcap?: string; mutant?: string }) => {
+      if (options.mutant !== undefined && (options.program ?? options.input) !== undefined)
+        throw new UsageError('--mutant requires a scenario, so it cannot be combined with --input or --program.');
       if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
       const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
       if (isInput && options.pcap !== undefined)
@@ -74,6 +76,7 @@ Examples:
   touchstone run my-scenario.yaml --node ./my_node --black-box --min-ok 90%
   touchstone run shard-bank/reference-payments --client "python3 my_client.py"
   touchstone run my-scenario.yaml --sim --seed 42 --json
+  touchstone run my-scenario.yaml --sim --mutant stale-replies
   touchstone run my-scenario.yaml --sim --config items=1000
   touchstone run failures/oversold.yaml --sim --pcap oversold.pcapng
   touchstone run tests shard-bank --nats server

@@ -45,6 +45,18 @@ export function withNodeCommand(
   };
 }
 
+/** Returns a copy of the scenario in which every node runs a mutant of the reference implementation. */
+export function withMutant(scenario: Scenario, mutant: string): Scenario {
+  const run = { mutant };
+  const { ids } = (documentOf(scenario).nodes ?? {}) as { ids?: string[] };
+  const declared = ids === undefined ? { count: scenario.nodes.length } : { ids };
+  return {
+    ...scenario,
+    nodes: scenario.nodes.map(({ id }) => ({ id, run })),
+    source: { ...documentOf(scenario), nodes: { ...declared, run } },
+  };
+}
+
 /** Returns a copy of the scenario in which every client runs `command`. */
 export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
   return { ...scenario, client: { command: [...command] } };
