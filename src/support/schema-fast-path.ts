@@ -30,6 +30,19 @@ export function isCertainlyValid(value: unknown, schema: Schema, root: Schema = 
   }
 }
 
+/** Tests one keyword of a schema. Returns undefined if only Ajv can decide. */
+export function testKeyword(value: unknown, keyword: string, schema: Schema): boolean | undefined {
+  if (ANNOTATIONS.has(keyword)) return true;
+  // Whether Infinity and NaN count as numbers is an option of Ajv.
+  if (!Object.hasOwn(KEYWORDS, keyword) || (typeof value === 'number' && !Number.isFinite(value))) return undefined;
+  try {
+    return KEYWORDS[keyword]!(value, schema[keyword] as never, schema, schema);
+  } catch (error) {
+    if (error instanceof SlowPatternError) throw error;
+    return undefined;
+  }
+}
+
 function satisfiesSchema(value: unknown, schema: Schema | boolean, root: Schema): boolean {
   if (typeof schema === 'boolean') return schema;
   for (const keyword in schema) {
@@ -56,6 +69,9 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
   enum: (value, allowed: unknown[]) => allowed.some((element) => scalarEquals(value, element)),
   minimum: (value, min: number) => typeof value !== 'number' || value >= min,
   maximum: (value, max: number) => typeof value !== 'number' || value <= max,
+  exclusiveMinimum: (value, min: number) => typeof value !== 'number' || value > min,
+  exclusiveMaximum: (value, max: number) => typeof value !== 'number' || value < max,
+  maxLength: (value, max: number) => typeof value !== 'string' || [...value].length <= max,
   minLength: (value, min: number) => typeof value !== 'string' || [...value].length >= min,
   pattern: (value, pattern: string) => typeof value !== 'string' || compileUserPattern(pattern).test(value),
   minItems: (value, min: number) => !Array.isArray(value) || value.length >= min,
@@ -64,6 +80,7 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
     !Array.isArray(value) || value.every((element) => satisfiesSchema(element, item, root)),
   uniqueItems: (value, argument: boolean) => !argument || !Array.isArray(value) || areUnique(value),
   minProperties: (value, min: number) => !isObject(value) || Object.keys(value).length >= min,
+  maxProperties: (value, max: number) => !isObject(value) || Object.keys(value).length <= max,
   required: (value, keys: string[]) => !isObject(value) || keys.every((key) => value[key] !== undefined),
   properties: (value, subschemas: Record<string, Schema>, _, root) =>
     !isObject(value) ||
@@ -119,7 +136,7 @@ function areUnique(values: unknown[]): boolean {
 }
 
 /** Returns the keys that neither `properties` nor `patternProperties` covers. */
-function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
+export function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
   const patterns = Object.keys(patternProperties as object).map((pattern) => compileUserPattern(pattern));
   return Object.keys(value).filter(
     (key) => !Object.hasOwn(properties as object, key) && !patterns.some((pattern) => pattern.test(key)),

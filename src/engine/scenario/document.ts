@@ -71,7 +71,7 @@ export function createScenarioDocument(
         .filter(({ offset }) => !places.has(offset) && places.add(offset));
       const reported = first
         .slice(0, max)
-        .map(({ offset, fieldError: { key: _key, correction: _correction, ...fieldError } }) => {
+        .map(({ offset, fieldError: { key: _key, correction: _correction, schema: _schema, ...fieldError } }) => {
           const place = placeOf(offset);
           return { file, ...place, source: sourceOf(place.line), ...fieldError };
         });

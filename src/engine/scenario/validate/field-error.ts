@@ -1,3 +1,5 @@
+import type { GrammarSchema } from '../schema/definitions.js';
+
 export type FieldPath = readonly (string | number)[];
 
 /** An error in the value at `path`. If `key` is true, the error is in the key and not in the value. */
@@ -8,6 +10,10 @@ export interface FieldError {
   expected?: string;
   nearest?: string;
   example?: string;
+  /** Further lines that show how to correct the error. */
+  help?: readonly string[];
+  /** The part of the schema that was violated. For an unknown key, it is that of the map. */
+  schema?: GrammarSchema;
   /** The value that the author clearly intended. If set, it is used and the error is not reported. */
   correction?: unknown;
 }

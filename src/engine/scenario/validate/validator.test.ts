@@ -1,12 +1,13 @@
+import fc from 'fast-check';
+import { createAjv } from '../../../support/schema-fast-path.js';
 import type { FieldError, FieldPath } from './field-error.js';
 import { createSchemaValidator } from './validator.js';
 
 /** Systems, faults and checkers may use any JSON Schema feature, so every kind of violation must produce an error. */
 function find(schema: object, value: unknown, fractions: Record<string, string> = {}): FieldError[] {
-  return createSchemaValidator(schema as Record<string, unknown>).find(
-    value,
-    (path: FieldPath) => fractions[path.join('.')],
-  );
+  return createSchemaValidator(schema as Record<string, unknown>)
+    .find(value, (path: FieldPath) => fractions[path.join('.')])
+    .map(({ schema: _schema, ...error }) => error);
 }
 
 test('a valid value has no errors', () => {
@@ -28,9 +29,15 @@ test.each<[string, object, unknown, FieldError[]]>([
   ],
   [
     'a keyword without a custom message',
-    { properties: { a: { type: 'string', minLength: 3 } } },
-    { a: 'x' },
-    [{ path: ['a'], message: 'a must NOT have fewer than 3 characters' }],
+    { properties: { a: { type: 'integer', multipleOf: 3 } } },
+    { a: 4 },
+    [{ path: ['a'], message: 'a must be multiple of 3' }],
+  ],
+  [
+    'several missing keys',
+    { required: ['a', 'b'], properties: { a: { type: 'integer' }, b: { type: 'boolean' } } },
+    {},
+    [{ path: [], message: '"a" and "b" are missing', expected: 'a: an integer; b: true or false' }],
   ],
   [
     'a constant',
@@ -70,4 +77,27 @@ test('rejects an integer written as a float', () => {
   expect(find(schema, { a: [1, 2], b: 3 }, { 'a.1': '2.0', b: '3.0' })).toEqual([
     { path: ['a', 1], message: '2.0 is not written as an integer', expected: '2' },
   ]);
+});
+
+test.each<object>([
+  { type: 'integer', nullable: true, exclusiveMinimum: 0, exclusiveMaximum: 3 },
+  { items: [{ type: 'integer' }, { maxLength: 1 }], additionalItems: false, uniqueItems: true },
+  { items: [{ type: 'integer' }], additionalItems: { type: 'string' }, contains: { const: 1 } },
+  { properties: { a: false, b: true }, patternProperties: { '^a': { minLength: 2 } }, maxProperties: 1 },
+  { properties: { a: { enum: [[1], {}] } }, additionalProperties: { type: 'string' }, dependencies: { a: ['b'] } },
+  { propertyNames: { maxLength: 1 }, not: { required: ['a'] }, 'x-note': 'ignored' },
+  { oneOf: [{ type: 'number' }, { minimum: 2 }], allOf: [{ anyOf: [{ maximum: 2 }, { multipleOf: 3 }] }] },
+  JSON.parse('{"if": {"type": "array"}, "then": {"minItems": 2}, "else": {"pattern": "^a"}}'),
+])('accepts the same values as Ajv for %j', (schema) => {
+  const isValid = createAjv({ strict: false }).compile(schema);
+  const scalar = fc.constantFrom(null, true, 0, 1, 2, 2.5, 3, Infinity, 'a', 'bb', [1], {});
+  const list = fc.array(scalar, { maxLength: 3 });
+  const map = fc.dictionary(fc.constantFrom('a', 'b', 'ab'), scalar, { noNullPrototype: true });
+  const validator = createSchemaValidator(schema as Record<string, unknown>);
+  fc.assert(
+    fc.property(fc.oneof(scalar, list, map), (value) => {
+      expect(validator.find(value, () => undefined).length === 0).toBe(isValid(value));
+    }),
+    { seed: 1, numRuns: 200 },
+  );
 });

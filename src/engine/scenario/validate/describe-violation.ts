@@ -1,56 +1,49 @@
-import type { ErrorObject } from 'ajv';
 import { didYouMean } from '../../../support/did-you-mean.js';
+import { joinWithAnd } from '../../../support/format-text.js';
+import { pluralize } from '../../../support/pluralize.js';
+import { additionalKeys } from '../../../support/schema-fast-path.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import { coerceString } from './coerce.js';
 import type { FieldError, FieldPath, FractionAt } from './field-error.js';
 import { describeChoices, describeSchema, explainBadDuration, quoteYamlValue } from './phrases.js';
 import { suggestionField, unknownNameFields } from './unknown-name.js';
+import type { SchemaViolation } from './violations.js';
 
-/**
- * Translates an Ajv error into a message for the scenario's author. Returns undefined if another error already covers
- * it. `unknownKeys` lists the unknown keys of the same map.
- */
-export function translateAjvError(
-  error: ErrorObject,
-  path: FieldPath,
-  unknownKeys: readonly string[],
-  fractionAt: FractionAt,
-): FieldError | undefined {
-  const schema = error.parentSchema as GrammarSchema;
+/** Describes a violation to the file's author. Returns undefined if another error already covers it. */
+export function describeViolation(violation: SchemaViolation, fractionAt: FractionAt): FieldError | undefined {
+  const { keyword, schema, value, path } = violation;
   const name = nameOf(path);
-  switch (error.keyword) {
-    case 'if':
-      return undefined;
+  switch (keyword) {
     case 'additionalProperties':
-      return unknownKey(error.params.additionalProperty, schema, path);
+      return unknownKey(violation.key!, schema, path);
     case 'required':
-      return missingKey(error.params.missingProperty, schema, path, unknownKeys);
+      return missingKeys(value as Record<string, unknown>, schema, path);
     case 'enum':
     case 'const':
-      return invalidEnumValue(error, schema, path);
+      return invalidEnumValue(violation);
     case 'not':
       return { path, key: true, message: `${name} is not allowed here` };
     case 'pattern':
       return schema.title === 'duration'
-        ? { path, ...explainBadDuration(error.data), expected: describeSchema(schema) }
+        ? { path, ...explainBadDuration(value), expected: describeSchema(schema) }
         : {
             path,
-            message: `${quoteYamlValue(error.data)} is not a valid ${schema.title ?? 'string'}`,
+            message: `${quoteYamlValue(value)} is not a valid ${schema.title ?? 'string'}`,
             expected: describeSchema(schema),
           };
     case 'whole': {
-      const text = fractionAt(path) ?? String(error.data);
-      return { path, message: `${text} is not written as an integer`, expected: String(error.data) };
+      const text = fractionAt(path) ?? String(value);
+      return { path, message: `${text} is not written as an integer`, expected: String(value) };
     }
     case 'minItems':
     case 'maxItems':
     case 'minProperties':
     case 'maxProperties': {
-      const count = Object.keys(error.data as object).length;
+      const count = Object.keys(value as object).length;
       return {
         path,
         message: `${name} has ${count} ${count === 1 ? 'entry' : 'entries'}`,
-        expected: describeLengthBounds(error, schema),
+        expected: describeLengthBounds(value, schema),
       };
     }
     case 'type':
@@ -58,9 +51,15 @@ export function translateAjvError(
     case 'maximum':
     case 'exclusiveMinimum':
     case 'exclusiveMaximum':
-      return invalidValue(error.data, schema, path);
+      return invalidValue(value, schema, path);
+    case 'minLength':
+      return { path, message: `${name} is too short`, expected: `at least ${pluralize(Number(schema.minLength), 'character')}` };
+    case 'maxLength':
+      return { path, message: `${name} is too long`, expected: `at most ${pluralize(Number(schema.maxLength), 'character')}` };
+    case 'uniqueItems':
+      return { path, message: `${name} has the same entry twice`, expected: 'each entry once' };
     default:
-      return { path, message: `${name} ${error.message}` };
+      return { path, message: `${name} ${violation.message}` };
   }
 }
 
@@ -79,20 +78,23 @@ function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldE
   };
 }
 
-/** Returns undefined if an unknown key looks like a misspelling of the missing one, since that is reported instead. */
-function missingKey(
-  key: string,
-  schema: GrammarSchema,
-  path: FieldPath,
-  unknownKeys: readonly string[],
-): FieldError | undefined {
-  if (unknownKeys.some((other) => didYouMean(other, [key]) !== undefined)) return undefined;
-  const property = ((schema.properties ?? {}) as Record<string, GrammarSchema>)[key];
-  const expected = property === undefined ? {} : { expected: `${key}: ${describeSchema(property)}` };
-  return { path, message: `"${key}" is missing`, ...expected };
+/** Leaves out a key if an unknown key looks like its misspelling, since that is reported instead. */
+function missingKeys(map: Record<string, unknown>, schema: GrammarSchema, path: FieldPath): FieldError | undefined {
+  const unknownKeys = schema.additionalProperties === false ? additionalKeys(map, schema) : [];
+  const missing = (schema.required as string[]).filter(
+    (key) => map[key] === undefined && !unknownKeys.some((other) => didYouMean(other, [key]) !== undefined),
+  );
+  if (missing.length === 0) return undefined;
+  const properties = (schema.properties ?? {}) as Record<string, GrammarSchema>;
+  const expected = missing.flatMap((key) => (properties[key] ? `${key}: ${describeSchema(properties[key])}` : []));
+  return {
+    path,
+    message: `${joinWithAnd(missing.map((key) => `"${key}"`))} ${missing.length === 1 ? 'is' : 'are'} missing`,
+    ...(expected.length > 0 && { expected: expected.join('; ') }),
+  };
 }
 
-function invalidEnumValue({ keyword, data }: ErrorObject, schema: GrammarSchema, path: FieldPath): FieldError {
+function invalidEnumValue({ keyword, value: data, schema, path }: SchemaViolation): FieldError {
   const words = (keyword === 'enum' ? (schema.enum as unknown[]) : [schema.const]).map(String);
   if (typeof data === 'string' && schema.title !== undefined) {
     return { path, ...unknownNameFields(String(schema.title), data, words) };
@@ -125,7 +127,7 @@ export function invalidValue(value: unknown, schema: GrammarSchema, path: FieldP
 }
 
 function describeLengthBounds(
-  { data }: ErrorObject,
+  data: unknown,
   { minItems, maxItems, minProperties, maxProperties }: GrammarSchema,
 ): string {
   const [low, high] = Array.isArray(data) ? [minItems, maxItems] : [minProperties, maxProperties];
