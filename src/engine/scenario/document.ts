@@ -1,5 +1,5 @@
 import { firstAbove } from '../../support/numbers.js';
-import type { ScenarioProblem } from './scenario-error.js';
+import { mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
 import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
 
@@ -20,23 +20,34 @@ export interface ScenarioDocument {
   /** `line:column` of a value, or of its key. */
   where(path: FieldPath, key?: true): string;
   lineOf(path: FieldPath): number;
-  /** Returns at most `max` errors in file order, one per position, followed by a count of the omitted ones. */
+  /** Returns at most `max` errors in file order, followed by a count of the omitted ones. */
   problems(max: number): ScenarioProblem[];
 }
 
+export interface EditableDocument extends ScenarioDocument {
+  setTree(tree: YamlNode): void;
+  /** Records an error that the next tree no longer has, so that the values at its place count as valid. */
+  reportRepaired(fieldError: FieldError): void;
+}
+
+interface FoundError {
+  offset: number;
+  fieldError: Omit<FieldError, 'path'>;
+  /** Only the first error at an offset is shown, because the others follow from it. These errors are shown in any case. */
+  isIndependent?: boolean;
+}
+
 /** Creates an empty document. Call `setTree` once the text has been parsed as YAML. */
-export function createScenarioDocument(
-  file: string,
-  text: string,
-): ScenarioDocument & { setTree(tree: YamlNode): void } {
+export function createScenarioDocument(file: string, text: string): EditableDocument {
   const lineStarts = findLineStarts(text);
-  const found: { offset: number; fieldError: Omit<FieldError, 'path'> }[] = [];
+  const found: FoundError[] = [];
+  const repaired: FoundError[] = [];
   /** Every path with an error at or below it. */
   const invalidPaths = new Set<string>();
   let root: YamlNode | undefined;
   let last = { start: 0, offset: 0, column: 1 };
 
-  const document: ScenarioDocument & { setTree(tree: YamlNode): void } = {
+  const document: EditableDocument = {
     file,
     value: {},
     setTree(tree) {
@@ -51,8 +62,12 @@ export function createScenarioDocument(
     },
     reportAt: (offset, fieldError) => found.push({ offset, fieldError }),
     report({ path, ...fieldError }) {
-      found.push({ offset: offsetOf(root!, path, fieldError.key), fieldError });
+      // The file as a whole begins where its first key does.
+      found.push({ offset: offsetOf(root!, path, fieldError.key), fieldError, isIndependent: path.length === 0 });
       for (let length = 0; length <= path.length; length++) invalidPaths.add(pointer(path.slice(0, length)));
+    },
+    reportRepaired({ path, ...fieldError }) {
+      repaired.push({ offset: offsetOf(root!, path, fieldError.key), fieldError, isIndependent: true });
     },
     replace(path, value) {
       const parent = path.slice(0, -1).reduce<unknown>((value, step) => (value as never)[step], document.value);
@@ -65,18 +80,14 @@ export function createScenarioDocument(
     },
     lineOf: (path) => firstAbove(lineStarts, offsetOf(root!, path, true)),
     problems(max) {
-      const places = new Set<number>();
-      const first = found
-        .toSorted((a, b) => a.offset - b.offset)
-        .filter(({ offset }) => !places.has(offset) && places.add(offset));
-      const reported = first
-        .slice(0, max)
-        .map(({ offset, fieldError: { key: _key, correction: _correction, schema: _schema, ...fieldError } }) => {
-          const place = placeOf(offset);
-          return { file, ...place, source: sourceOf(place.line), ...fieldError };
-        });
-      const message = `and ${first.length - max} more errors`;
-      return first.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
+      const all = listDistinctErrors([...repaired, ...found]).map(({ offset, fieldError }) => {
+        const { key: _key, correction: _correction, schema: _schema, ...details } = fieldError;
+        return { file, ...placeOf(offset), ...details };
+      });
+      const merged = mergeRepeatedProblems(all);
+      const reported = merged.slice(0, max).map((problem) => ({ ...problem, source: sourceOf(problem.line) }));
+      const message = `and ${merged.length - max} more errors`;
+      return merged.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
     },
   };
 
@@ -97,6 +108,13 @@ export function createScenarioDocument(
   }
 
   return document;
+}
+
+function listDistinctErrors(errors: readonly FoundError[]): FoundError[] {
+  const offsets = new Set<number>();
+  return errors
+    .toSorted((a, b) => a.offset - b.offset)
+    .filter(({ offset, isIndependent }) => isIndependent || (!offsets.has(offset) && offsets.add(offset)));
 }
 
 function findLineStarts(text: string): number[] {

@@ -48,8 +48,9 @@ test('loads a file exactly at the size limit', () => {
   expect(loadScenario(path, TEST_REGISTRIES)).toMatchObject({ name: 'x' });
 });
 
-test('reports only the first 20 errors of a large file', () => {
-  const path = file(`${TEXT.replace('workload: {}\n', 'steps:\n')}${'- {clent: c1, at: n1}\n'.repeat(6_000)}`);
+test('reports only the first 40 errors of a large file', () => {
+  const steps = Array.from({ length: 6_000 }, (_, i) => `- {op${i}: {}}\n`);
+  const path = file(TEXT.replace('workload: {}\n', 'steps:\n') + steps.join(''));
   let problems: readonly { message: string }[] = [];
   try {
     loadScenario(path, TEST_REGISTRIES);
@@ -57,7 +58,7 @@ test('reports only the first 20 errors of a large file', () => {
     problems = (error as ScenarioError).problems;
   }
   expect(problems.map(({ message }) => message)).toEqual([
-    ...Array.from({ length: 20 }, () => 'unknown key "clent"'),
+    ...Array.from({ length: 40 }, (_, i) => `tiny-bank has no operation "op${i}"`),
     expect.stringMatching(/^and \d+ more errors$/),
   ]);
 });

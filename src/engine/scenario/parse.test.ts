@@ -4,7 +4,9 @@ import fc from 'fast-check';
 import { UPDATE_GOLDEN } from '../../../test/support/golden.js';
 import { TEST_REGISTRIES } from '../../../test/support/scenario/registries.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { parseScenario } from './parse.js';
+import type { ScenarioRegistries } from './registries.js';
 import { ScenarioError } from './scenario-error.js';
 
 const FULL = `# yaml-language-server: $schema=../../specs/scenario.schema.json
@@ -237,34 +239,41 @@ test('accepts a scenario written as JSON', () => {
   expect({ ...same, again }).toEqual({ ...scenario, ...places, again: source });
 });
 
-/** Invalid scenarios, each followed by its error output. UPDATE_GOLDEN=1 rewrites the output. */
-const GOLDEN = join(PACKAGE_ROOT, 'src/engine/scenario/testdata/errors.golden.txt');
-const golden = readFileSync(GOLDEN, 'utf8')
-  .split(/^=== /m)
-  .slice(1)
-  .map((block) => {
-    const [, name, text, printed] = /^([^\n]*)\n([\s\S]*?)>>>\n([\s\S]*)$/.exec(block) as unknown as string[];
-    return { name: name!, text: text!, printed: printed!.trimEnd() };
-  });
-
-/** The golden file writes tab and escape characters as visible symbols. */
-function printedFor(text: string): string {
-  return errorTextFor(text.replaceAll('⇥', '\t').replaceAll('␛', '\x1b')) ?? 'nothing';
+/** Reads invalid scenarios, each followed by its error output. UPDATE_GOLDEN=1 rewrites the output. */
+function readGolden(file: string, registries: ScenarioRegistries) {
+  const path = join(PACKAGE_ROOT, 'src/engine/scenario/testdata', file);
+  const cases = readFileSync(path, 'utf8')
+    .split(/^=== /m)
+    .slice(1)
+    .map((block) => {
+      const [, name, text, printed] = /^([^\n]*)\n([\s\S]*?)>>>\n([\s\S]*)$/.exec(block) as unknown as string[];
+      return { name: name!, text: text!, printed: printed!.trimEnd(), registries };
+    });
+  if (!UPDATE_GOLDEN) return cases;
+  for (const one of cases) one.printed = printedFor(one.text, registries);
+  writeFileSync(path, cases.map(({ name, text, printed }) => `=== ${name}\n${text}>>>\n${printed}\n`).join('\n'));
+  return cases;
 }
 
-if (UPDATE_GOLDEN) {
-  for (const one of golden) one.printed = printedFor(one.text);
-  writeFileSync(GOLDEN, golden.map(({ name, text, printed }) => `=== ${name}\n${text}>>>\n${printed}\n`).join('\n'));
+/** The golden files write tab and escape characters as visible symbols. */
+function printedFor(text: string, registries: ScenarioRegistries): string {
+  return errorTextFor(text.replaceAll('⇥', '\t').replaceAll('␛', '\x1b'), registries) ?? 'nothing';
 }
 
-test.each(golden)('reports errors for $name', ({ text, printed }) => {
-  expect(printedFor(text)).toBe(printed);
+const golden = [
+  ...readGolden('errors.golden.txt', TEST_REGISTRIES),
+  // These were written without the schema: from the README alone, or in the words of another tool.
+  ...readGolden('guesses.golden.txt', SCENARIO_CONTEXT),
+];
+
+test.each(golden)('reports errors for $name', ({ text, printed, registries }) => {
+  expect(printedFor(text, registries)).toBe(printed);
   expect(printed).not.toBe('nothing');
 });
 
-function errorTextFor(text: string): string | undefined {
+function errorTextFor(text: string, registries: ScenarioRegistries = TEST_REGISTRIES): string | undefined {
   try {
-    parseScenario(text, 'a.yaml', TEST_REGISTRIES);
+    parseScenario(text, 'a.yaml', registries);
     return undefined;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -366,8 +375,8 @@ test.each([
   ],
   ['workload: {operations: "1,000"}', /operations cannot be "1,000".*did you mean 1000\?/s],
   ['workload: {operations: "many"}', /operations cannot be "many"/s],
-  ['faults: [{at: 1ms, drop: true}]', /:4:20: "drop" alone is not a fault.*did you mean loss\?/s],
-  ['faults: [{at: 1ms, lose: 0.1}]', /:4:20: unknown key "lose".*did you mean loss\?/s],
+  ['faults: [{at: 1ms, drop: true}]', /:4:20: there is no fault "drop".*did you mean loss\?/s],
+  ['faults: [{at: 1ms, lose: 0.1}]', /:4:20: there is no fault "lose".*did you mean loss\?/s],
 ])('rejects ambiguous input with a position and a fix: %s', (line, message) => {
   const text = `${WITHOUT_WORKLOAD}${line.startsWith('workload') ? '' : 'workload: {}'}\n${line}\n`;
   expect(() => parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toThrow(message);

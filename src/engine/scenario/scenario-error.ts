@@ -1,3 +1,5 @@
+import { groupByKey } from '../../support/collections.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { maskPasswords } from '../../support/redact.js';
 import { UserError } from '../../support/user-error.js';
 
@@ -16,6 +18,10 @@ export interface ScenarioProblem {
   nearest?: string;
   /** A correct line of the same kind. */
   example?: string;
+  /** Further lines that show how to correct the error. */
+  help?: readonly string[];
+  /** Each later `line:column` that has the same error. */
+  otherPlaces?: string[];
   /** The text of the source line. */
   source?: string;
 }
@@ -28,19 +34,45 @@ export class ScenarioError extends UserError {
   }
 }
 
+/** Shortens the problems of one file: an error that recurs is listed once, and so is advice that an error can do without. */
+export function mergeRepeatedProblems(problems: readonly ScenarioProblem[]): ScenarioProblem[] {
+  const groups = groupByKey(problems, ({ message, expected, nearest }) => JSON.stringify([message, expected, nearest]));
+  const shown = new Set<string>();
+  const isNew = (text: string) => !shown.has(text) && shown.add(text);
+  return [...groups.values()].map((group) => {
+    const { example, help, ...first } = group[0]!;
+    const otherPlaces = [...new Set(group.map(({ line, column }) => `${line}:${column}`))].slice(1);
+    return {
+      ...first,
+      ...(example !== undefined && (isNew(example) || first.expected === undefined) && { example }),
+      ...(help !== undefined && isNew(help.join('\n')) && { help }),
+      ...(otherPlaces.length > 0 && { otherPlaces }),
+    };
+  });
+}
+
 /** Formats one paragraph per error. The result is safe to print to a terminal, whatever the file contains. */
 export function formatScenarioProblems(problems: readonly ScenarioProblem[]): string {
   return problems.map(formatProblem).join('\n\n');
 }
 
 function formatProblem(problem: ScenarioProblem): string {
-  const { file, line, column, message, expected, nearest, example, source } = problem;
+  const { file, line, column, message, expected, nearest, example, help = [], otherPlaces, source } = problem;
   const lines = [line === 0 ? `${file}: ${message}` : `${file}:${line}:${column}: ${message}`];
   if (source !== undefined && line > 0) lines.push(...excerpt(maskPasswords(source), line, column));
   if (expected !== undefined) lines.push(`  expected ${expected}`);
   if (nearest !== undefined) lines.push(`  did you mean ${nearest}?`);
   if (example !== undefined) lines.push(`  example: ${example}`);
+  if (otherPlaces !== undefined) lines.push(`  also at ${formatPlaces(otherPlaces)}`);
+  lines.push(...help.map((text) => `  ${text}`));
   return lines.map(replaceControlCharacters).join('\n');
+}
+
+const MAX_PLACES = 12;
+
+function formatPlaces(places: readonly string[]): string {
+  const more = places.length > MAX_PLACES ? [`${places.length - MAX_PLACES} more`] : [];
+  return joinWithAnd([...places.slice(0, MAX_PLACES), ...more]);
 }
 
 const WIDTH = 100;

@@ -198,6 +198,8 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
   }
 }
 
+const RESTART_OF_NODES = 'a crash with "for", after which the node restarts, as in {at: 20ms, for: 100ms, crash: n1}';
+
 function resolveOptions(
   document: ScenarioDocument,
   fault: Fault,
@@ -243,6 +245,7 @@ function resolveOptions(
     document.report({
       path: [...path, ...error.path],
       message,
+      ...(name === 'restart' && traits?.hasOperator === false && { expected: RESTART_OF_NODES }),
       ...(unknown && suggestionField(unknown.name, unknown.known)),
     });
     return undefined;

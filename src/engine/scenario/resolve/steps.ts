@@ -4,6 +4,7 @@ import { listReferences } from '../../../history/references.js';
 import { traitsOf } from '../../../history/traits.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../../runtime/clients/migration.js';
 import { accountsInArguments } from '../../../runtime/clients/operation.js';
+import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { joinWithOr } from '../../../support/format-text.js';
 import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
@@ -133,7 +134,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
   if (context.hasAdmin) rejectAdminName(document, client, [...path, 'client']);
   const targets = [...nodes, ...context.aliases.keys()];
   if (step.at !== undefined && !targets.includes(step.at as string))
-    document.report({ path: [...path, 'at'], ...unknownNameFields('node', String(step.at), targets) });
+    document.report({ path: [...path, 'at'], ...describeUnknownReceiver(String(step.at), targets) });
   if (step.as !== undefined) registerName(context, step.as as string, path);
 
   const [operation, raw] =
@@ -173,6 +174,14 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     }),
     where: document.where(path),
   };
+}
+
+/** The `at` of a fault is a time, so authors try that in a step too. */
+function describeUnknownReceiver(at: string, targets: readonly string[]) {
+  const unknown = unknownNameFields('node', at, targets);
+  if (parseDuration(at) === undefined) return unknown;
+  const expected = `${unknown.expected}. Steps run in order, and a step such as {wait: 10ms} lets time pass`;
+  return { message: 'the "at" of a step is a node, not a time', expected };
 }
 
 /** Checks that the node that receives an operation holds the operation's account. */

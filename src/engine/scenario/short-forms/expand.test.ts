@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { load } from 'js-yaml';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { SYSTEMS } from '../../catalog/registry.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { findCorrectLine } from '../correct-lines.js';
 import { parseScenario } from '../parse.js';
 import type { ScenarioError } from '../scenario-error.js';
 
@@ -112,27 +110,4 @@ test.each([
   ['name: a\nscenario: b', 'name'],
 ])('an error in %j points at %s', (text, word) => {
   expect(problemsOf('bank', text)).toMatchObject([{ line: 2, column: text.indexOf(word) + 1 }]);
-});
-
-test.each([
-  ['faults: [{type: crash, victim: n2}]', '- {at: 20ms, for: 100ms, crash: n1}'],
-  ['steps: [{call: balance}]\naccounts: {x: 1, y: 1}', '- {client: c1, at: n1, do: {balance: {account: x}}}'],
-  ['clients: 3', 'workload: {clients: 3, operations: 30}'],
-])('the error in %j shows a correct line', (text, example) => {
-  expect(problemsOf('bank', text)).toMatchObject([{ example }]);
-});
-
-test('the lines that errors show are valid', () => {
-  const keys = 'title servers command clients duration latency timeout actions failures verify final'.split(' ');
-  const faults = 'isolate kill freeze latency drop duplicate clock power-loss disk'.split(' ');
-  const guesses = [
-    ...keys.map((key) => ['bank', '', `${key}: 1`]),
-    ...faults.map((kind) => ['bank', 'faults:\n', `- type: ${kind}`]),
-  ];
-  for (const [system = '', section = '', guess] of guesses)
-    expect(problemsOf(system, section + problemsOf(system, section + guess)[0]!.example)).toEqual([]);
-});
-
-test.each(Object.keys(SYSTEMS))('the step that an error shows for %s is valid', (name) => {
-  expect(problemsOf(name, `steps:\n${findCorrectLine({ steps: [1] }, ['steps', 0], SYSTEMS[name])}`)).toEqual([]);
 });

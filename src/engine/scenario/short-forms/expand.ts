@@ -28,15 +28,18 @@ export const SCENARIO_KEY_ALIASES = {
   check: 'checks',
 };
 
-/** `system` is undefined if the scenario names no known one. */
 export function expandShortForms(
   tree: YamlMap,
   { checkers, faults }: CompleteRegistries,
   system: System | undefined,
 ): YamlMap {
   const { firstNodeNumber } = traitsOf(system?.spec);
-  const [named] = listNodeItems(childOf(childOf(tree, 'nodes'), 'ids'));
-  const firstNode = String(scalarValueOf(named) ?? `n${firstNodeNumber}`);
+  const ids = listNodeItems(childOf(childOf(tree, 'nodes'), 'ids'));
+  const firstNode = String(scalarValueOf(ids[0]) ?? `n${firstNodeNumber}`);
+  const aliases = listNodeItems(childOf(tree, 'steps')).flatMap((step) =>
+    ['as', 'others'].flatMap((key) => listNodeItems(childOf(step, key))),
+  );
+  const nodeNames = [...ids, ...aliases].map(scalarValueOf);
   let root = renameMapKeys(tree, SCENARIO_KEY_ALIASES);
   if (childOf(childOf(root, 'expect'), 'balances')) root = renameMapKeys(root, { expect: 'finally' });
   root = changeChild(root, 'nodes', (nodes) => expandNodes(nodes, firstNodeNumber));
@@ -44,7 +47,7 @@ export function expandShortForms(
   root = changeChild(root, 'faults', (all) =>
     changeItems(all, (one) => (one.kind === 'map' ? expandShortFault(one, faults) : one)),
   );
-  root = changeChild(root, 'steps', (steps) => expandShortSteps(steps, { system, faults, firstNode }));
+  root = changeChild(root, 'steps', (steps) => expandShortSteps(steps, { system, faults, firstNode, nodeNames }));
   return moveAccounts(root, system);
 }
 
@@ -70,9 +73,9 @@ function moveAccounts(root: YamlMap, system: System | undefined): YamlMap {
   if (accounts === undefined) return root;
   const config = childOf(root, 'config') ?? mapAt(accounts, {});
   const { properties = {} } = Object(system?.configSchema);
-  const key = (accounts.kind === 'map' ? ['balances', 'initialBalance'] : ['accounts', 'items']).find(
-    (one) => system === undefined || one in properties,
-  );
+  const takesIt = (one: string) =>
+    one in properties && (accounts.kind === 'scalar' || properties[one].type !== 'integer');
+  const key = (accounts.kind === 'map' ? ['balances', 'initialBalance'] : ['accounts', 'items']).find(takesIt);
   if (key === undefined || config.kind !== 'map' || config.entries.has(key)) return root;
   return withChild(withoutChild(root, 'accounts'), 'config', withChild(config, key, accounts));
 }

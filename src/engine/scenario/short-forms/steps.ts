@@ -19,6 +19,8 @@ interface StepVocabulary {
   system: System | undefined;
   faults: object;
   firstNode: string;
+  /** The names that the scenario gives to nodes, besides n1, n2 and so on. */
+  nodeNames: readonly unknown[];
 }
 
 export const STEP_KEY_ALIASES = { sleep: 'wait', parallel: 'together', recover: 'heal', restart: 'heal' };
@@ -31,9 +33,9 @@ export const FAULTS_WITH_LABELS = ['skew', 'random'];
 /** Where each node has one account, an operation lacks these arguments, and they name the node that receives it. */
 export const OWNER_ARGUMENTS = ['from', 'account'];
 /** Each identifies a step in its long form. An operation with such a name needs `do`. */
-const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
+export const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
 const KILLS = listFaultKinds(({ stops }) => stops === 'kill');
-const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'expect', 'background', 'after'];
+export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'expect', 'background', 'after'];
 
 export function expandShortSteps(steps: YamlNode, vocabulary: StepVocabulary): YamlNode {
   const expanded = changeItems(steps, (step) => expandStep(step, vocabulary, () => 'c1'));
@@ -113,10 +115,12 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
   });
 }
 
-function completeOperation(written: YamlMap, { system, firstNode }: StepVocabulary, nextClient: () => string): YamlMap {
+function completeOperation(written: YamlMap, vocabulary: StepVocabulary, nextClient: () => string): YamlMap {
+  const { system, firstNode } = vocabulary;
   const call = childOf(written, 'do')!;
   const name = String(call.kind === 'map' ? [...call.entries.keys()][0] : scalarValueOf(call));
-  let step = system && Object.hasOwn(system.operations, name) ? expandArguments(written, name, system) : written;
+  let step =
+    system && Object.hasOwn(system.operations, name) ? expandArguments(written, name, system, vocabulary) : written;
   if (!step.entries.has('client')) step = withChild(step, 'client', scalarAt(step, nextClient()));
   // A system with clusters routes the request by its account.
   if (!step.entries.has('at') && system?.groups === undefined) step = withChild(step, 'at', scalarAt(step, firstNode));
@@ -129,7 +133,7 @@ function completeOperation(written: YamlMap, { system, firstNode }: StepVocabula
   );
 }
 
-function expandArguments(step: YamlMap, name: string, system: System): YamlMap {
+function expandArguments(step: YamlMap, name: string, system: System, { nodeNames }: StepVocabulary): YamlMap {
   const call = childOf(step, 'do')!;
   const args = childOf(call, name);
   if (call.kind !== 'map' || args === undefined) return step;
@@ -138,17 +142,29 @@ function expandArguments(step: YamlMap, name: string, system: System): YamlMap {
   const replace = (expanded: YamlNode, at?: YamlNode) =>
     withChild(at ? withChild(step, 'at', at) : step, 'do', withChild(call, name, expanded));
   const mayNameNode = !step.entries.has('at');
+  // In `read: alice`, the author means an account if the system has accounts of their own, and "no node alice" would mislead.
+  const isAccount = (value: YamlNode | undefined) =>
+    hasAccountArguments(system) && !isNodeName(scalarValueOf(value), nodeNames);
   if (scalarValueOf(args) === null) return replace(mapAt(args, {}));
   if (args.kind !== 'map') {
     if (required.length === 1) return replace(mapAt(args, { [required[0]]: args }));
     const isNode = required.length === 0 && mayNameNode && typeof scalarValueOf(args) === 'string';
-    return isNode ? replace(mapAt(args, {}), args) : step;
+    return isNode && !isAccount(args) ? replace(mapAt(args, {}), args) : step;
   }
   const owner = OWNER_ARGUMENTS.find((key) => args.entries.has(key) && !(key in properties));
+  if (owner !== undefined && isAccount(childOf(args, owner))) return step;
   const repeatsNode = owner && scalarValueOf(childOf(args, owner)) === scalarValueOf(childOf(step, 'at'));
   return owner !== undefined && (mayNameNode || repeatsNode) && additionalProperties === false
     ? replace(withoutChild(args, owner), childOf(args, owner))
     : step;
+}
+
+function hasAccountArguments({ operations }: System): boolean {
+  return Object.values(operations).some((operation) => Object(operation.arguments).properties?.account !== undefined);
+}
+
+function isNodeName(word: unknown, nodeNames: readonly unknown[]): boolean {
+  return /^n\d+$/.test(String(word)) || nodeNames.includes(word);
 }
 
 /** Replaces `heal` of `all`, a kind of fault or a node by one step for each such fault. A name given with `as` comes first. */

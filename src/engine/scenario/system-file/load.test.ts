@@ -98,7 +98,7 @@ test.each([
   ['\nnull.name;', '2:6 cannot be loaded: TypeError'],
   ['\n\nmodule.exports = {;', '3:19 cannot be loaded: SyntaxError'],
   ['const a = 1;', '1:1 this file does not export a system'],
-  ['module.exports = {name: "mine", spec: {}, operations: {}};', 'spec: "name" is missing'],
+  ['module.exports = {name: "mine", spec: {}, operations: {}};', 'spec: "name", "observation"'],
   [
     'module.exports = {name: "mine", operations: {work: {}},\n  checks: [{check() {}}]};',
     '2:3 checks[0]: the checker has missing',

@@ -1,6 +1,6 @@
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError } from './field-error.js';
-import { describeChoices, quoteYamlValue, withArticle } from './phrases.js';
+import { describeChoices, quoteYamlValue } from './phrases.js';
 import { suggestionField } from './unknown-name.js';
 
 /** The index of the intended alternative, or an error (with a path relative to the value) if it is unclear. */
@@ -35,17 +35,6 @@ function chooseAmongTagged(keys: string[], tagged: number[], branches: readonly 
   return { fieldError: { path: [second!], key: true, message, expected: 'one of the two' } };
 }
 
-/** Names that other tools use for our faults, for "did you mean" suggestions. */
-const FAULT_SYNONYMS: Readonly<Record<string, string>> = {
-  drop: 'loss',
-  lose: 'loss',
-  latency: 'delay',
-  kill: 'crash',
-  stop: 'crash',
-  freeze: 'pause',
-  isolate: 'partition',
-};
-
 /** Handles a value without a tag. The tag is either misspelled, or missing and inferred from the other keys. */
 function chooseWithoutTag(
   keys: string[],
@@ -55,8 +44,6 @@ function chooseWithoutTag(
 ): AlternativeChoice {
   const tags = candidates.map((i) => tagOf(branches[i]!)!);
   const valid = [...new Set(candidates.flatMap((i) => keysOf(branches[i]!)))];
-  const suggestionFor = (key: string) =>
-    tags.includes(FAULT_SYNONYMS[key] ?? '') ? { nearest: FAULT_SYNONYMS[key]! } : suggestionField(key, valid);
   const unexpected = keys.find((key) => !valid.includes(key));
   if (unexpected !== undefined) {
     const message = `unknown key ${quoteYamlValue(unexpected)}`;
@@ -66,20 +53,7 @@ function chooseWithoutTag(
         key: true,
         message,
         expected: describeChoices(tags, unexpected),
-        ...suggestionFor(unexpected),
-      },
-    };
-  }
-  const synonym = keys.find((key) => Object.hasOwn(FAULT_SYNONYMS, key) && tags.includes(FAULT_SYNONYMS[key]!));
-  if (synonym !== undefined) {
-    const message = `"${synonym}" alone is not ${withArticle(String(title ?? 'value'))}`;
-    return {
-      fieldError: {
-        path: [synonym],
-        key: true,
-        message,
-        expected: describeChoices(tags),
-        nearest: FAULT_SYNONYMS[synonym]!,
+        ...suggestionField(unexpected, valid),
       },
     };
   }

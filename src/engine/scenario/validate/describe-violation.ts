@@ -53,9 +53,17 @@ export function describeViolation(violation: SchemaViolation, fractionAt: Fracti
     case 'exclusiveMaximum':
       return invalidValue(value, schema, path);
     case 'minLength':
-      return { path, message: `${name} is too short`, expected: `at least ${pluralize(Number(schema.minLength), 'character')}` };
+      return {
+        path,
+        message: `${name} is too short`,
+        expected: `at least ${pluralize(Number(schema.minLength), 'character')}`,
+      };
     case 'maxLength':
-      return { path, message: `${name} is too long`, expected: `at most ${pluralize(Number(schema.maxLength), 'character')}` };
+      return {
+        path,
+        message: `${name} is too long`,
+        expected: `at most ${pluralize(Number(schema.maxLength), 'character')}`,
+      };
     case 'uniqueItems':
       return { path, message: `${name} has the same entry twice`, expected: 'each entry once' };
     default:

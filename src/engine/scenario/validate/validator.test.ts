@@ -82,7 +82,8 @@ test('rejects an integer written as a float', () => {
 test.each<object>([
   { type: 'integer', nullable: true, exclusiveMinimum: 0, exclusiveMaximum: 3 },
   { items: [{ type: 'integer' }, { maxLength: 1 }], additionalItems: false, uniqueItems: true },
-  { items: [{ type: 'integer' }], additionalItems: { type: 'string' }, contains: { const: 1 } },
+  { items: [{ type: 'integer' }], additionalItems: { type: 'string' } },
+  { contains: { const: 1 } },
   { properties: { a: false, b: true }, patternProperties: { '^a': { minLength: 2 } }, maxProperties: 1 },
   { properties: { a: { enum: [[1], {}] } }, additionalProperties: { type: 'string' }, dependencies: { a: ['b'] } },
   { propertyNames: { maxLength: 1 }, not: { required: ['a'] }, 'x-note': 'ignored' },

@@ -10,6 +10,8 @@ import { findViolations, type SchemaViolation } from './violations.js';
 export interface SchemaValidator {
   /** `base` is the path of `value`, with which the paths of the errors begin. */
   find(value: unknown, fractionAt: FractionAt, base?: FieldPath): FieldError[];
+  /** Returns the schema without references. */
+  inlineSchema(): GrammarSchema;
 }
 
 /**
@@ -18,11 +20,12 @@ export interface SchemaValidator {
  */
 export function createSchemaValidator(schema: GrammarSchema): SchemaValidator {
   let inlined: GrammarSchema | undefined;
+  const inlineSchema = () => (inlined ??= inlineReferences(schema));
   return {
+    inlineSchema,
     find(value, fractionAt, base = []) {
       if (isCertainlyValid(value, schema) && !hasFraction(value, base, fractionAt)) return [];
-      inlined ??= inlineReferences(schema);
-      return findErrors(inlined, value, base, fractionAt);
+      return findErrors(inlineSchema(), value, base, fractionAt);
     },
   };
 }
@@ -57,7 +60,7 @@ function findErrorsInUnion({ keyword, schema, value, path }: SchemaViolation, fr
 }
 
 /** Replaces every `$ref` by its definition, so that each part of the schema can be described on its own. */
-export function inlineReferences(root: GrammarSchema): GrammarSchema {
+function inlineReferences(root: GrammarSchema): GrammarSchema {
   const definitions = (root.$defs ?? {}) as Record<string, GrammarSchema>;
   const inline = (schema: unknown): unknown => {
     if (Array.isArray(schema)) return schema.map(inline);

@@ -26,11 +26,18 @@ type Violations = Generator<SchemaViolation, void>;
 
 /** The keywords that are not tested one by one, because they lead to other schemas or only modify another keyword. */
 const STRUCTURAL_KEYWORDS = new Set(
-  'anyOf oneOf allOf not if items additionalItems properties patternProperties additionalProperties nullable'.split(' '),
+  'anyOf oneOf allOf not if items additionalItems properties patternProperties additionalProperties nullable'.split(
+    ' ',
+  ),
 );
 
 /** `schema` must have no `$ref`. A union that fails is one violation, which hides all others of the same value. */
-export function* findViolations(schema: Subschema, value: unknown, path: FieldPath, fractionAt: FractionAt): Violations {
+export function* findViolations(
+  schema: Subschema,
+  value: unknown,
+  path: FieldPath,
+  fractionAt: FractionAt,
+): Violations {
   if (typeof schema === 'boolean') {
     if (!schema) yield { keyword: 'not', schema: {}, value, path };
     return;
@@ -77,7 +84,8 @@ function* findInMap(
   fractionAt: FractionAt,
 ): Violations {
   const { properties = {}, patternProperties = {}, additionalProperties = true } = schema;
-  const findAt = (key: string, part: unknown) => findViolations(part as Subschema, map[key], [...path, key], fractionAt);
+  const findAt = (key: string, part: unknown) =>
+    findViolations(part as Subschema, map[key], [...path, key], fractionAt);
   for (const key of additionalKeys(map, schema)) {
     if (additionalProperties === false) yield { keyword: 'additionalProperties', schema, value: map, path, key };
     else yield* findAt(key, additionalProperties);
