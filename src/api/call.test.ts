@@ -20,6 +20,11 @@ afterAll(() => rmSync(out, { recursive: true }));
 const CONTENTION = 'mutex-ledger/reference-contention';
 const SMALL = { scenario: 'small', system: 'mutex-ledger', workload: { operations: 10 } };
 
+test('run accepts mutant', async () => {
+  const result = await run(SMALL, { sim: true, mutant: 'credit-forgotten', out });
+  expect(result.verdict).toBe('fail');
+});
+
 test('run accepts mix, and writes verdict.json with the command that repeats it', async () => {
   const node = `node ${join(PACKAGE_ROOT, 'examples/mutex-ledger/javascript/node.mjs')}`;
   const result = await run('mutex-ledger/reference-original-example', { sim: true, node, mix: true, minOk: 0.5, out });

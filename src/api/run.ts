@@ -26,7 +26,8 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
     { apiFunction: run, name: 'run', subject: scenario, options, names },
     async (request, context) => {
       if (wantsWholeProgram(request, ['input', 'sets'])) {
-        if (request.mutant !== undefined) throw new UsageError('mutant requires a scenario, so it cannot be combined with program.');
+        if (request.mutant !== undefined)
+          throw new UsageError('mutant requires a scenario, so it cannot be combined with program.');
         if (request.sim !== true) await ensureTimersAdvance();
         const { report, result } = await runWholeProgram(scenario, request, context);
         return createRunResult(report, result.log, result.scenario);

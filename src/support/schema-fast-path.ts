@@ -136,7 +136,10 @@ function areUnique(values: unknown[]): boolean {
 }
 
 /** Returns the keys that neither `properties` nor `patternProperties` covers. */
-export function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
+export function additionalKeys(
+  value: Record<string, unknown>,
+  { properties = {}, patternProperties = {} }: Schema,
+): string[] {
   const patterns = Object.keys(patternProperties as object).map((pattern) => compileUserPattern(pattern));
   return Object.keys(value).filter(
     (key) => !Object.hasOwn(properties as object, key) && !patterns.some((pattern) => pattern.test(key)),

@@ -1,4 +1,10 @@
-import { withClientCommand, withMutant, withNodeCommand, withSeed, withSimulator } from '../../engine/scenario/overrides.js';
+import {
+  withClientCommand,
+  withMutant,
+  withNodeCommand,
+  withSeed,
+  withSimulator,
+} from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { traitsOf } from '../../history/traits.js';
 import { ensureMutantHasNodes } from '../options/deployment-settings.js';

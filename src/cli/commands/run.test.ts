@@ -367,3 +367,31 @@ describe('--config', () => {
     expect([file.code, file.err]).toEqual([2, expect.stringMatching(/small\.yaml:1:\d+/)]);
   });
 });
+
+describe('--mutant', () => {
+  const writeStaleRead = () =>
+    writeScenario({
+      system: 'branch-bank',
+      workload: undefined,
+      network: { delay: '100ms' },
+      steps: [
+        { at: 'n1', deposit: 100 },
+        { at: 'n3', query: {} },
+      ],
+    });
+
+  test('runs the mutant on every node, and is part of the command that repeats the run', async () => {
+    const { code, out } = await run(writeStaleRead(), '--mutant', 'reads-not-held');
+    expect(code).toBe(1);
+    expect(out).toContain('read-your-writes/stale-read');
+    expect(out).toMatch(/touchstone run \S+ --mutant reads-not-held --seed 1 --sim/);
+  });
+
+  test.each([
+    [['--mutant', 'reads-not-hold'], 'Did you mean reads-not-held?'],
+    [['--mutant', 'reads-not-held', '--node', 'true'], '--mutant cannot be combined with --node'],
+    [['--mutant', 'reads-not-held', '--input', '-'], '--mutant requires a scenario'],
+  ])('rejects %j', async (flags, message) => {
+    expect(await run(writeStaleRead(), ...flags)).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+  });
+});

@@ -55,17 +55,22 @@ export const addRunCommand: AddCommand = (program, console, finish) => {
   ]);
   addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
-    .action(async (files: string[], options: ReportFlags & AssignmentFlags & { pcap?: string; mutant?: string }) => {
-      if (options.mutant !== undefined && (options.program ?? options.input) !== undefined)
-        throw new UsageError('--mutant requires a scenario, so it cannot be combined with --input or --program.');
-      if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
-      const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
-      if (isInput && options.pcap !== undefined)
-        throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
-      if (!isInput && options.sets !== undefined)
-        throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
-      finish(await (isInput ? runAssignmentInput : runScenarioFiles)(files, options, console));
-    });
+    .action(
+      async (
+        files: string[],
+        options: ReportFlags & AssignmentFlags & { pcap?: string; mutant?: string; program?: string },
+      ) => {
+        if (options.mutant !== undefined && (options.program ?? options.input) !== undefined)
+          throw new UsageError('--mutant requires a scenario, so it cannot be combined with --input or --program.');
+        if (wantsWholeProgram(options)) return finish(await runProgram(files, options, console));
+        const isInput = options.input !== undefined || (options.system !== undefined && files.length === 0);
+        if (isInput && options.pcap !== undefined)
+          throw new UsageError('--pcap cannot be combined with --input. Run a scenario of a system with members.');
+        if (!isInput && options.sets !== undefined)
+          throw new UsageError('--sets selects sets of an assignment input, so it requires --system and --input.');
+        finish(await (isInput ? runAssignmentInput : runScenarioFiles)(files, options, console));
+      },
+    );
 };
 
 const HELP = `

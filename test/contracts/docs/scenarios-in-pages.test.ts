@@ -1,5 +1,6 @@
 import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
+import { withMutant } from '../../../src/engine/scenario/overrides.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
@@ -23,4 +24,19 @@ test.each(blocks)('the scenario at $where meets its expectation', ({ file, text,
   const { asExpected, verdict, unmet } = runInSimulation(parseScenario(text, where, SCENARIO_CONTEXT));
   expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
   if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
+});
+
+const withMutants = blocks.flatMap((block) => {
+  const mutant = /Fails with --mutant ([\w-]+)/.exec(block.text)?.[1];
+  return mutant === undefined ? [] : [{ ...block, mutant }];
+});
+
+test('the guide has a scenario and a mutant for each of the six properties', () => {
+  expect(withMutants).toHaveLength(6);
+});
+
+test.each(withMutants)('$mutant fails the check that the scenario at $where names', ({ text, where, mutant }) => {
+  const scenario = parseScenario(text, where, SCENARIO_CONTEXT);
+  const { checks } = runInSimulation(withMutant(scenario, mutant));
+  expect(checks.find(({ checker }) => checker === scenario.checks[0]!.name)?.verdict).toBe('fail');
 });
