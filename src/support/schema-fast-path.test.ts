@@ -76,10 +76,10 @@ test('agrees with Ajv on supported schemas', () => {
 
 test('returns false for unsupported or invalid schemas', () => {
   expect([
-    isCertainlyValid('x', { maxLength: 1 }),
+    isCertainlyValid('x', { multipleOf: 1 }),
     isCertainlyValid('x', { type: 'text' }),
     isCertainlyValid('x', { $ref: '#/$defs/gone' }),
     isCertainlyValid({ a: 1 }, { const: { a: 1 } }),
-    isCertainlyValid('x', { not: { maxLength: 0 } }),
+    isCertainlyValid('x', { not: { contains: true } }),
   ]).toEqual(Array(5).fill(false));
 });

@@ -137,7 +137,7 @@ test.each([
 
 test('a step with a trigger is taken for a fault, even if its kind is misspelled', async () => {
   const steps = [{ when: { message: 'KV get' }, hodl: '1s' }];
-  expect(await run('consumer', { steps })).toMatch(/unknown key "hodl".*did you mean "?hold/i);
+  expect(await run('consumer', { steps })).toMatch(/there is no fault "hodl".*did you mean "?hold/i);
 });
 
 testOnNats('the search aims at an acknowledgement, and shrinking keeps that trigger', async () => {

@@ -24,9 +24,9 @@ test.each([
   ['shard-bank', 'shards: 1', 'config: {clusters: 1}'],
   ['bank', 'repeat: 5', 'touchstone explore FILE --seeds 100'],
   ['bank', 'network: {latency: 7ms}', 'network: {delay: 7ms}'],
-  ['bank', 'expect: {total: 30}', 'checks: [money-conservation]'],
+  ['bank', 'expect: {total: 30}', 'checks: [default, money-conservation]'],
   ['bank', 'concurrency: 4', 'workload: {clients: 4}'],
-  ['bank', 'isolation: serializable', 'checks: [serializability]'],
+  ['bank', 'isolation: serializable', 'checks: [default, serializability]'],
   ['mutex-ledger', 'criticalSection: 5', 'config: {holdMs: 5}'],
   ['bank', 'faults: [{type: crash, victim: n2}]', '- {at: 20ms, for: 100ms, crash: n1}'],
 ])('for %s, the error in %j shows the line that does it', (system, guess, line) => {

@@ -9,6 +9,7 @@ import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import { KIND_KEYS, OPERATION_KEYS, STEP_TAGS } from '../short-forms/steps.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices, quoteYamlValue } from '../validate/phrases.js';
+import { suggestionField } from '../validate/unknown-name.js';
 import { type Advice, removeKey, renameKey, replaceValue, valueAtPath } from './repair.js';
 import { findBestTopic } from './search.js';
 import { findCheckIn, findSiblingKey } from './sections.js';
@@ -131,7 +132,11 @@ function adviseOnUnknownStep(path: FieldPath, kinds: readonly Topic[], context: 
   if (kind?.name === culprit.word)
     return { error: { ...place, message: `"${kind.name}" must be a key of the step`, ...example } };
   const message = `${system.name} has no operation ${quoteYamlValue(culprit.word)}`;
-  if (kind === undefined) return { error: { ...place, message, expected, help } };
+  if (kind === undefined) {
+    // The less common steps and faults have no example, but their names may be misspelled too.
+    const rare = suggestionField(culprit.word, [...STEP_TAGS, ...Object.keys(context.registries.faults)]);
+    return { error: { ...place, message, expected, ...rare, help } };
+  }
   const unknown = topics.operations.includes(kind)
     ? { message, expected }
     : { message: `there is no step ${quoteYamlValue(culprit.word)}` };
@@ -161,7 +166,7 @@ function adviseOnUnknownFault(path: FieldPath, kinds: readonly Topic[], context:
   // The less common faults have no example, but their names may be misspelled too.
   const rare = Object.keys(context.registries.faults).filter((name) => !kinds.some((kind) => kind.name === name));
   const { culprit, kind } = findKind(words, kinds);
-  const expected = `a fault such as ${joinWithOr(kinds.map(({ name }) => name))}`;
+  const expected = `a fault such as ${joinWithOr(kinds.map(({ name }) => name))}. "touchstone list faults" has others`;
   const example = (kind ?? kinds[0])?.line;
   const details = { expected, ...(example && { example }) };
   if (culprit === undefined) return { error: { path, message: 'this entry names no fault', ...details } };

@@ -57,7 +57,7 @@ export function listScenarioTopics(
     system: String(scenario.system),
     steps: `[${operations[0]?.line}]`,
     faults: `[${timed[0]?.line ?? ''}]`,
-    checks: `[${system.spec.checks[0]}]`,
+    checks: `[default, ${system.spec.checks[0]}]`,
     finally: `{balances: {${names.account[0]}: 10}}`,
   };
   const unsuitable = listUnsuitableSettings(system, names);
@@ -162,13 +162,16 @@ export function propertiesOf(schema: GrammarSchema | undefined): Record<string, 
   return (schema?.properties ?? {}) as Record<string, GrammarSchema>;
 }
 
-/** The system's own checks come first, so that they win a tie. */
+/**
+ * The system's own checks come first, so that they win a tie. Each line keeps the default checks, because a run is undecided if
+ * no check reads its replies.
+ */
 function listChecks({ name: system, spec }: System, { checkers }: CompleteRegistries): Topic[] {
   const names = new Set([...spec.checks.filter((name) => Object.hasOwn(checkers, name)), ...Object.keys(checkers)]);
   return [...names].map((name) => ({
     name,
     description: checkers[name]!.says ?? '',
-    line: `checks: [${name}]`,
+    line: `checks: [default, ${name}]`,
     ...(!spec.checks.includes(name) && { warning: `not a default check of ${system}, so it may be undecided` }),
   }));
 }
