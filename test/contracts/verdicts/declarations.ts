@@ -173,6 +173,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [MEMBER_GROUPS, ['reported-events'], 'prints'],
   [MEMBER_GROUPS, 'setting', 'count ports command install env envFile files terminal stopSignal stopTimeout'],
   [MEMBER_GROUPS, 'setting', 'ready requires path nonRoot state migrate supervised'],
+  ['system.members.ready system.members.groups.NAME.ready', 'setting', 'http port'],
   [
     'system.members.groups.NAME',
     'setting',

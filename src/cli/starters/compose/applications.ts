@@ -1,6 +1,8 @@
 /** Writes what runs from the repository: the applications, their workers, and the jobs that set up the stores. */
+
 import { basename, join, relative } from 'node:path';
 import { isSettableVariable } from '../../../runtime/members/api/members.js';
+import { chooseJvmFlags } from '../../../runtime/members/simulated/jvm-advice.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { quoteForSh } from '../../../support/quote-for-sh.js';
 import { type AddressTarget, type createAddressWriter, unquoteLogins } from './addresses.js';
@@ -61,7 +63,7 @@ export function writeApplication(conversion: Conversion, { service, group }: Add
   );
   const migrate = start.serve && (start.migrate ?? findUsualMigration(conversion, service));
   const envFiles = service.envFiles.map(({ path }) => formatRepositoryPath(repository, path));
-  const command = writeCommand(start.serve ?? start.whole ?? '', port);
+  const command = addJvmFlags(repository, service, writeCommand(start.serve ?? start.whole ?? '', port));
   // Python's servers ignore such variables, and APP_PORT in a file may be only for Compose.
   const isRead = (name: string) =>
     command.includes(name) ||
@@ -99,6 +101,12 @@ export function writeApplication(conversion: Conversion, { service, group }: Add
     envFile: envFiles.length === 1 ? envFiles[0] : envFiles,
     env: Object.fromEntries(env),
   };
+}
+
+/** A suite starts the JVM many times, and it never runs for long. */
+function addJvmFlags(repository: Repository, { variables }: PlannedService, command: string): string {
+  const flags = chooseJvmFlags(revealEnvReferences(repository, [command, ...Object.values(variables)].join(' ')));
+  return flags === undefined ? command : command.replace(/(?<=^|&& )java /, `java ${flags} `);
 }
 
 function chooseCount(repository: Repository, { replicas, start, variables, port }: PlannedService) {

@@ -91,11 +91,12 @@ export function convertCompose(
       ],
     },
     compare: {
+      comments: [
+        'With "strict: errors", a server error that only a race causes is a finding.',
+        ...(hasCeleryOnRedis ? ['Celery rewrites the ignored keys whenever a worker starts.'] : []),
+      ],
       strict: 'errors',
-      ...(hasCeleryOnRedis && {
-        comments: ['Celery rewrites these keys whenever a worker starts.'],
-        ignore: ['_kombu.*'],
-      }),
+      ...(hasCeleryOnRedis && { ignore: ['_kombu.*'] }),
     },
     tolerates: { crashes: true, loss: true },
     members,

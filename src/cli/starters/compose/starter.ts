@@ -21,10 +21,11 @@ export function createComposeStarter(files: string[], folder: string): Starter {
     files: { 'system.yaml': text },
     listSteps: (invocation) => [
       ...preparations.map((command) => escapeTerminal(command)),
+      `${invocation} conform system.yaml --sim --dry-run`,
       `${invocation} conform system.yaml --sim --fail-fast`,
     ],
     notes: [
-      'Before the last step, do what each UNFINISHED line of system.yaml says, and delete it.',
+      'Before the dry run, do what each UNFINISHED line of system.yaml says, and delete it.',
       `The guide is ${join(PACKAGE_ROOT, 'docs/services.md')}`,
     ],
   };

@@ -12,6 +12,12 @@ const CHOSEN_COMPILER = /-XX:TieredStopAtLevel=|-XX:[+-]TieredCompilation|-Xint\
 const CHOSEN_COLLECTOR = /-XX:\+Use\w+GC\b/;
 const MAX_SCRIPT_BYTES = 2 ** 16;
 
+/** Returns the flags for a fast start, unless `settings`, which has the command and its variables, chooses the compilers. */
+export function chooseJvmFlags(settings: string): string | undefined {
+  if (CHOSEN_COMPILER.test(settings)) return undefined;
+  return `-XX:TieredStopAtLevel=1${CHOSEN_COLLECTOR.test(settings) ? '' : ' -XX:+UseSerialGC'} -XX:-UsePerfData`;
+}
+
 /** Returns a note if a member starts a JVM with its default compilers. The flags may also come from `config` or `environment`. */
 export function adviseJvmFlags(
   { members, folder }: Pick<MembersDefinition, 'members' | 'folder'>,
@@ -21,8 +27,8 @@ export function adviseJvmFlags(
   for (const { group, path } of listMemberGroups(members)) {
     const commandText = readCommand(group, folder);
     const sources = JSON.stringify([commandText, group.env, group.files, config, environment]);
-    if (!JAVA_COMMAND.test(commandText) || CHOSEN_COMPILER.test(sources)) continue;
-    const flags = `-XX:TieredStopAtLevel=1${CHOSEN_COLLECTOR.test(sources) ? '' : ' -XX:+UseSerialGC'} -XX:-UsePerfData`;
+    const flags = JAVA_COMMAND.test(commandText) ? chooseJvmFlags(sources) : undefined;
+    if (flags === undefined) continue;
     return `Note: the JVM of ${path.join('.')}.command starts slowly in the simulator. To speed it up, pass ${flags} to java.`;
   }
   return undefined;
