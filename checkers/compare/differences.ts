@@ -31,7 +31,7 @@ export function omitHarmlessRows(
     // The same values are in other rows, and SKIP LOCKED asks for any row that is free.
     if (trial.skipsLocked?.some((name) => isSameTable(name, table)) && listChangedCells(own).length === 0) return [];
     if (own[0].source.kind !== 'call' || own.some(({ sign }) => sign < 0)) return own;
-    return mayRepeat(table) ? [] : own.slice(countCompensations(trial, table, routes));
+    return mayRepeat(table) ? [] : own.slice(countCompensations(trial, run, table, routes));
   });
   // A link repeats the cells of its rows, so it says nothing new if those differ.
   const plain = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
@@ -48,32 +48,51 @@ function isSameTable(a: string, b: string): boolean {
  * A service that loses a race may take its call back, as with a refund. That is a call to the same stub, on a route that no serial
  * run needs. Returns how many calls on `route` were taken back.
  */
-function countCompensations({ changes }: TrialEvent, route: string, routes: ReadonlySet<string>): number {
+function countCompensations(trial: TrialEvent, run: TrialEvent, route: string, routes: ReadonlySet<string>): number {
   const stubOf = (name: string) => name.split(' ', 1)[0];
-  const calls = changes.filter(({ kind, name }) => kind === 'call' && stubOf(name) === stubOf(route));
-  const others = flattenChanges(calls.filter(({ name }) => !routes.has(name)));
-  const stored = flattenChanges(changes.filter(({ kind }) => kind !== 'call')).filter(({ sign }) => sign > 0);
-  const kept = new Set(stored.flatMap(({ cells }) => listValues(cells)));
-  const own = flattenChanges(calls.filter(({ name }) => name === route));
-  return Math.min(others.length, own.filter((call) => others.some((other) => takesBack(other, call, kept))).length);
+  const listCalls = ({ changes }: TrialEvent, isWanted: (name: string) => boolean) =>
+    flattenChanges(changes.filter(({ kind, name }) => kind === 'call' && isWanted(name)));
+  const others = listCalls(trial, (name) => stubOf(name) === stubOf(route) && !routes.has(name));
+  const usual = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
+  // A small ID may equal any stored number by chance, so only the places count in which the serial run keeps one.
+  const replied = listValues(usual.filter(isOfReply));
+  const places = new Set(listStoredCells(run).flatMap(({ path, value }) => (replied.includes(value) ? path : [])));
+  const kept = new Set(listStoredCells(trial).flatMap(({ path, value }) => (places.has(path) ? value : [])));
+  const takenBack = listCalls(trial, (name) => name === route).filter((call) =>
+    others.some((other) => takesBack(other, call, kept, usual)),
+  );
+  return Math.min(others.length, takenBack.length);
 }
 
+/** Keys that differ only in their IDs have one path. */
+function listStoredCells({ changes }: TrialEvent): { path: string; value: string }[] {
+  const rows = flattenChanges(changes.filter(({ kind }) => kind !== 'call')).filter(({ sign }) => sign > 0);
+  return rows.flatMap(({ table, cells }) =>
+    cells.map(({ column, value }) => ({
+      path: `${table}.${column}`.replace(/[\w-]*\d[\w-]*/g, '*'),
+      value: `${value}`,
+    })),
+  );
+}
+
+const isOfReply = ({ column }: Cell) => /^reply\b/.test(column);
 const MIN_IDENTIFIER_LENGTH = 8;
 
 /**
  * The later call must name the first: by an ID from its reply that the service has not `kept`, or by a long value that both have
- * sent. An amount names nothing, but it must agree.
+ * sent. An amount names nothing, but it must agree. Unlike a timestamp or a nonce, an amount is the same in the `usual` call.
  */
-function takesBack(later: ChangedRow, call: ChangedRow, kept: ReadonlySet<string>): boolean {
-  const [sent, sentLater] = [call, later].map(({ cells }) => cells.filter(({ column }) => !/^reply\b/.test(column)));
+function takesBack(later: ChangedRow, call: ChangedRow, kept: ReadonlySet<string>, usual: readonly Cell[]): boolean {
+  const [sent, sentLater] = [call, later].map(({ cells }) => cells.filter((cell) => !isOfReply(cell)));
   const [request, named] = [sent, sentLater].map((cells) => listValues(cells).filter((value) => /\d/.test(value)));
   const fromReply = named.filter((value) => !request.includes(value) && listValues(call.cells).includes(value));
   const isNamed =
     fromReply.length > 0
       ? !fromReply.some((value) => kept.has(value))
       : named.some((value) => value.length >= MIN_IDENTIFIER_LENGTH && request.includes(value));
+  const amounts = sent.filter((one) => usual.some(({ column, value }) => column === one.column && value === one.value));
   const differs = ({ column, value }: Cell) =>
-    sent.some((one) => one.column === column && Math.abs(Math.abs(Number(one.value)) - Math.abs(Number(value))) > 0);
+    amounts.some((one) => one.column === column && Math.abs(Math.abs(Number(one.value)) - Math.abs(Number(value))) > 0);
   return isNamed && !sentLater.some(differs);
 }
 

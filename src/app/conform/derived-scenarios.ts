@@ -35,18 +35,25 @@ import { hasInTitle } from './select-scenarios.js';
 
 const MAX_NAME_LENGTH = 100;
 
+export const nameSuiteFile = (title: string) => slugify(title, MAX_NAME_LENGTH);
+
 export interface DerivationOptions {
   signal: AbortSignal;
   sessions: SessionPool;
   observer: DerivationObserver;
 }
 
+export interface FinishedTrace {
+  seconds: number;
+  /** Why the script did not run to its end. */
+  failure?: string;
+}
+
 export interface DerivationObserver {
-  /** A dry run starts the members only once, whatever the suite needs. */
+  /** See `ScriptInputs`. */
   isDryRun?: boolean;
   onOperation?: ((row: ShownOperation) => void) | undefined;
-  /** `failure` says why the script did not finish. */
-  onTrace?(trace: { seconds: number; failure?: string }): void;
+  onTrace?(trace: FinishedTrace): void;
   /** Gets what shared members have printed, piece by piece. */
   onOutput?(output: readonly NodeOutput[]): void;
 }
@@ -137,7 +144,10 @@ export async function saveDerivedSuite(
   async function deriveOnFewestStarts(): Promise<DerivedSuite> {
     const traceShared: TraceAttempt = (scenario, settings) =>
       sessions.trace(scenario, {
-        ...{ ...settings, host, signal, onNotice },
+        ...settings,
+        host,
+        signal,
+        onNotice,
         onPreparation(run) {
           rows?.addGiven(run);
           observer.onOutput?.(run.output ?? []);
@@ -161,11 +171,11 @@ export async function saveDerivedSuite(
     request.config === undefined
       ? ''
       : `-${createHash('sha256').update(request.config.join('\n')).digest('hex').slice(0, 8)}`;
-  const folder = join(request.out, `${slugify(system.name, MAX_NAME_LENGTH)}-suite${variant}`);
+  const folder = join(request.out, `${nameSuiteFile(system.name)}-suite${variant}`);
   createOutputDirectory(folder);
   const taken = new Set<string>();
   function chooseFileName(wanted: string): string {
-    const stem = DERIVED_PREFIX + slugify(wanted, MAX_NAME_LENGTH);
+    const stem = DERIVED_PREFIX + nameSuiteFile(wanted);
     let name = stem;
     for (let count = 2; taken.has(name); count++) name = `${stem}_${count}`;
     taken.add(name);

@@ -3,14 +3,13 @@ import { writeNodeOutput } from '../../engine/run/run.js';
 import { createSessionPool } from '../../engine/service/perform/session-pool.js';
 import { maskReportText } from '../../history/output-masking.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
-import { slugify } from '../../support/slug.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
-import type { DerivationObserver } from './derived-scenarios.js';
+import { type DerivationObserver, type FinishedTrace, nameSuiteFile } from './derived-scenarios.js';
 import type { ShownOperation } from './operation-table.js';
 import { planSuite } from './plan-suite.js';
 import { estimateSuiteSeconds } from './time-estimate.js';
@@ -29,8 +28,6 @@ export interface DryRunOutcome {
   code: number;
 }
 
-const MAX_NAME_LENGTH = 100;
-
 /** Throws UsageError or ScenarioError before anything starts. */
 export async function performDryRun(
   nameOrPath: string,
@@ -42,7 +39,7 @@ export async function performDryRun(
   if (!hasDerivedSuite(system))
     throw new UsageError(`--dry-run needs a system file with "members", but ${system.name} has none.`);
   const operations: ShownOperation[] = [];
-  const traces: Parameters<Required<DerivationObserver>['onTrace']>[0][] = [];
+  const traces: FinishedTrace[] = [];
   const printed = new Map<string, NodeOutput>();
   const observer: DerivationObserver = {
     isDryRun: true,
@@ -68,14 +65,16 @@ export async function performDryRun(
     }))
     .finally(sessions.close);
 
-  const logs = printed.size > 0 ? join(request.out, `${slugify(system.name, MAX_NAME_LENGTH)}-dry-run`) : undefined;
+  const logs = printed.size > 0 ? join(request.out, `${nameSuiteFile(system.name)}-dry-run`) : undefined;
   if (logs !== undefined) writeNodeOutput(logs, [...printed.values()]);
   const outcome = { system: system.name, operations, logs };
   if (isInterrupted) return { ...outcome, stopped: 'it was interrupted', code: EXIT.interrupted };
   const hasProblem = operations.some(({ problem }) => problem !== undefined);
   const failure = traces.find((one) => one.failure !== undefined)?.failure;
   // A request of `given` that has failed is explained by its row.
-  if (failure !== undefined && !hasProblem) return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
+  const hasGivenFailed = operations.some(({ kind, problem }) => kind === 'given' && problem !== undefined);
+  if (failure !== undefined && !hasGivenFailed)
+    return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
   const derived = suite.derived!;
   if (failure !== undefined || derived.isDiagnostic)
     return { ...outcome, stopped: hasProblem ? undefined : derived.whyUnknown, code: EXIT.undecided };

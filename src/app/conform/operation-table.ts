@@ -1,3 +1,4 @@
+import { formatReportedErrorRow } from '../../../checkers/diagnosis/error-rows.js';
 import type { OperationProblem, OperationRow } from '../../engine/service/model/operation-row.js';
 import { findReportedError } from '../../history/error-table.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
@@ -53,11 +54,14 @@ function listLastErrors({ output }: OperationProblem): { member: string; text: s
 const SUPPLY_STATE =
   'List the requests that it needs under "given", or take an ID from an earlier result, as in {from: OPERATION.body.id}.';
 
-function advise({ request, kind }: OperationRow, { cause }: OperationProblem): string {
+function advise({ request, kind }: OperationRow, { cause, exit }: OperationProblem): string {
+  if (exit !== undefined) return `${exit}. Its log may say why.`;
   if (request === undefined) return 'Correct the request that supplies its argument, or the path after "from".';
   const { status, result, isAnswered } = request;
   const isReported = isAnswered && (status ?? 0) < 400 && findReportedError(result) !== undefined;
-  if (isReported) return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}`;
+  const row = isReported ? formatReportedErrorRow(result, 'refused') : undefined;
+  if (isReported)
+    return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}${row ? ` If it is a normal refusal, add "${row}".` : ''}`;
   if (cause === 'unwritten')
     return `${SUPPLY_STATE} Check that the service uses the groups of this file, and that its workers run. If it is not meant to store anything, set "readOnly: true".`;
   if (status === undefined && !isAnswered)

@@ -12,48 +12,60 @@ import { findMissingServer, findPathFolders, memberSearchPath } from './requirem
 
 /** Finds the programs, files and folders that a system file names but this machine lacks, before any server is installed. */
 
-/** A command with such a word may create what a later one needs. That only ever turns a check off. */
-const MAY_CREATE = /\b(?:build|make|install|compile|package|sync|tsc|g?cc|mvnw?|gradlew?|cp|ln|mv|mkdir|tar|tee)\b|>/;
+/** A migration with such a word may also build the project. That only ever turns a check off. */
+const MAY_BUILD = /\b(?:build|make|install|ci|compile|package|publish|sync|tsc|mvnw?|gradlew?|cp|ln|mkdir)\b|>/;
 const USUAL_PROGRAM_FOLDERS = ['{,*/}{.venv,venv}/bin', 'bin', '{,*/}node_modules/.bin'];
 
 export function listSetupProblems(place: SetupPlace, isSimulated: boolean): SetupProblem[] {
   const groups = listMemberGroups(place.members);
   const lacksServer = findMissingServer(place) !== undefined;
   // The simulator lets no command write to the project.
-  const mayBuild =
-    !isSimulated &&
-    groups.some(({ group }) =>
-      listScripts(group).some(({ text }) => text.includes('{folder}') && MAY_CREATE.test(text)),
-    );
+  const mayBuild = !isSimulated && groups.some(({ group }) => mayBuildProject(group));
   // The message about a missing server says how to install it.
   const checked = mayBuild ? [] : groups.filter(({ group }) => !(lacksServer && group.requires));
   const problems = checked.flatMap(({ group, path }) =>
-    listScripts(group).flatMap(({ keys, text }) =>
-      listCommandInputs(text).flatMap((input) => findProblem(place, group, input, [...path, ...keys]) ?? []),
-    ),
+    listScripts(group).flatMap(({ keys, text }, index) => {
+      const isOwnFolderEmpty = index === 0 && group.files === undefined;
+      return listCommandInputs(text).flatMap((input) => {
+        const at = [...path, ...keys];
+        if (isInOwnFolder(input))
+          return isOwnFolderEmpty && !input.mayBeCreated ? describeOwnFile(place, input, at) : [];
+        return (input.mayBeCreated && !isSimulated ? undefined : findProblem(place, input, at)) ?? [];
+      });
+    }),
   );
   return mergeByPath([...problems, ...listPortProblems(place, isSimulated)]);
 }
 
+function mayBuildProject({ install = '', migrate = [] }: MemberGroupSection): boolean {
+  const builds = (text: string) => text.includes('{folder}') && MAY_BUILD.test(text);
+  return install.includes('{folder}') || [migrate].flat().some(builds);
+}
+
+/** Returns a group's shell commands in the order in which they run. */
 function listScripts({ install, migrate, command }: MemberGroupSection) {
-  const steps = Array.isArray(migrate) ? migrate.map((text, i) => ({ keys: ['migrate', i], text })) : [];
-  const single = Object.entries({ install, migrate, command }).flatMap(([key, text]) =>
-    typeof text === 'string' ? { keys: [key], text } : [],
+  return Object.entries({ install, migrate, command }).flatMap(([key, value]) => {
+    if (Array.isArray(value)) return value.map((text, i) => ({ keys: [key, i], text }));
+    return value === undefined ? [] : { keys: [key], text: value };
+  });
+}
+
+const isRelative = (name: string) => !name.startsWith('{folder}') && !isAbsolute(name);
+
+function isInOwnFolder({ kind, name, directory }: CommandInput): boolean {
+  return (
+    directory === '' && isRelative(name) && !/^\.\.|^\.\/?$/.test(name) && (kind !== 'program' || name.includes('/'))
   );
-  return [...steps, ...single];
 }
 
 function findProblem(
   place: SetupPlace,
-  group: MemberGroupSection,
   { kind, name, directory }: CommandInput,
   path: SetupProblem['path'],
 ): SetupProblem | undefined {
   if (kind === 'program' && !name.includes('/')) return findProgramProblem(place, name, path);
-  const isRelative = !name.startsWith('{folder}') && !isAbsolute(name);
-  if (isRelative && directory === '') return findOwnFolderProblem(place, group, name, path);
-  if (isRelative && directory === undefined) return undefined;
-  const written = isRelative ? join(directory!, name) : name;
+  if (isRelative(name) && !directory) return undefined;
+  const written = isRelative(name) ? join(directory!, name) : name;
   // A simulated machine has other absolute paths than this one.
   if (!written.startsWith('{folder}')) return undefined;
   const relativePath = `.${written.slice('{folder}'.length)}`;
@@ -64,7 +76,7 @@ function findProblem(
   }
   if (globSync(relativePath, { cwd: place.folder, onlyFiles: false }).length > 0) return undefined;
   // The missing folder has been reported for its `cd`.
-  if (isRelative && !existsSync(directory!.replace('{folder}', () => place.folder))) return undefined;
+  if (isRelative(name) && !existsSync(directory!.replace('{folder}', () => place.folder))) return undefined;
   const similar = existsSync(dirname(file)) ? didYouMean(basename(file), readdirSync(dirname(file))) : undefined;
   return {
     path,
@@ -82,13 +94,14 @@ function findProgramProblem(place: SetupPlace, program: string, path: SetupProbl
   const [found] = globSync(patterns, { cwd: place.folder, dot: true });
   const better = found && `"path: [./${dirname(found)}]", which has ${program}`;
   const [missing] = listMissingFolders(place);
-  if (missing !== undefined) return { ...missing, expected: better ?? `a folder that has ${program}` };
+  if (missing !== undefined)
+    return { ...missing, expected: better ?? `a folder that has ${program}, which was not found` };
   const expected = better ?? 'an installed program, with its folder under "path" if it is not on PATH';
   return { path, message: `"${program}" ${why}`, expected };
 }
 
 /** Returns the entries of `path` that name no folder. They do no harm if the programs are found elsewhere. */
-export function listMissingFolders({ members, folder }: SetupPlace): SetupProblem[] {
+function listMissingFolders({ members, folder }: SetupPlace): SetupProblem[] {
   // A group with `requires` may list the folders of several distributions.
   const own = listMemberGroups(members).filter(({ group }) => group.requires === undefined);
   return own.flatMap(({ group, path }) =>
@@ -100,20 +113,12 @@ export function listMissingFolders({ members, folder }: SetupPlace): SetupProble
   );
 }
 
-/** A member starts in a folder of its own, which is empty unless the group fills it. */
-function findOwnFolderProblem(
-  { folder }: SetupPlace,
-  group: MemberGroupSection,
-  name: string,
-  path: SetupProblem['path'],
-): SetupProblem | undefined {
-  const isFilled =
-    (group.install ?? group.files) !== undefined || listScripts(group).some(({ text }) => MAY_CREATE.test(text));
-  if (isFilled || name === '.' || !existsSync(resolve(folder, name))) return undefined;
+function describeOwnFile({ folder }: SetupPlace, { name }: CommandInput, path: SetupProblem['path']): SetupProblem {
+  const file = existsSync(resolve(folder, name)) ? name : 'PATH';
   return {
     path,
     message: `${name} is not in the member's own folder, which is empty at first`,
-    expected: `${join('{folder}', name)}, or "cd {folder} &&" before the command`,
+    expected: `${join('{folder}', file)}, or "cd {folder} &&" before the command`,
   };
 }
 

@@ -7,7 +7,8 @@ import { classifyCompletion } from '../drivers/completion-class.js';
 /**
  * A service may listen before it can serve, as a gateway does until its back end has connected. Its first requests after a start
  * are then *unserved*: they get no reply, or a 502, 503 or 504. Such a request says nothing about the service, so `given` and the
- * trials send it again. After the first other reply, these statuses are the service's own behavior.
+ * trials send it again. For trials, these statuses are the service's own behavior once it has given another reply. `given` must
+ * succeed anyway, so each of its requests is repeated.
  */
 export interface FirstAnswerWatch {
   /** Called when a member starts. */

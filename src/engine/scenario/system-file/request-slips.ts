@@ -1,3 +1,5 @@
+import { isJsonType } from '../../../runtime/members/api/requests.js';
+
 /** Recognizes the syntax of other tools in a declared request. Sent as it is, it would only be refused after a start of the service. */
 
 export interface RequestSlip {
@@ -9,18 +11,24 @@ export interface RequestSlip {
 const FOREIGN_PLACEHOLDER = /(?<!\\)\{\{\s*([A-Za-z_][\w.-]*)\s*\}\}|\$\{([A-Za-z_][\w.-]*)\}/;
 const PATH_PARAMETER = /(?<=\/)(?::(\w+)|<(?:\w+:)?(\w+)>)/g;
 
-/** Searches all strings of a JSON value. */
-export function findForeignPlaceholder(template: unknown, isBody: boolean): RequestSlip | undefined {
-  if (typeof template !== 'string')
-    return Object.values(template ?? {})
-      .map((part) => findForeignPlaceholder(part, isBody))
-      .find(Boolean);
+/** Searches the strings and keys of a JSON value. Other names than those that `isKnown` may belong to a template of the service. */
+export function findForeignPlaceholder(
+  template: unknown,
+  isBody: boolean,
+  isKnown: (name: string) => boolean,
+): RequestSlip | undefined {
+  if (typeof template !== 'string') {
+    const parts = typeof template === 'object' ? Object.entries(template ?? {}).flat() : [];
+    return parts.map((part) => findForeignPlaceholder(part, isBody, isKnown)).find(Boolean);
+  }
   const [written, inBraces, afterDollar] = FOREIGN_PLACEHOLDER.exec(template) ?? [];
-  if (written === undefined) return undefined;
-  // In a sentence such as "costs ${amount}", the dollar sign is meant.
-  const rest = template.replace(written, '');
-  if (afterDollar !== undefined && isBody && rest !== '' && !rest.includes('{')) return undefined;
-  return { message: `${written} is not how a placeholder is written`, expected: `{${inBraces ?? afterDollar}}` };
+  if (written === undefined || !isKnown(inBraces ?? afterDollar)) return undefined;
+  const message = `${written} is not how a placeholder is written`;
+  if (inBraces !== undefined) return { message, expected: `{${inBraces}}. Write {\\{${inBraces}}} to send it as text` };
+  // In a sentence such as "costs ${amount}", the dollar sign is meant. In JSON or GraphQL it is not.
+  const isSentence = isBody && template !== written && !template.replace(/\{[\w.-]+\}/g, '').includes('{');
+  const expected = `{${afterDollar}}. A dollar sign that is meant can be part of the argument, as in {text: [$, 5]}`;
+  return isSentence ? undefined : { message, expected };
 }
 
 export function findPathParameter(target: string, argumentNames: readonly string[] = []): RequestSlip | undefined {
@@ -47,8 +55,9 @@ export function findUnquotedPlaceholder(body: unknown, unused: readonly string[]
 
 /** Such a text would be sent as one JSON string, with its quotes escaped. */
 export function findQuotedJson(body: unknown, headers: Record<string, string>): RequestSlip | undefined {
-  const [, type = 'json'] = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type') ?? [];
-  if (typeof body !== 'string' || !type.includes('json') || !/^[\s[]*\\?\{\s*"[^"]*"\s*:/.test(body)) return undefined;
+  const [, type = 'application/json'] =
+    Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type') ?? [];
+  if (typeof body !== 'string' || !isJsonType(type) || !/^[\s[]*\\?\{\s*"[^"]*"\s*:/.test(body)) return undefined;
   return {
     message: 'this body is JSON in quotes, so it would be sent as one string',
     expected: 'the value without the outer quotes, as in body: {title: "{title}"}',

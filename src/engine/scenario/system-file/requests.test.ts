@@ -50,6 +50,8 @@ test.each([
 test.each([
   // biome-ignore lint/suspicious/noTemplateCurlyInString: the dollar sign is text.
   'http: POST /, body: {note: "costs ${n}"}, args: {n: 1}',
+  'http: POST /, body: {template: "Hello {{ name }}"}',
+  `http: POST /, body: '{"id": 1}', headers: {Content-Type: application/x-ndjson}`,
   `http: POST /, body: '{"id": 1}', headers: {Content-Type: text/plain}`,
   'http: POST /, body: {query: "mutation {pay(id: {id}) {a {b c}}}"}, args: {id: 1}',
 ])('accepts %s', (operation) => expect(load(operation).cluster!.requests!.op).toBeDefined());

@@ -138,7 +138,11 @@ function compileRequest(scope: Scope, definition: OperationDefinition): Declared
   const consumed = listRequestPlaceholders(body === undefined ? http : [target, headers, body]);
   const keyPlaceholders = findKeyPlaceholders(scope, body);
   const unused = (scope.argumentNames ?? []).filter((name) => !consumed.includes(name));
-  rejectSlip(scope, ['body'], findQuotedJson(body, headers) ?? findUnquotedPlaceholder(body, unused));
+  rejectSlip(
+    scope,
+    ['body'],
+    (form ? undefined : findQuotedJson(body, headers)) ?? findUnquotedPlaceholder(body, unused),
+  );
   const [unsent] = unused;
   if (body !== undefined && !isPlainMap(body) && unsent !== undefined)
     reject(scope, ['body'], `the argument "${unsent}" is never sent`, `"{${unsent}}" in the request`);
@@ -195,7 +199,7 @@ function validateSettings(scope: Scope, { headers = {}, timeout }: RequestSettin
 
 function validatePlaceholders(scope: Scope, keys: FieldPath, template: unknown): void {
   const { source, document } = scope;
-  const slip = findForeignPlaceholder(template, keys[0] === 'body');
+  const slip = findForeignPlaceholder(template, keys[0] === 'body', (name) => lookUpPlaceholder(scope, name).isKnown);
   if (slip !== undefined) return rejectSlip(scope, keys, slip);
   for (const name of listRequestPlaceholders(template)) {
     const { isKnown, candidates } = lookUpPlaceholder(scope, name);

@@ -18,6 +18,8 @@ export interface OperationProblem {
   cause: 'unsent' | 'refused' | 'unwritten';
   /** Why it was not sent. */
   why?: string | undefined;
+  /** How a member has exited meanwhile, if one has. */
+  exit?: string | undefined;
   /** What the members have printed meanwhile. */
   output: readonly NodeOutput[];
 }

@@ -10,9 +10,9 @@ export interface TracedRun {
   connections?: readonly (readonly [string, string])[] | undefined;
   /** Set if the members were shared: when the script began and ended, in ns. */
   window?: { start: number; end: number } | undefined;
-  /** Likewise: the tables, keys and streams that it has changed. */
+  /** Set if the members were shared: the tables, keys and streams that it has changed. */
   changed?: string[] | undefined;
-  /** Likewise: what the members have printed since the previous script. */
+  /** Set if the members were shared: what they have printed since the previous script. */
   output?: readonly NodeOutput[] | undefined;
 }
 

@@ -1,9 +1,10 @@
 import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import { findReportedError } from '../../../history/error-table.js';
 import { ADAPTER_NAME, GIVEN_CLIENT } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
-import type { OperationProblem, OperationRow } from '../model/operation-row.js';
+import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
 import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
@@ -37,6 +38,9 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     };
     if (request === undefined || (request.effect === 'refused' && !traced.isCheckedRefusal))
       return { row: withProblem(row, request ? 'refused' : 'unsent', traced), isCertain: true };
+    // A rate limiter or a session store may have written anyway.
+    if (row.kind === 'update' && request.effect !== 'refused' && traced.requests.every(hasOnlyError))
+      return { row: withProblem(row, 'refused', traced), isCertain: true };
     const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
     const hasStored = traced.changed?.length !== 0 && writes.some(({ protocol }) => protocol !== 'nats');
     const isCertain = row.kind === 'read' || request.effect === 'refused' || hasStored;
@@ -81,8 +85,16 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
   };
 }
 
+/** Whether a reply of GraphQL or JSON-RPC reports an error, and has no data. */
+function hasOnlyError({ result }: RequestEnding): boolean {
+  const { data, errors, jsonrpc, ...others } = Object(result.body);
+  const isGraphql = Array.isArray(errors) && Object.keys(others).every((key) => key === 'extensions');
+  const hasData = Object.values(data ?? {}).some((value) => value !== null);
+  return (isGraphql || jsonrpc !== undefined) && findReportedError(result) !== undefined && !hasData;
+}
+
 function withProblem(row: OperationRow, cause: OperationProblem['cause'], traced: ScriptTrace): OperationRow {
-  return { ...row, problem: { cause, why: traced.unsent, output: traced.output ?? [] } };
+  return { ...row, problem: { cause, why: traced.unsent, exit: traced.exit, output: traced.output ?? [] } };
 }
 
 /** Leaves out the later requests, because a read may write too. */

@@ -85,14 +85,14 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
   };
 }
 
-/** Returns a script whose subjects are all reads, which it sends before and after an update. */
+/** Returns a script whose subjects are all reads, which it sends twice before an update and once after it. */
 export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparation?: Preparation): OperationScript {
   const subjects = listAllReads(inputs);
   const { requestEverywhere, prepare } = createStepWriter(inputs, preparation?.choice);
   const wait = { wait: inputs.waits.last };
   const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
   const reads = subjects.flatMap(requestEverywhere);
-  const steps = [...preparing, ...reads, ...requestEverywhere(name), wait, ...reads];
+  const steps = [...preparing, ...reads, wait, ...reads, ...requestEverywhere(name), wait, ...reads];
   return { name, title: `${name} between reads`, subjects, steps, preparingSteps: preparing.length, since: 2 };
 }
 

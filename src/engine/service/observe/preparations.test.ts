@@ -108,8 +108,9 @@ test('an update that only answers differently after another gets both states', a
 });
 
 test('an update without a visible write counts if a read shows it', async () => {
+  let time = 0;
   const { ineffective } = await prepare(inputsOf('save: {}, check: {}, read: {}'), (name, done) =>
-    name === 'read' ? { result: { saved: done.has('save') } } : { effect: 'unwritten' },
+    name === 'read' ? { result: { saved: done.has('save'), time: time++ } } : { effect: 'unwritten' },
   );
   expect([...ineffective]).toEqual([['check', 'it wrote nothing']]);
 });

@@ -1,9 +1,11 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
+import { flattenReply } from '../../../../checkers/compare/rows.js';
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
+import { groupByKey } from '../../../support/collections.js';
 import type { WireStep } from '../model/wire-steps.js';
 import {
   isObserved,
@@ -30,6 +32,8 @@ export interface ScriptTrace {
   unsent?: string | undefined;
   /** The requests were refused, and the user's checks assert on that, so the refusal may be what is under test. */
   isCheckedRefusal?: boolean;
+  /** How a member has exited during the script, if one has. */
+  exit?: string | undefined;
   /** See `TracedRun`. What idle members change too is left out. */
   changed?: string[] | undefined;
   output?: readonly NodeOutput[] | undefined;
@@ -44,7 +48,7 @@ export interface FoundPreparations {
   ineffective: Map<string, string>;
   /** The states in which the reads succeed that fail alone. */
   servedAfter: Map<string, Preparation>;
-  /** Likewise, the reads with `http` or `nats` that no state lets succeed. They would agree with every serial run. */
+  /** The reads with `http` or `nats` that no state lets succeed, each with a clause on what happened. They would agree with every serial run. */
   failingReads: Map<string, string>;
 }
 
@@ -162,10 +166,24 @@ export async function changesReads(
   for (const preparation of states) {
     const script = scriptBetweenReads(inputs, name, preparation);
     const results = (script.subjects.length > 0 && (await trace(script))?.requests.map(({ result }) => result)) || [];
-    const half = results.length / 2;
-    if (canonicalJson(results.slice(0, half)) !== canonicalJson(results.slice(half))) return true;
+    const length = results.length / 3;
+    const [first, second, last] = [0, 1, 2].map((round) =>
+      listFields(results.slice(round * length, (round + 1) * length)),
+    );
+    // A field such as the time changes without an update too.
+    const hasChanged = (path: string) => first.get(path) === second.get(path) && second.get(path) !== last.get(path);
+    if ([...second.keys(), ...last.keys()].some(hasChanged)) return true;
   }
   return false;
+}
+
+/** Returns the values of each field of the results, as one text. */
+function listFields(results: readonly object[]): Map<string, string> {
+  const cells = results.flatMap((result, i) =>
+    flattenReply('', result).cells.map(({ column, value }) => ({ path: `${i} ${column}`, value })),
+  );
+  const byPath = groupByKey(cells, ({ path }) => path);
+  return new Map(Array.from(byPath, ([path, own]) => [path, canonicalJson(own.map(({ value }) => value))]));
 }
 
 /**

@@ -26,7 +26,7 @@ export interface ScriptInputs {
   isComparedOnly?: boolean;
   /** Set if the scripts run one after another on the same members. */
   sharesMembers?: boolean | undefined;
-  /** Set if only one script runs at a time, even in real time. */
+  /** Set for `conform --dry-run`. Its scripts take turns on one start of the members, and in real time do not wait for late work. */
   isDryRun?: boolean | undefined;
   /** Gets the row of each operation, as soon as it is known. */
   onOperation?: ((row: OperationRow) => void) | undefined;

@@ -3,6 +3,8 @@ import { clientOperationsOf } from '../../../../checkers/analysis/operations.js'
 import type { Checker } from '../../../../checkers/core/checker.js';
 import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
 import { operationStepsOf } from '../../../../checkers/core/obligations/run-facts.js';
+import type { History } from '../../../history/history.js';
+import { readExitStatus } from '../../../history/recorded-why.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
@@ -221,8 +223,14 @@ function readScriptTrace(
     trace,
     isCheckedRefusal,
     output: recording.output,
+    exit: describeExit(log),
     unsent: unresolved === undefined ? undefined : log.why(unresolved),
   };
+}
+
+function describeExit(log: History): string | undefined {
+  const [row] = ['member-exit', 'member-restart'].flatMap((kind) => [...rowsOfKind(log, 'run', kind)]);
+  return row === undefined ? undefined : `${log.body(row).member} exited with ${readExitStatus(log.why(row))}`;
 }
 
 /** `tested` are the indexes of the operations under test. */

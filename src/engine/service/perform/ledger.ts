@@ -20,6 +20,8 @@ export interface TrialLedger {
   traffic: TrialTraffic;
   /** Set while the stores have a saved state that trials can start from. */
   saved?: SavedState | undefined;
+  /** For how many ns fresh members must run before they serve requests, if they have been seen to need that. */
+  warmUpTime?: number;
   /** See moved-counters.ts. */
   unmoved?: UnmovedCounters | undefined;
   /** What the idle members have changed and sent in their longest watch, and how many ns that lasted. */

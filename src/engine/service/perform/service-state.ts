@@ -86,6 +86,8 @@ export function createServiceState(
 
   function* startAnew(): TrialTask {
     yield* awaitCallback(members.restartAll);
+    const { warmUpTime } = ledger;
+    if (warmUpTime !== undefined) yield* awaitCallback((then) => run.scheduleTimeout(context.now() + warmUpTime, then));
     yield* awaitCallback((then) => markBeforePreparation(ports, then));
     const failure = yield* sendGiven(ports);
     if (failure !== undefined) throw new TrialError(failure);

@@ -99,20 +99,33 @@ test('the loser of a race may take its charge back, but another call does not do
   const refunding = losingWith((id) => post('/refunds', { charge: id }));
   const alerting = losingWith(() => post('/alerts', { amount: 5 }));
   expect(compareFakeService(refunding, RACE).text).toBe('pass');
+  let nonce = 0;
+  const stamped: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return 409;
+      const id = yield* post('/charges', { amount: 5, nonce: ++nonce });
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* post('/refunds', { charge: id, amount: 5, nonce: ++nonce });
+      return 409;
+    },
+  };
+  expect(compareFakeService(stamped, RACE).verdict).toBe('pass');
   const underpaying = losingWith((id) => post('/refunds', { charge: id, amount: 1 }));
   expect(compareFakeService(underpaying, RACE)).toMatchObject({ paths: [CHARGES] });
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
 test('an idempotency key may be a field of the body', () => {
-  const chargingWith = (field: string): FakeService => ({
+  const chargingWith = (field: string, key: string | null = 'order-1'): FakeService => ({
     *pay() {
       if (yield* get('paid')) return;
-      yield* post('/charges', { amount: 5, [field]: 'order-1' });
+      yield* post('/charges', { amount: 5, [field]: key });
       yield* set('paid', 1);
     },
   });
   expect(compareFakeService(chargingWith('idempotency_key'), RACE).text).toBe('pass');
+  for (const key of [null, ''])
+    expect(compareFakeService(chargingWith('idempotency_key', key), RACE)).toMatchObject({ paths: [CHARGES] });
   expect(compareFakeService(chargingWith('description'), RACE)).toMatchObject({ paths: [CHARGES] });
 });
 

@@ -13,8 +13,8 @@ import { createGroupLookup } from '../model/wire-steps.js';
 /** How the decoder writes a request: the method, the target, an idempotency header if there is one, and the body. */
 const REQUEST_TEXT = /^(\S+) (\S+)(?: \(((?:x-)?idempoten[\w-]+:[^)]*)\))?(?: (.*))?$/is;
 
-/** Some providers take the key as a field of JSON or of a form. */
-const KEY_IN_BODY = /idempoten[a-z]*[_-]?(?:key|token|id)(?:"\s*:\s*"?|=)([^"&,}]+)/i;
+/** Some providers take the key as a field of JSON or of a form. A field that is null or empty holds none. */
+const KEY_IN_BODY = /idempoten[a-z]*[_-]?(?:key|token|id)(?:"\s*:\s*(?:"(?=[^"])|(?=\d))|=)([^"&,}]+)/i;
 
 export function hasIdempotencyHeader({ protocol, request }: TrafficExchange): boolean {
   return protocol === 'http' && REQUEST_TEXT.exec(request)?.[3] !== undefined;

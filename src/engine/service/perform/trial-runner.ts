@@ -119,10 +119,17 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
   }
 
   /** Without requests, it watches the idle members for `idleTime` ns. */
-  function runSerially(order: readonly OperationStep[], idleTime = 0): TrialTask<SerialTrial> {
-    // Fresh members would only begin to start again.
-    if (modeOf().restarts) return attemptSerially(order, idleTime);
-    return repeatUntilServed(ports, () => attemptSerially(order, idleTime));
+  function* runSerially(order: readonly OperationStep[], idleTime = 0): TrialTask<SerialTrial> {
+    const attempt = () => attemptSerially(order, idleTime);
+    if (!modeOf().restarts) return yield* repeatUntilServed(ports, attempt);
+    // Fresh members would only begin to start again, so the trials learn how long to wait after each start.
+    const unserved = members.firstAnswer.countUnserved();
+    const trial = yield* attempt();
+    const wasServed = members.firstAnswer.countUnserved() === unserved || run.scenario.given !== undefined;
+    if (wasServed || ledger.warmUpTime !== undefined || !revisionOf(run.scenario).awaitedAnswers) return trial;
+    yield* repeatUntilServed(ports, () => send(order[0]));
+    ledger.warmUpTime = now() - trial.trace.start;
+    return yield* attempt();
   }
 
   function* attemptSerially(order: readonly OperationStep[], idleTime: number): TrialTask<SerialTrial> {

@@ -26,6 +26,12 @@ test.each([502, 503, 504])('trials wait for a service that first answers %i', (s
   expect(compareFakeService(warmingUp(LOST_UPDATE, status), race).rule).toBe('no-serial-order');
 });
 
+test('fresh members get as long as the first ones have needed', () => {
+  const race = createFakeScenario(['pay', 'pay'], { fresh: true });
+  expect(compareFakeService(warmingUp(ATOMIC), race).text).toBe('pass');
+  expect(compareFakeService(warmingUp(LOST_UPDATE), race).rule).toBe('no-serial-order');
+});
+
 test('the steps that prepare the state are sent again, from the first state', () => {
   const service: FakeService = {
     ...ATOMIC,

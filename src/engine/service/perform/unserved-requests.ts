@@ -12,6 +12,10 @@ import { awaitCallback, type TrialTask } from './task.js';
  * That request may have written something, so the stores go back to their first mark, which precedes all requests.
  */
 
+const NOTED_ATTEMPT = 4;
+const WAITING_NOTE =
+  'Note: the first request still gets no reply, or 502, 503 or 504. It is repeated until members.timeout has passed.';
+
 /** Returns the result of the first attempt that began with a served request, or of the last one within `members.timeout`. */
 export function* repeatUntilServed<Result>(
   { run, context, members }: MemberRunPorts,
@@ -27,6 +31,7 @@ export function* repeatUntilServed<Result>(
       members.firstAnswer.giveUp();
       return result;
     }
+    if (count === NOTED_ATTEMPT && context.isRealTime) run.notify(WAITING_NOTE);
     yield* awaitCallback((then) => run.scheduleTimeout(context.now() + pauseBeforeRepeat(count), then));
   }
 }

@@ -58,7 +58,7 @@ export interface SuiteInputs {
   isWanted?: ((title: string) => boolean) | undefined;
   /** Whether the traces share their members. */
   sharesMembers?: boolean;
-  /** A dry run does not wait for late work in real time. */
+  /** See `ScriptInputs`. */
   isDryRun?: boolean | undefined;
   onOperation?: ((row: OperationRow) => void) | undefined;
   /** The limits that the user has set. */

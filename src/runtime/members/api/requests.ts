@@ -67,6 +67,10 @@ export function headerOfReference(reference: string): string | undefined {
   return field === 'headers' ? header : undefined;
 }
 
+/** A text of the type application/x-ndjson has several values, and is sent as it is. */
+export const isJsonType = (contentType: string): boolean =>
+  /json/i.test(contentType) && !/ndjson|jsonl/i.test(contentType);
+
 export type PlaceholderLookup = (name: string) => unknown;
 
 /** A value is never searched for further placeholders. */

@@ -9,6 +9,7 @@ import {
   findLeadingPlaceholder,
   formatRequestJson,
   formatRequestValue,
+  isJsonType,
   listRequestPlaceholders,
   type PlaceholderLookup,
   TYPE_ARGUMENT,
@@ -154,7 +155,7 @@ const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 function formatPayload(body: unknown, contentType: string): string {
   if (contentType.startsWith(FORM_TYPE) && typeof body === 'object') return listFormPairs(body).join('&');
-  return contentType.includes('json') ? formatRequestJson(body) : formatRequestValue(body);
+  return isJsonType(contentType) ? formatRequestJson(body) : formatRequestValue(body);
 }
 
 /** A list of plain values repeats its name, and a nested value is named as in `user[name]`. */
