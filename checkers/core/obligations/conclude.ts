@@ -9,6 +9,7 @@ import { type CheckerRequest, findChecker } from '../run-checkers.js';
 import type { Verdict } from '../verdict.js';
 import { isLikelyRootCause, violationsInReportOrder } from '../violation-order.js';
 import { listCheckObligations } from './checks.js';
+import { noteLeaderlessClusters } from './elections.js';
 import { listErrorObligations } from './errors.js';
 import { listEvidenceObligations } from './evidence.js';
 import { listFaultObligations, noteSupervisedExits } from './faults.js';
@@ -66,6 +67,7 @@ export function concludeRun(
         ...listFaultObligations(facts),
         ...listRecoveryObligations(facts),
         ...listServingObligations(facts),
+        ...noteLeaderlessClusters(history),
         ...listErrorObligations(facts),
         ...listReplyObligations(facts),
         ...listPropertyObligations(facts),

@@ -20,6 +20,7 @@ export const OBLIGATION_KINDS = [
   'serving',
   'snapshot',
   'member-exit',
+  'election',
   'reported-events',
   'action',
   'fault',

@@ -47,6 +47,7 @@ function listSections(summary: ConformanceSummary): SummarySection[] {
   return [
     ...(summary.comparison ? listComparisonSections(summary.comparison) : []),
     ...(summary.exits ? [{ heading: 'Exits', items: summary.exits.map((text) => ({ text })) }] : []),
+    ...(summary.elections ? [{ heading: 'Elections', items: summary.elections.map((text) => ({ text })) }] : []),
     { heading: 'Not tested', items: listUntested(summary).map((text) => ({ text })) },
   ];
 }

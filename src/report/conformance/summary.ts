@@ -1,5 +1,10 @@
 import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
-import { isDefect, isNote, sortObligations } from '../../../checkers/core/obligations/obligation.js';
+import {
+  isDefect,
+  isNote,
+  type ObligationKind,
+  sortObligations,
+} from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { SystemSpec } from '../../history/header.js';
 import { groupByKey } from '../../support/collections.js';
@@ -77,6 +82,8 @@ export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'us
   untestedChecks: UntestedItem[];
   /** The exits of members that were no violation, one of each kind. Absent if there are none. */
   exits?: string[];
+  /** The first run in which a healthy majority stayed without a leader. Absent if there is none. */
+  elections?: string[];
   /** Present if the suite has trials. */
   comparison?: ComparisonSummary;
   /** Present for a system with members. */
@@ -131,7 +138,8 @@ export function summarizeConformance(
     own.filter(hasPassed).length === seeds ? scenario : [],
   );
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
-  const exits = listExitNotes(completed);
+  const exits = listNotes(completed, 'member-exit');
+  const elections = listNotes(completed, 'election');
   return {
     system,
     userNodes,
@@ -169,14 +177,15 @@ export function summarizeConformance(
       completed,
     ),
     ...(exits.length > 0 && { exits }),
+    ...(elections.length > 0 && { elections }),
     ...(comparison && { comparison: summarizeComparison(comparison, runs, passed) }),
     ...(derived && { derived: summarizeDerived(derived, completed) }),
   };
 }
 
-function listExitNotes(runs: readonly ConformanceRun[]): string[] {
+function listNotes(runs: readonly ConformanceRun[], kind: ObligationKind): string[] {
   const notes = runs.flatMap(({ number, report: { obligations = [] } }) =>
-    obligations.filter((one) => one.kind === 'member-exit' && isNote(one)).map((one) => ({ ...one, number })),
+    obligations.filter((one) => one.kind === kind && isNote(one)).map((one) => ({ ...one, number })),
   );
   return Array.from(
     groupByKey(notes, ({ group }) => group).values(),

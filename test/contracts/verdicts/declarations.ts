@@ -198,7 +198,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system.hashChain', 'setting', 'append profile'],
   ['system.recency', 'setting', 'latest ownWrites'],
   ['system.totals', 'setting', 'read transfer'],
-  ['system.roles.NAME', 'setting', 'gained lost'],
+  ['system.roles.NAME', ['election'], 'gained lost'],
 
   // Flags that ask for something
   ['run shell conform check report bench', ['named-check'], '--checker'],

@@ -24,6 +24,7 @@ function handle(body, node) {
     return { type: 'error', code: Number(code), text: words.join(' ') };
   count++;
   if (bug === 'exit' && count === 15) process.exit(1);
+  if (bug === 'resign' && count <= 2) print({ kind: count === 1 ? 'lead' : 'resign' });
   if (bug === 'asert') print({ kind: 'asert', name: 'the log is sorted', ok: false });
   if (bug === `no-${body.type}` || (bug === 'give-up' && count > 2)) return { type: 'error', code: 10 };
   if (bug.endsWith('assert')) print({ kind: 'assert', name: 'the log is sorted', ok: bug === 'true-assert' });
