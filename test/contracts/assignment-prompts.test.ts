@@ -129,7 +129,7 @@ test("mutex-ledger shows a transfer in another client's copy at once", async () 
     'Balance before: $10.0',
     'Transaction SUCCESS!',
     'Balance after: $7.5',
-    '|Client<1> pays Client<4> $2.5|',
+    expect.stringMatching(/^\|Client<1> pays Client<4> \$2\.5, prev 0{64}, hash [\da-f]{64}\|$/),
     'Balance Table',
     ' Client 1: $7.5, Client 2: $10.0, Client 3: $10.0, Client 4: $12.5',
   ]);

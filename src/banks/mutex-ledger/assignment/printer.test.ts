@@ -6,7 +6,8 @@ const config = { balances: { n1: 1000, n2: 1000, n3: 1000 }, holdMs: 0, hashProf
 const nodes = ['n1', 'n2', 'n3'];
 
 function block(node: string, height: number, from: string, to: string, amount: number): EventLine {
-  return { v: 'node', k: 'block', node, life: 1, seq: height, body: JSON.stringify({ height, from, to, amount }) };
+  const body = JSON.stringify({ height, from, to, amount, prev: `a${height - 1}`, hash: `a${height}` });
+  return { v: 'node', k: 'block', node, life: 1, seq: height, body };
 }
 
 test("prints every client's balance at startup", () => {
@@ -18,9 +19,13 @@ test('prints the chain and table of the named client, or else of the longest cha
   expect(printer.print('blockchain')).toEqual(['']);
   printer.onEvent(block('n2', 1, 'n2', 'n3', 150));
   printer.onEvent(block('n1', 1, 'n2', 'n3', 150));
-  printer.onEvent({ ...block('n2', 2, 'n1', 'n2', 400), body: Buffer.from('{"from":"n1","to":"n2","amount":400}') });
-  expect(printer.print('blockchain')).toEqual(['|Client<2> pays Client<3> $1.5| -> |Client<1> pays Client<2> $4.0|']);
-  expect(printer.print('blockchain', 'n1')).toEqual(['|Client<2> pays Client<3> $1.5|']);
+  const second = block('n2', 2, 'n1', 'n2', 400);
+  printer.onEvent({ ...second, body: Buffer.from(second.body as string) });
+  expect(printer.print('blockchain')).toEqual([
+    '|Client<2> pays Client<3> $1.5, prev a0, hash a1|',
+    '-> |Client<1> pays Client<2> $4.0, prev a1, hash a2|',
+  ]);
+  expect(printer.print('blockchain', 'n1')).toEqual(['|Client<2> pays Client<3> $1.5, prev a0, hash a1|']);
   expect(printer.print('balance table')).toEqual([
     'Balance Table',
     ' Client 1: $6.0, Client 2: $12.5, Client 3: $11.5',

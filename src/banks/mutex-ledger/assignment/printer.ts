@@ -35,10 +35,11 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
     return [...chains.values()].reduce((longest, chain) => (chain.length > longest.length ? chain : longest));
   }
 
-  function formatChain(chain: readonly LedgerBlock[]): string {
-    const formatBlock = ({ from, to, amount }: LedgerBlock) =>
-      `|Client<${clientNumber(from)}> pays Client<${clientNumber(to)}> ${money(amount)}|`;
-    return chain.map(formatBlock).join(' -> ');
+  /** Each block has a line of its own, because its hashes are long. An empty chain is an empty line. */
+  function formatChain(chain: readonly LedgerBlock[]): string[] {
+    const formatBlock = ({ from, to, amount, prev, hash }: LedgerBlock) =>
+      `|Client<${clientNumber(from)}> pays Client<${clientNumber(to)}> ${money(amount)}, prev ${prev}, hash ${hash}|`;
+    return chain.length === 0 ? [''] : chain.map((block, i) => `${i === 0 ? '' : '-> '}${formatBlock(block)}`);
   }
 
   function formatChainBalances(chain: readonly LedgerBlock[]): string {
@@ -119,11 +120,12 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
       hasChanged ||= reply.result.result === 'applied';
       return formatReply(operation, reply.result);
     },
-    finalOutput: (finalBalances) => [formatChain(chainOf(undefined)), ...finalTable(finalBalances)],
+    finalOutput: (finalBalances) => [...formatChain(chainOf(undefined)), ...finalTable(finalBalances)],
     print(target, node, _recorded, isTyped) {
       if (target !== 'message log' && hasChanged && chainOf(undefined).length === 0)
         return [`The ${target} is not known: no node has reported a block.`];
-      if (target === 'blockchain') return [formatChain(chainOf(node)) || (isTyped ? 'The blockchain is empty.' : '')];
+      if (target === 'blockchain')
+        return isTyped && chainOf(node).length === 0 ? ['The blockchain is empty.'] : formatChain(chainOf(node));
       if (target === 'balance table') return ['Balance Table', formatChainBalances(chainOf(node))];
       return (node === undefined ? nodes : [node]).flatMap((each) => [
         `Client ${clientNumber(each)}`,
