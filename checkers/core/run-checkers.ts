@@ -1,6 +1,7 @@
 import type { CheckRequest } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { didYouMean as nearestWord } from '../../src/support/did-you-mean.js';
+import { nameDamageFirst } from '../diagnosis/printed-damage.js';
 import { invariants } from '../invariants/checker.js';
 import { hasInvariantEvents } from '../invariants/events.js';
 import { CHECKERS } from '../registry.js';
@@ -47,13 +48,14 @@ export function runCheckers(
 ): Verdict[] {
   const checkers = requests.map(resolveChecker);
   const isBypassed = findProxyBypass(history) !== undefined;
-  return requests.map(({ name, options }, i) => {
+  const verdicts = requests.map(({ name, options }, i): Verdict => {
     onProgress?.(`check ${i + 1} of ${requests.length}, ${name}`);
     const verdict = runChecker(checkers[i]!, history, options, budget);
     if (!isBypassed || verdict.verdict === 'unknown') return verdict;
     const { certificate: _, ...rest } = verdict;
     return { ...rest, verdict: 'unknown', reason: 'precondition', why: 'a member bypassed its proxy', violations: [] };
   });
+  return nameDamageFirst(history, verdicts);
 }
 
 /** Returns the requested checker. Throws CheckerError if the name is unknown or an option is invalid. */

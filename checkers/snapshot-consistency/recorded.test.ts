@@ -179,7 +179,7 @@ test.each<[string, string[]]>([
   [
     'snapshot-consistency/fail-script-state',
     [
-      'the snapshot has balance 11 for n1. Expected 7, its balance when it recorded its state. The snapshot adds up to 24 instead of 20. Likely cause: n1 returned its current balance instead of the recorded one.',
+      'the snapshot has balance 11 for n1. Expected 7, its balance when it recorded its state. Likely cause: n1 returned its current balance instead of the recorded one.',
       '  n1 records its state for snapshot s1: 10',
       '  the client collects snapshot s1: 18, 19',
     ],

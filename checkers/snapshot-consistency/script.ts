@@ -1,6 +1,5 @@
 import type { History } from '../../src/history/history.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
-import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { safetyRules } from '../core/checker.js';
 import { type AnnotatedSummary, type FindingsBuilder, nameCause, nameLikelyCause, step } from '../core/findings.js';
@@ -220,7 +219,7 @@ function parsePart({ balance, channels }: Fields): CollectedPart | undefined {
   return isValid ? { balance, channels: new Map(channels.map(({ from, amount }) => [from, amount])) } : undefined;
 }
 
-/** Describes a mismatch, its effect on the total, and a likely cause. */
+/** Describes a mismatch and its likely cause. */
 function summarizeMismatch(
   model: ScriptModel,
   collected: ReadonlyMap<string, CollectedPart>,
@@ -228,10 +227,6 @@ function summarizeMismatch(
 ): AnnotatedSummary {
   const live = model.balances.get(node);
   const isLive = rule === 'script-state' && collected.get(node)!.balance === live;
-  const total = sum([...collected.values()].flatMap(({ balance, channels }) => [balance, ...channels.values()]));
-  const incoming = [...model.channels.values()].flatMap((sources) => [...sources.values()].flatMap(waitingIn));
-  const all = sum(model.balances.values()) + sum(incoming.filter((message) => message !== SCRIPT_MARKER));
-  const totalHint = total === all ? '' : ` The snapshot adds up to ${total} instead of ${all}.`;
   const cause = isLive ? `${node} returned its current balance instead of the recorded one` : undefined;
-  return nameLikelyCause(`${why}${totalHint}`, cause);
+  return nameLikelyCause(why, cause);
 }

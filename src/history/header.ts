@@ -1,4 +1,5 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
+import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
 import type { CompareSettings } from './trials.js';
 
@@ -47,6 +48,8 @@ export interface Header {
   conditions: Conditions;
   /** The fully resolved scenario, for `replay`. Null if the history did not come from a scenario. */
   scenario: unknown;
+  /** Set for an assignment output: the wrong total and the disagreeing replicas that it shows, if any. */
+  damage?: PrintedDamage;
   /** See revisions.ts. Absent means 1. */
   workloadRevision?: number;
   /** The scenario's `limits.patience`, in ns. */

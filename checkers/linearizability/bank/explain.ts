@@ -162,7 +162,8 @@ export function explainBankFailure(
   const read = `a read of account ${formatAccount(history, account)}${typeof at === 'string' ? ` at ${at}` : ''} returned ${observed}`;
   const allBalances = balancesIn(seen, account);
   const expectedBalances = balancesIn(best, account).filter((balance) => balance !== observed);
-  const wrongTotal = describeWrongTotal(op.balances, best[0]);
+  const isTotalNamed = history.header.damage?.wrongTotal?.accounts?.includes(account) === true;
+  const wrongTotal = isTotalNamed ? undefined : describeWrongTotal(op.balances, best[0]);
   const last = `${client} reads ${observed} from account ${formatAccount(history, account)}`;
   if (balancesIn(states, account).includes(observed))
     return buildExplanation(
@@ -202,6 +203,11 @@ function guessCause(
     for (const op of relevant) {
       const change = op.to === account ? op.amount : -op.amount;
       const isRefused = op.result === 'refused';
+      const side = `${op.to === account ? 'credit' : 'debit'} of ${formatTransferOp(history, op)}`;
+      const isOneSided = mayBeOneSided(history, account, observed - balance);
+      if (isOneSided && observed - balance === change)
+        return `The ${side} appears to be applied ${isRefused ? 'although it was refused' : 'twice'}.`;
+      if (isOneSided && balance - observed === change && !isRefused) return `The ${side} appears to be missing.`;
       if (observed - balance === change)
         return `The read is consistent with ${formatTransferOp(history, op)} being applied ${isRefused ? 'although it was refused' : 'twice'}.`;
       if (balance - observed === change && !isRefused)
@@ -214,6 +220,13 @@ function guessCause(
   return last.result === 'applied'
     ? `The last change to the account was ${formatTransferOp(history, last)}.`
     : `The last change to the account may have been ${formatTransferOp(history, last)}, whose outcome is unknown.`;
+}
+
+/** Whether all replicas print a total that is wrong in the same direction as a balance. A whole transfer would keep the total. */
+function mayBeOneSided({ header }: History, account: string, error: number): boolean {
+  const printed = header.damage?.wrongTotal;
+  if (printed === undefined || printed.replica !== undefined || !printed.accounts?.includes(account)) return false;
+  return Math.sign(error) === Math.sign(printed.total - printed.expected);
 }
 
 export function formatBankOp(history: History, op: BankOp): string {

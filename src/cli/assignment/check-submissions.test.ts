@@ -35,7 +35,7 @@ test('prints one line per submission and writes the same table as CSV', async ()
   expect(code).toBe(1);
   expect(out.split('\n').map((line) => line.replace(/\s+/g, ' ').slice(0, 38))).toEqual([
     'anna pass 6 values compared',
-    'berta fail a read of account 1 at n1 r',
+    'berta fail the replicas disagree on ac',
     'wide.txt pass 6 values compared',
     expect.stringMatching(/^empty.txt unreadable /),
     '',

@@ -71,7 +71,7 @@ test("accepts the assignment's format with either arrow, and ignores blank lines
 describe('rejects an output with', () => {
   test('a total that is off by one transfer', () => {
     expect(violationsAfter((output) => output.replace('(10 -> 2) = 100', '(10 -> 2) = 0'))).toEqual([
-      'snapshot-consistency/script-channel: the snapshot has amount 0 for the channel from node-10 to node-2. The amount in flight across the cut was 100. The snapshot adds up to 1500 instead of 1600.',
+      'snapshot-consistency/script-channel: the printed snapshot adds up to 1500 instead of 1600, so money was lost in it (output lines 6 to 16). First error: the snapshot has amount 0 for the channel from node-10 to node-2. The amount in flight across the cut was 100.',
     ]);
   });
 
@@ -98,7 +98,7 @@ describe('rejects an output with', () => {
 
   test('the balance at collection time instead of the recorded one', () => {
     expect(violationsAfter((output) => output.replace('node 2 = 300', 'node 2 = 150'))).toEqual([
-      'snapshot-consistency/script-state: the snapshot has balance 150 for node-2. Expected 300, its balance when it recorded its state. The snapshot adds up to 1450 instead of 1600. Likely cause: node-2 returned its current balance instead of the recorded one.',
+      'snapshot-consistency/script-state: the printed snapshot adds up to 1450 instead of 1600, so money was lost in it (output lines 6 to 16). First error: the snapshot has balance 150 for node-2. Expected 300, its balance when it recorded its state. Likely cause: node-2 returned its current balance instead of the recorded one.',
     ]);
   });
 

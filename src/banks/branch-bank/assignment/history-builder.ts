@@ -1,5 +1,6 @@
 import type { EventLine } from '../../../history/event.js';
 import type { CheckRequest, Header, SystemSpec } from '../../../history/header.js';
+import type { PrintedDamage } from '../../../history/printed-damage.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
 import { createOutputHeader } from '../../common/assignment/output-header.js';
 import { JOINT_ACCOUNT } from '../config.js';
@@ -44,7 +45,7 @@ export interface BranchHistoryBuilder {
   /** Reports an entry that is only named wrongly. It comes last in the history, after the more serious errors. */
   reportMisnamed(why: string, line?: number): void;
   settle(): void;
-  build(): string[];
+  build(damage?: PrintedDamage): string[];
 }
 
 const LISTED = 'listed';
@@ -66,8 +67,9 @@ export function createBranchHistoryBuilder(
   const baseSpec = relaxedSpec();
   const spec = { ...baseSpec, ...options.specOverrides?.(baseSpec) };
   const applyKind = spec.writeSets!.apply;
-  const header = (checks: Header['checks']) =>
+  const header = (checks: Header['checks'], damage: PrintedDamage = {}) =>
     createOutputHeader({
+      damage,
       spec,
       accounts: { [JOINT_ACCOUNT]: branches[0].balance },
       nodes: branches.map(({ id }) => outputBranchName(id)),
@@ -122,9 +124,12 @@ export function createBranchHistoryBuilder(
     reportUnreadable: (why, line) => void unreadableErrors.push(createMisprintEvent(why, line)),
     reportMisnamed: (why, line) => void namingErrors.push(createMisprintEvent(why, line)),
     settle: () => void events.push({ v: 'run', k: 'settled' }),
-    build() {
+    build(damage) {
       const checks = unreadableErrors.length === 0 ? options.checks : options.checks.toSorted(protocolFirst);
-      return [JSON.stringify(header(checks)), ...[...unreadableErrors, ...events, ...namingErrors].map(serializeEvent)];
+      return [
+        JSON.stringify(header(checks, damage)),
+        ...[...unreadableErrors, ...events, ...namingErrors].map(serializeEvent),
+      ];
     },
   };
 }

@@ -7,7 +7,8 @@ export function createOutputHeader({
   nodes,
   clients,
   checks,
-}: Pick<Header, 'spec' | 'accounts' | 'nodes' | 'clients' | 'checks'>): Header {
+  damage,
+}: Pick<Header, 'spec' | 'accounts' | 'nodes' | 'clients' | 'checks' | 'damage'>): Header {
   return {
     touchstone: 'history',
     format: HISTORY_FORMAT,
@@ -26,5 +27,6 @@ export function createOutputHeader({
     conditions: { loss: false, duplication: false, reordering: false, crashes: false },
     scenario: null,
     identities: 'trusted',
+    ...((damage?.disagreement ?? damage?.wrongTotal) && { damage }),
   };
 }

@@ -16,6 +16,8 @@ export interface LedgerMatch {
   conflict?: LedgerValue;
   /** A request and its wrong response, if the output leaves no doubt that they belong together. */
   wrong?: [LedgerRequest, LedgerResponse];
+  /** Returns the responses to the requests after the wrong one, as far as they are certain. Call it only once. */
+  readLater?(): LedgerResponse[];
 }
 
 /** A script and the values in its output. `final` has the balances at the end. */
@@ -35,6 +37,9 @@ interface StatementChoice {
   balance: string | undefined;
   table: string | undefined;
 }
+
+/** Each wrong answer is compared with the whole output, so reading all of them would take quadratic time. */
+const MAX_LATER_ANSWERS = 200;
 
 type Query = 'balance' | 'table';
 type Block = LedgerValueOf<'block'>;
@@ -164,16 +169,36 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
     return !isGuess && !mayBeNext && (inGap.length === blocks.length || blocks[0].line === blocks[1]?.line);
   }
 
-  for (const request of requests) {
-    const found = findAnswer(request);
-    if (found === undefined) return { answers };
-    const response = toResponse(found, request);
-    if (!isRightAnswer(found, request))
-      return { answers, conflict: found[0], ...(isCertainAnswer(found, request) && { wrong: [request, response] }) };
-    answers.push(response);
+  function accept(found: readonly LedgerValue[], request: LedgerRequest): void {
+    answers.push(toResponse(found, request));
     for (const value of found) used.add(value);
     cursor = found.at(-1)!.at + 1;
     if (request.kind === 'transfer') gap++;
+  }
+
+  function readAnswersAfter(wrong: readonly LedgerValue[], wrongRequest: LedgerRequest): LedgerResponse[] {
+    accept(wrong, wrongRequest);
+    const first = answers.length;
+    for (const request of requests.slice(first, first + MAX_LATER_ANSWERS)) {
+      const found = findAnswer(request);
+      if (found === undefined || !(isRightAnswer(found, request) || isCertainAnswer(found, request))) break;
+      accept(found, request);
+    }
+    return answers.slice(first);
+  }
+
+  for (const request of requests) {
+    const found = findAnswer(request);
+    if (found === undefined) return { answers };
+    if (isRightAnswer(found, request)) accept(found, request);
+    else if (!isCertainAnswer(found, request)) return { answers, conflict: found[0] };
+    else
+      return {
+        answers: [...answers],
+        conflict: found[0],
+        wrong: [request, toResponse(found, request)],
+        readLater: () => readAnswersAfter(found, request),
+      };
   }
   if (results.length > transfers.length) return { answers, conflict: results[transfers.length] };
   return reviewExtras(choice, output, answers, used);

@@ -9,8 +9,9 @@ import type { TransferTuple } from '../../common/reader/transfer-tuple.js';
 export type LedgerRequest = { line: number; balances: Readonly<Record<string, number>> } & (
   | ({ kind: 'transfer'; succeeds: boolean; whyInvalid?: string } & TransferTuple)
   | { kind: 'balance'; account: string }
-  | { kind: 'table' }
-  | { kind: 'chain'; entries: TransferTuple[] }
+  /** `client` is the one whose copy is printed, if the command names it. */
+  | { kind: 'table'; client?: string | undefined }
+  | { kind: 'chain'; client?: string | undefined; entries: TransferTuple[] }
 );
 
 /** The answer to a request. */
@@ -58,9 +59,10 @@ export function listLedgerRequests(commands: readonly AssignmentCommand[], initi
   const chain: TransferTuple[] = [];
   const requests = commands.flatMap((command): LedgerRequest[] => {
     const state = { line: command.line, balances: inDollars() };
-    if ('print' in command && command.print === 'balance table') return [{ kind: 'table', ...state }];
+    const client = 'print' in command ? command.node?.slice(1) : undefined;
+    if ('print' in command && command.print === 'balance table') return [{ kind: 'table', client, ...state }];
     if ('print' in command && command.print === 'blockchain' && chain.length > 0)
-      return [{ kind: 'chain', entries: [...chain], ...state }];
+      return [{ kind: 'chain', client, entries: [...chain], ...state }];
     if (!('do' in command)) return [];
     const { at, operation, arguments: args } = command.do;
     const [from, to, amount] = [at.slice(1), String(args.to).slice(1), args.amount as number];

@@ -1,5 +1,7 @@
+import type { PrintedDamage } from '../../../history/printed-damage.js';
 import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../../systems/api/assignment.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
+import { createDamageFinder } from '../../common/assignment/damage-finder.js';
 import { createOutputHeader } from '../../common/assignment/output-header.js';
 import { describeIgnoredLines, formatUnreadLines } from '../../common/assignment/unread-lines.js';
 import type { OutputFact } from '../../common/reader/facts.js';
@@ -93,12 +95,12 @@ export function readLedgerOutput(
     warn('the hashes of the blockchain are not checked');
 
   // If all amounts are whole dollars, messages show the same numbers as the output.
-  const amounts = [...initial.map((cents) => cents / CENTS), ...pairs.flat().flatMap(amountsIn)];
+  const later = match.readLater?.() ?? [];
+  const amounts = [...initial.map((cents) => cents / CENTS), ...[...pairs.flat(), ...later].flatMap(amountsIn)];
   const scale = amounts.every(Number.isInteger) ? 1 : CENTS;
   if (scale === CENTS) warn('amounts in this report are in cents');
-  const events = pairs.flatMap(([request, response]) =>
-    toEvents(request, response, (dollars) => Math.round(dollars * scale)),
-  );
+  const toUnits = (dollars: number) => Math.round(dollars * scale);
+  const events = pairs.flatMap(([request, response]) => toEvents(request, response, toUnits));
   const unread = explainUnknown(requests[match.answers.length], match.conflict, facts, values, requests, output.text);
   if (unread !== undefined)
     events.push(...toOperation('1', { do: 'balance' }, { unread, ...(values.length > 0 && { line: values[0].line }) }));
@@ -109,8 +111,36 @@ export function readLedgerOutput(
     { name: 'protocol', options: {}, named: false },
   ];
   const accounts = Object.fromEntries(clients.map((client, i) => [client, (initial[i] * scale) / CENTS]));
-  const header = createOutputHeader({ spec, accounts, nodes: [], clients, checks });
+  const responses = [...match.answers, ...(wrong && match.readLater ? [wrong[1], ...later] : [])];
+  const damage = findDamage(requests, responses, accounts, toUnits);
+  const header = createOutputHeader({ spec, accounts, nodes: [], clients, checks, damage });
   return [header, ...events].map((line) => JSON.stringify(line));
+}
+
+/** `responses[i]` answers `requests[i]`. Each client is a replica of all accounts. */
+function findDamage(
+  requests: readonly LedgerRequest[],
+  responses: readonly LedgerResponse[],
+  initial: Readonly<Record<string, number>>,
+  toUnits: (dollars: number) => number,
+): PrintedDamage {
+  const damage = createDamageFinder((account) => initial[clientName(account)], clientName);
+  for (const [i, response] of responses.entries()) {
+    const request = requests[i];
+    const add = (account: string, dollars: number, client: string | undefined) =>
+      damage.addBalance({
+        account,
+        balance: toUnits(dollars),
+        line: response.line,
+        replica: client && clientName(client),
+      });
+    if (request.kind === 'transfer' && clientName(request.to) in initial) damage.addTransfer(request);
+    if (request.kind === 'balance' && response.kind === 'balance')
+      add(request.account, response.value, request.account);
+    if (request.kind === 'table' && response.kind === 'table')
+      for (const [account, value] of response.cells) add(account, value, request.client);
+  }
+  return damage.finish();
 }
 
 /** Returns the line that repeats each balance or table command, if the output repeats all of that kind. */
@@ -216,7 +246,8 @@ function toEvents(request: LedgerRequest, response: LedgerResponse, toUnits: (do
   const format = (all: readonly TransferTuple[]) =>
     all.map(({ from, to, amount }) => `${from} → ${to} ($${amount})`).join(', ');
   const [printed, expected] = [format(response.entries), format(request.entries)];
+  const whose = request.client === undefined ? '' : ` of client ${request.client}`;
   return [expected, format(request.entries.toReversed())].includes(printed)
     ? []
-    : misprint(`the printed blockchain has ${printed}, but the successful transfers were ${expected}`);
+    : misprint(`the printed blockchain${whose} has ${printed}, but the successful transfers were ${expected}`);
 }

@@ -1,4 +1,5 @@
 import type { Header, SystemSpec } from '../../../history/header.js';
+import type { PrintedTotal } from '../../../history/printed-damage.js';
 import { sum } from '../../../support/numbers.js';
 import { type AssignmentFile, AssignmentInputError } from '../../../systems/api/assignment.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
@@ -76,6 +77,7 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
   let members: number[] = [];
   /** Whether the snapshot was complete when it was collected. If not, its printed form is unspecified. */
   let wasComplete = true;
+  const completePrints = new Set<SnapshotCommand>();
   const reportError = (why: string, line?: number) =>
     void events.push(JSON.stringify({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) }));
 
@@ -96,7 +98,8 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
   if (unread.length > 0)
     return historyOfWrongTotal(commands, output) ?? historyOfUnreadLines('snapshot-bank', unread.slice(0, 1), true);
   for (const { text, line } of lines) reportError(`unexpected line "${text}": no command prints it`, line);
-  return [JSON.stringify(headerOf(spec, commands)), ...events];
+  const wrongTotal = findUnbalancedSnapshot(commands, output, completePrints)?.wrongTotal;
+  return [JSON.stringify(headerOf(spec, commands, wrongTotal)), ...events];
 
   /** Receive prints nothing if no message can be waiting. */
   function printsOutput(command: SnapshotCommand): boolean {
@@ -142,7 +145,7 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
   function readCommandOutput(command: SnapshotCommand): void {
     if (command.command === 'Receive') readReceipt(command.at, command.from);
     else if (command.command === 'BeginSnapshot') readInitiator(command.at);
-    else readSnapshot();
+    else readSnapshot(command);
   }
 
   function readReceipt(node: number, from: number | undefined): void {
@@ -182,7 +185,8 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
     emitOperation({ do: spec.snapshots!.begin, at: nodeName(node), snapshot }, { snapshot }, line?.line);
   }
 
-  function readSnapshot(): void {
+  function readSnapshot(command: SnapshotCommand): void {
+    if (wasComplete && snapshots > 0) completePrints.add(command);
     const heading = takeExpectedLine('"---Node states"', isSnapshotHeading);
     if (heading === undefined) return;
     lines.unshift(heading);
@@ -239,44 +243,72 @@ function partOf({ states, channels }: PrintedSnapshot, node: number, members: re
   };
 }
 
+/** A printed snapshot whose states and channels do not add up to the money of its nodes. */
+interface UnbalancedSnapshot {
+  snapshot: string;
+  created: readonly SnapshotCommand[];
+  parts: ReturnType<typeof partOf>[];
+  wrongTotal: PrintedTotal;
+}
+
 /**
- * A snapshot that ReceiveAll has completed must hold all the money, whatever the other lines of the output mean. Returns a
- * history of only the first that does not, for an output whose script cannot be replayed.
+ * A snapshot that ReceiveAll has completed must hold all the money, whatever the other lines of the output mean. Returns the
+ * first that does not. `completed` has the PrintSnapshot commands whose snapshots are known to be complete in another way.
  */
-function historyOfWrongTotal(
+function findUnbalancedSnapshot(
   commands: readonly SnapshotCommand[],
   lines: readonly SnapshotOutputLine[],
-): string[] | undefined {
+  completed?: ReadonlySet<SnapshotCommand>,
+): UnbalancedSnapshot | undefined {
   const names = commands.map(({ command }) => command);
   const prints = [...names.keys()].filter((i) => names[i] === 'PrintSnapshot');
   const headings = lines.filter(isSnapshotHeading);
   if (headings.length !== prints.length) return undefined;
-  const spec = readSystemSpec('snapshot-bank');
   for (const [i, heading] of headings.entries()) {
     const begin = names.lastIndexOf('BeginSnapshot', prints[i]);
     const between = names.slice(begin, names.lastIndexOf('CollectState', prints[i]) + 1);
-    if (!between.includes('ReceiveAll') || between.includes('CreateNode')) continue;
+    const isComplete = between.includes('ReceiveAll') || completed?.has(commands[prints[i]]);
+    if (!isComplete || between.includes('CreateNode')) continue;
     const created = commands.slice(0, begin).filter((one) => one.command === 'CreateNode');
     const members = created.map(({ node }) => node);
-    const printed = parsePrintedSnapshot(lines.slice(lines.indexOf(heading)), members, () => {});
+    const rest = lines.slice(lines.indexOf(heading));
+    const printed = parsePrintedSnapshot(rest, members, () => {});
     const parts = members.map((node) => partOf(printed, node, members));
     const amounts = parts.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]);
-    if (amounts.includes(undefined) || sum(amounts as number[]) === sum(created.map(({ balance }) => balance)))
-      continue;
-    const snapshot = `snapshot-${i + 1}`;
-    const { script: _, ...snapshots } = spec.snapshots!;
-    const header = headerOf(spec, created);
-    return [
-      JSON.stringify({ ...header, spec: { ...header.spec, snapshots } }),
-      ...parts.flatMap((part) =>
-        formatOperation({ do: snapshots.collect, at: part.account, snapshot }, { snapshot, ...part }, heading.line),
-      ),
-    ];
+    if (amounts.includes(undefined)) continue;
+    const [total, expected] = [sum(amounts as number[]), sum(created.map(({ balance }) => balance))];
+    if (total === expected) continue;
+    const last = lines[lines.length - rest.length - 1];
+    const wrongTotal = { total, expected, lines: [heading.line, last.line] as const };
+    return { snapshot: `snapshot-${i + 1}`, created, parts, wrongTotal };
   }
   return undefined;
 }
 
-function headerOf(spec: SystemSpec, commands: readonly SnapshotCommand[]): Header {
+/** Returns a history of only the first snapshot with a wrong total, for an output whose script cannot be replayed. */
+function historyOfWrongTotal(
+  commands: readonly SnapshotCommand[],
+  lines: readonly SnapshotOutputLine[],
+): string[] | undefined {
+  const unbalanced = findUnbalancedSnapshot(commands, lines);
+  if (unbalanced === undefined) return undefined;
+  const { snapshot, created, parts, wrongTotal } = unbalanced;
+  const spec = readSystemSpec('snapshot-bank');
+  const { script: _, ...snapshots } = spec.snapshots!;
+  const header = headerOf(spec, created);
+  return [
+    JSON.stringify({ ...header, spec: { ...header.spec, snapshots } }),
+    ...parts.flatMap((part) =>
+      formatOperation(
+        { do: snapshots.collect, at: part.account, snapshot },
+        { snapshot, ...part },
+        wrongTotal.lines[0],
+      ),
+    ),
+  ];
+}
+
+function headerOf(spec: SystemSpec, commands: readonly SnapshotCommand[], wrongTotal?: PrintedTotal): Header {
   const created = commands.flatMap((command) => (command.command === 'CreateNode' ? [command] : []));
   return createOutputHeader({
     spec: { ...spec, snapshots: { ...spec.snapshots!, script: SCRIPT_OPERATIONS } },
@@ -287,5 +319,6 @@ function headerOf(spec: SystemSpec, commands: readonly SnapshotCommand[]): Heade
       { name: 'snapshot-consistency', options: {}, named: true },
       { name: 'protocol', options: {}, named: false },
     ],
+    damage: { wrongTotal },
   });
 }

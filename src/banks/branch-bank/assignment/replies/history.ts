@@ -1,5 +1,8 @@
+import type { PrintedDisagreement } from '../../../../history/printed-damage.js';
 import { groupByKey } from '../../../../support/collections.js';
+import { createDamageFinder } from '../../../common/assignment/damage-finder.js';
 import { normalizeAmount, parseMinorUnits } from '../../../common/assignment/decimal.js';
+import { JOINT_ACCOUNT } from '../../config.js';
 import type { BankFile, BankFileCustomer, BankFileEvent } from '../bank-file.js';
 import {
   type BranchHistoryBuilder,
@@ -63,7 +66,22 @@ export function historyFromBranchReplies(
     emitConcurrentSessions({ initialBalance, branches: input.branches.length, sessions, likelyOrders }, history);
   } else emitSingleSession(sessions[0]!, initialBalance, history);
   if (!isSingleRoamingCustomer) history.settle();
-  return history.build();
+  return history.build({ disagreement: findDisagreement(sessions) });
+}
+
+/**
+ * A branch may lag behind the writes of other customers. So branches must agree only between consecutive queries of a
+ * customer who is the only one that writes.
+ */
+function findDisagreement(sessions: readonly (readonly CustomerRequest[])[]): PrintedDisagreement | undefined {
+  const writers = sessions.filter((session) => session.some((request) => request.interface !== 'query'));
+  if (writers.length > 1) return undefined;
+  const damage = createDamageFinder(() => 0, String);
+  for (const { interface: name, at, balance, line } of writers[0] ?? sessions.flat()) {
+    if (name !== 'query') damage.reset();
+    else if (balance !== undefined) damage.addBalance({ account: JOINT_ACCOUNT, balance, line: line!, replica: at });
+  }
+  return damage.finish().disagreement;
 }
 
 /** Returns the order of the input, the order of the output, and the order of the event IDs, as session indexes. */

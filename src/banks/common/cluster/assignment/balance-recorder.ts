@@ -1,4 +1,5 @@
 import { groupByOverlap } from '../../../../support/group-by-overlap.js';
+import type { DamageFinder } from '../../assignment/damage-finder.js';
 import { type ReplicasLine, selectHolderBalances } from './account-holders.js';
 import type { NodeAvailability } from './availability.js';
 import { accountsOfCommand, type BankLayout } from './bank-layout.js';
@@ -46,6 +47,7 @@ export function createBalanceRecorder(
   availability: NodeAvailability,
   owners: PossibleOwners,
   progress: ReplicaProgress,
+  damage: DamageFinder,
   history: OutputHistoryBuilder,
 ): BalanceRecorder {
   const { tick, addOperation, reportError, reportUnreadable, accountName } = history;
@@ -102,8 +104,13 @@ export function createBalanceRecorder(
     );
   }
 
-  /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. */
-  function recordNodeBalances(node: number, balances: Balances | undefined, line: number): void {
+  /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. `listed` has the accounts that a row names. */
+  function recordNodeBalances(
+    node: number,
+    balances: Balances | undefined,
+    line: number,
+    listed?: ReadonlySet<string>,
+  ): void {
     const at = `n${node}`;
     const span = availability.staleSpanOf(node);
     if (balances === undefined) {
@@ -114,7 +121,10 @@ export function createBalanceRecorder(
     }
     for (const [account, balance] of Object.entries(balances)) {
       seen.add(balance);
-      if (span === undefined) lastShown.set(account, balance);
+      if (span === undefined) {
+        lastShown.set(account, balance);
+        damage.addBalance({ account, balance, line, replica: at, isImplied: listed?.has(account) === false });
+      }
       if (owners.ever(account).length === 1)
         progress.addBalance({ node, account, balance, line, lag: availability.lagOf(node), downSince: span?.[1] });
       checkUntouched(at, account, balance, line);
@@ -137,6 +147,7 @@ export function createBalanceRecorder(
       resetAt = tick();
       seen.clear();
       changed.clear();
+      damage.reset();
     },
     noteChanges(accounts) {
       for (const account of accounts) lastShown.delete(account);
@@ -149,6 +160,7 @@ export function createBalanceRecorder(
     recordRead(account, balance, line) {
       count++;
       seen.add(balance);
+      damage.addBalance({ account, balance, line });
       const response = { result: 'read', account, balance, line };
       addOperation('reader', [tick(), tick()], { do: 'balance', account }, response);
     },
@@ -162,7 +174,8 @@ export function createBalanceRecorder(
     },
     recordTableRow(printed, table) {
       count++;
-      recordNodeBalances(printed.node, balancesOfRow(printed, table), printed.line);
+      const listed = new Set(printed.balances?.map(([account]) => account));
+      recordNodeBalances(printed.node, balancesOfRow(printed, table), printed.line, listed);
     },
     recordReplicas(printed, account) {
       count++;

@@ -1,4 +1,5 @@
 import type { OutputWarning } from '../../../../systems/api/assignment.js';
+import { createDamageFinder } from '../../assignment/damage-finder.js';
 import { formatTransferTuple, type TransferTuple, transferTupleKey } from '../../reader/transfer-tuple.js';
 import { createNodeAvailability } from './availability.js';
 import { accountExists, createBalanceRecorder } from './balance-recorder.js';
@@ -37,7 +38,8 @@ export function createOutputConverter(
   const availability = createNodeAvailability(bank);
   const owners = createPossibleOwners(bank);
   const progress = createReplicaProgress(history, bank.initialBalance);
-  const balances = createBalanceRecorder(bank, sets, availability, owners, progress, history);
+  const damage = createDamageFinder(() => bank.initialBalance, accountName);
+  const balances = createBalanceRecorder(bank, sets, availability, owners, progress, damage, history);
   const resharding = createReshardChecker(bank, owners, availability, history, warn);
   const transfers = createTransferRecorder(
     bank,
@@ -45,6 +47,7 @@ export function createOutputConverter(
     owners,
     balances,
     progress,
+    damage,
     history,
     resharding.addTransfer,
   );
@@ -174,6 +177,7 @@ export function createOutputConverter(
     },
     clients: history.clients,
     lines: history.lines,
+    damage: damage.finish,
   };
 }
 

@@ -1,4 +1,5 @@
 import { displayNameOfAccount } from '../../../../history/account-names.js';
+import type { PrintedDamage } from '../../../../history/printed-damage.js';
 import {
   type AssignmentFile,
   AssignmentInputError,
@@ -145,7 +146,7 @@ export function createClusterOutputReader(system: string, rules: InputRules) {
       const why = 'the output has too many queued transfers or stale balances to be checked: use a shorter input';
       throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
     }
-    return [formatHeader(system, sets, converter.clients(), bank), ...converter.lines()];
+    return [formatHeader(system, sets, converter.clients(), converter.damage(), bank), ...converter.lines()];
   };
 }
 
@@ -214,6 +215,7 @@ function formatHeader(
   system: string,
   sets: readonly TransferSet[],
   clients: string[],
+  damage: PrintedDamage,
   { hasLetters, initialBalance }: BankLayout,
 ): string {
   const used = new Set(sets.flatMap(({ commands }) => commands.flatMap(accountsOfCommand)));
@@ -226,7 +228,7 @@ function formatHeader(
   const accounts = Object.fromEntries(
     [...used].map((account) => [displayNameOfAccount({ accountLetters: hasLetters }, account), initialBalance]),
   );
-  return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks }));
+  return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks, damage }));
 }
 
 /** Collects what the parser of outputs needs to know about the input. */

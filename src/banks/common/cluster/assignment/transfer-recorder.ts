@@ -1,3 +1,4 @@
+import type { DamageFinder } from '../../assignment/damage-finder.js';
 import type { PrintedTransferStatus } from '../../reader/transfer-status.js';
 import { formatTransferTuple, type TransferTuple, transferTupleKey } from '../../reader/transfer-tuple.js';
 import type { NodeAvailability } from './availability.js';
@@ -55,6 +56,7 @@ export function createTransferRecorder(
   owners: PossibleOwners,
   balances: BalanceRecorder,
   progress: ReplicaProgress,
+  damage: DamageFinder,
   history: OutputHistoryBuilder,
   onTransfer: (transfer: TransferTuple, hasFailed: boolean) => void,
 ): TransferRecorder {
@@ -160,7 +162,9 @@ export function createTransferRecorder(
           mayMeetEarlierWork,
         });
         const completion = completionOf(result, isContested, hasQuorum);
-        if (completion === 'never' || (completion === 'info' && !mayHaveQuorum && !mayRecover)) continue;
+        const cannotApply = completion === 'never' || (completion === 'info' && !mayHaveQuorum && !mayRecover);
+        damage.addTransfer(transfer, completion === 'info' && !cannotApply);
+        if (cannotApply) continue;
         if (completion === 'info') effects.push({ ...transfer, effect: 'pending' });
         else if (result === 'done' || isUnclear)
           effects.push({ ...transfer, effect: isUnclear ? 'possible' : 'applied' });
