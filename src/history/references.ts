@@ -76,7 +76,12 @@ export function followReference(result: unknown, reference: string) {
   const keys = reference.split('.');
   let [value, depth] = [result, 1];
   for (; depth < keys.length && listFields(value).includes(keys[depth]!); depth++) value = Object(value)[keys[depth]!];
-  return { value, isWhole: depth === keys.length && value !== null, reached: keys.slice(0, depth).join('.') };
+  return {
+    value,
+    isWhole: depth === keys.length && value !== null,
+    reached: keys.slice(0, depth).join('.'),
+    wanted: keys.at(-1)!,
+  };
 }
 
 function listFields(value: unknown): string[] {
@@ -84,9 +89,17 @@ function listFields(value: unknown): string[] {
 }
 
 const MAX_SHOWN_FIELDS = 12;
+const MAX_SEARCHED_FIELDS = 1000;
 
-/** Names the paths that exist where a reference has ended. */
-export function describeReachedPaths({ value, reached }: ReturnType<typeof followReference>): string {
-  const paths = listFields(value).map((key) => `${reached}.${key}`);
+/** Names the paths that exist where a reference has ended. If deeper ones end in its last key, it names those. */
+export function describeReachedPaths({ value, reached, wanted }: ReturnType<typeof followReference>): string {
+  const listBelow = (parent: unknown, path: string) =>
+    listFields(parent).map((key) => ({ key, path: `${path}.${key}`, value: Object(parent)[key] }));
+  const nearest = listBelow(value, reached);
+  const all = [...nearest];
+  for (const one of all)
+    if (all.length < MAX_SEARCHED_FIELDS) all.push(...listBelow(one.value, one.path).slice(0, MAX_SEARCHED_FIELDS));
+  const namesakes = all.filter(({ key }) => key === wanted);
+  const paths = (namesakes.length > 0 ? namesakes : nearest).map(({ path }) => path);
   return paths.slice(0, MAX_SHOWN_FIELDS).join(', ') || `nothing below ${reached}`;
 }

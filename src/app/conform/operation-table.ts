@@ -9,6 +9,7 @@ import { findLoggedException } from '../../report/explanation/server-errors.js';
 import { cleanLogLine } from '../../report/node-log.js';
 import { padToWidth, type TextLayout, truncateToWidth, wrapText } from '../../report/terminal/layout.js';
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
+import { groupByKey } from '../../support/collections.js';
 import { joinWithAnd, truncateText } from '../../support/format-text.js';
 
 /** The table of what each operation has answered and written, with advice for those that did nothing. */
@@ -27,7 +28,9 @@ export function showOperation(row: OperationRow): ShownOperation {
   const { operation, kind, after, wrote, problem } = row;
   const shown = { operation, kind, after, reply: formatReply(row), wrote: wrote.map(maskReportText) };
   if (problem === undefined) return shown;
-  const summary = { unsent: 'was never sent', refused: 'did not succeed', unwritten: 'stored nothing' }[problem.cause];
+  const summary = { unsent: 'could not be sent', refused: 'did not succeed', unwritten: 'stored nothing' }[
+    problem.cause
+  ];
   return { ...shown, problem: { summary, errors: listLastErrors(problem), advice: advise(row, problem) } };
 }
 
@@ -35,6 +38,10 @@ function formatReply({ request, problem }: OperationRow): string {
   if (request === undefined) return maskReportText(problem?.why ?? 'none');
   if (!request.isAnswered) return truncateText(maskData(request.reply), MAX_REPLY_LENGTH);
   const { status, result } = request;
+  const [{ message } = {}] = [maskData(findReportedError(result) ?? [])].flat().map(Object);
+  // The other fields of a GraphQL error may fill the line with a stack trace.
+  if (typeof message === 'string' && (status ?? 0) < 400)
+    return truncateText(`${status ?? ''} error: ${message}`.trim(), MAX_REPLY_LENGTH);
   const body = maskData(status !== undefined && 'body' in result ? result.body : unwrapResult(result));
   const text = body === null || typeof body === 'string' ? (body ?? '') : canonicalJson(body);
   return truncateText(`${status ?? ''} ${text}`.trim(), MAX_REPLY_LENGTH);
@@ -51,21 +58,25 @@ function listLastErrors({ output }: OperationProblem): { member: string; text: s
   return errors.slice(0, MAX_QUOTED_MEMBERS);
 }
 
+const CHECK_SETUP = 'Check "migrate" and "env", and what the members print.';
 const SUPPLY_STATE =
   'List the requests that it needs under "given", or take an ID from an earlier result, as in {from: OPERATION.body.id}.';
 
-function advise({ request, kind }: OperationRow, { cause, exit }: OperationProblem): string {
+function advise({ request, kind }: OperationRow, problem: OperationProblem): string {
+  const { cause, exit } = problem;
   if (exit !== undefined) return `${exit}. Its log may say why.`;
   if (request === undefined) return 'Correct the request that supplies its argument, or the path after "from".';
   const { status, result, isAnswered } = request;
   const isReported = isAnswered && (status ?? 0) < 400 && findReportedError(result) !== undefined;
   const row = isReported ? formatReportedErrorRow(result, 'refused') : undefined;
+  if (isReported && listLastErrors(problem).length > 0) return CHECK_SETUP;
   if (isReported)
     return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}${row ? ` If it is a normal refusal, add "${row}".` : ''}`;
   if (cause === 'unwritten')
     return `${SUPPLY_STATE} Check that the service uses the groups of this file, and that its workers run. If it is not meant to store anything, set "readOnly: true".`;
-  if (status === undefined && !isAnswered)
-    return 'If a placeholder has no value, correct its path. Otherwise check "ports" or the subject. A slow request needs "timeout: 5s".';
+  if (status === undefined && request.hasTimedOut)
+    return 'Check that its worker runs and gets the request. A slow request needs "timeout: 5s".';
+  if (status === undefined && !isAnswered) return 'Correct what this names: a placeholder, the port or the subject.';
   if (status === 401 || status === 403)
     return kind === 'given'
       ? 'Create the user earlier in "given" or in "migrate", and send the same name and password in both requests.'
@@ -77,7 +88,7 @@ function advise({ request, kind }: OperationRow, { cause, exit }: OperationProbl
   if (status === 429) return 'Turn off the rate limit, for example under "env".';
   if (status !== undefined && status >= 502 && status <= 504)
     return 'Check that the server reaches its back end. If it starts slowly, set "ready: {http: /health}".';
-  if (status !== undefined && status >= 500) return 'Check "migrate" and "env", and what the members print.';
+  if (status !== undefined && status >= 500) return CHECK_SETUP;
   return `Choose arguments that the service accepts. ${SUPPLY_STATE}`;
 }
 
@@ -94,13 +105,19 @@ function formatColumns(name: string, reply: string, wrote: string): string {
   return `${padToWidth(escapeTerminal(name), WIDTHS.operation)}  ${padToWidth(shownReply, WIDTHS.reply)}  ${escapeTerminal(wrote)}\n`;
 }
 
-/** Returns a paragraph on an operation that did nothing, or else nothing. */
-export function formatOperationProblem({ operation, reply, problem }: ShownOperation, layout: TextLayout): string {
-  if (problem === undefined) return '';
-  const lines = [
-    ...wrapText('', 0, `"${operation}" ${problem.summary}: ${reply}`, layout),
-    ...problem.errors.flatMap(({ member, text }) => wrapText('  ', 4, `${member} printed: ${text}`, layout)),
-    ...wrapText('  ', 2, problem.advice, layout),
-  ];
-  return `\n${lines.join('\n')}\n`;
+/** Returns a paragraph for each distinct problem. If `given` has one, the others only follow from it. */
+export function formatOperationProblems(rows: readonly ShownOperation[], layout: TextLayout): string {
+  const failed = rows.filter(({ problem }) => problem !== undefined);
+  const shown = failed.some(({ kind }) => kind === 'given') ? failed.filter(({ kind }) => kind === 'given') : failed;
+  const groups = groupByKey(shown, ({ reply, problem }) => JSON.stringify([reply, problem!.summary, problem!.errors]));
+  return Array.from(groups.values(), (alike) => {
+    const [{ reply, problem }] = alike;
+    const names = joinWithAnd(alike.map(({ operation }) => `"${operation}"`));
+    const lines = [
+      ...wrapText('', 0, `${names} ${problem!.summary}: ${reply}`, layout),
+      ...problem!.errors.flatMap(({ member, text }) => wrapText('  ', 4, `${member} printed: ${text}`, layout)),
+      ...wrapText('  ', 2, problem!.advice, layout),
+    ];
+    return `\n${lines.join('\n')}\n`;
+  }).join('');
 }

@@ -14,12 +14,14 @@ export function formatEstimate(seconds: number): string {
 
 /** In real time a trial mostly waits, and takes about this many seconds. */
 const REAL_TRIAL_SECONDS = 0.6;
+/** A trace sends its request twice, and then waits for late work. */
+const TRIALS_PER_TRACE = 3;
 /** A start after a crash is that of one member, with its data in place. */
 const RESTART_SHARE = 0.4;
 
 /**
  * Estimates the time of a whole `conform` from the seconds that its traces took, of which the first included the start of the
- * members. A simulated trial costs about as much as a trace. A scenario without trials has a start of its own.
+ * members. A scenario without trials has a start of its own.
  */
 export function estimateSuiteSeconds(
   { plan, derived, selected, defaultJobs }: PlannedSuite,
@@ -27,7 +29,7 @@ export function estimateSuiteSeconds(
   [start, ...traces]: readonly number[],
 ): number {
   const observing = traces.reduce((sum, seconds) => sum + seconds, 0);
-  const trial = plan.host === 'sim' ? observing / Math.max(1, traces.length) : REAL_TRIAL_SECONDS;
+  const trial = plan.host === 'sim' ? observing / Math.max(1, traces.length) / TRIALS_PER_TRACE : REAL_TRIAL_SECONDS;
   const sizes = new Map(derived!.scenarios.map(({ scenario, size }) => [scenario.name, size]));
   const running = selected.reduce((sum, { scenario }) => {
     const size = sizes.get(scenario.name);

@@ -1,6 +1,6 @@
 import { type DryRunOutcome, performDryRun } from '../../app/conform/dry-run.js';
 import {
-  formatOperationProblem,
+  formatOperationProblems,
   formatOperationRow,
   OPERATION_HEADING,
   type ShownOperation,
@@ -31,7 +31,7 @@ export function createOperationTable(print: (text: string) => void, layout: Text
       rows.push(row);
     },
     finish(): void {
-      if (rows.length > 0) print(`${rows.map((row) => formatOperationProblem(row, layout)).join('')}\n`);
+      if (rows.length > 0) print(`${formatOperationProblems(rows, layout)}\n`);
       rows = [];
     },
   };
@@ -62,7 +62,7 @@ function formatEnding(outcome: DryRunOutcome, layout: TextLayout): string {
   const { stopped, suite, logs, code } = outcome;
   const sentences = [
     suite &&
-      `The suite has ${pluralize(suite.scenarios.length, 'scenario')}, which will take about ${formatEstimate(suite.seconds)} if nothing is found.`,
+      `${code === EXIT.asExpected ? 'The' : 'For now, the'} suite has ${pluralize(suite.scenarios.length, 'scenario')}, which will take about ${formatEstimate(suite.seconds)} if nothing is found.`,
     code !== EXIT.asExpected && logs && `The members' logs are in ${logs}.`,
     `${summarize(outcome)} A dry run gives no verdict.`,
   ];

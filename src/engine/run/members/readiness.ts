@@ -111,7 +111,10 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     (remaining, then) =>
       ports.call(call, Math.min(limit, Math.max(remaining, LAST_CALL)), then);
   // A call that timed out keeps running, and a late `prepare` would change the data during the workload.
-  const isPrepared = succeeds({ hook: 'prepare' }, Infinity);
+  const isPrepared: Condition = (remaining, then) =>
+    succeeds({ hook: 'prepare' }, Infinity)(remaining, (reply) =>
+      then(plan.adapter === undefined && reply.error !== undefined ? { observed: reply.error } : reply),
+    );
   const isRecovered = succeeds({ hook: 'recovered' }, CALL_TIMEOUT);
 
   const areAllStarted: Condition = (_remaining, then) => {

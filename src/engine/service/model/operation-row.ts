@@ -27,6 +27,7 @@ export interface OperationProblem {
 export interface RequestEnding {
   /** Whether it has a result. A server error has none. */
   isAnswered: boolean;
+  hasTimedOut?: boolean;
   result: Record<string, unknown>;
   status: number | undefined;
   /** The reply or the error, for a message. */

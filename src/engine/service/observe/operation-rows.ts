@@ -112,13 +112,14 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
   return shown.map((i) => {
     const [from, to = Infinity] = [log.time[invoke[i]], log.time[invoke[i + 1]]];
     const caused = (traffic?.exchanges ?? []).filter(({ start }) => from <= start && start < to);
+    const request = readTracedRequest(log, i, []);
     return {
       operation: String(args(i).do),
       kind: 'given',
       after: [],
-      request: readTracedRequest(log, i, []),
+      request,
       wrote: listWritten(caused),
-      ...(!isDone(i) && { problem: { cause: 'refused', output } }),
+      ...((!isDone(i) || hasOnlyError(request)) && { problem: { cause: 'refused', output } }),
     };
   });
 }

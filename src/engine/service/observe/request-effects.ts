@@ -29,7 +29,8 @@ export function readTracedRequest(log: History, i: number, caused: readonly Traf
   const latencyMs = end[i] < 0 ? 0 : (log.time[end[i]] - log.time[invoke[i]]) / 1e6;
   const isAnswered = ending[i] === ENDED_OK;
   const status = statusOfReply(log.header.spec, { ...operationClassesOf(log)[i].reply, ...result });
-  const request = { result, reply, isAnswered, status, latencyMs };
+  const hasTimedOut = operationClassesOf(log)[i].cause === 'timeout';
+  const request = { result, reply, isAnswered, hasTimedOut, status, latencyMs };
   if (operationEffectsOf(log)[i] !== TOOK_EFFECT || operationClassesOf(log)[i].class !== 'acknowledged')
     return { ...request, effect: 'refused' };
   return { ...request, ...classifyExchanges(caused) };

@@ -1,4 +1,4 @@
-import { add, type FakeService, get, sleep } from '../../../../test/support/fake-service/program.js';
+import { add, type FakeService, get, set, sleep } from '../../../../test/support/fake-service/program.js';
 import { createFakeScenario, describeFakeRun, runFakeService } from '../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
 
@@ -133,4 +133,17 @@ test('in real time, a serial run that times out once is repeated with the same m
   expect(describeFakeRun(runFakeService(service, RACE, 'nats'))).toBe(
     'pass; serial runs that timed out, and were repeated',
   );
+});
+
+test('a generated ID that a read returns only after the update causes no note', () => {
+  const service: FakeService = {
+    *pay(member) {
+      yield* set('latest', member.generateId());
+    },
+    *show() {
+      const id = yield* get('latest');
+      return { status: 200, body: id === 0 ? [] : [{ id }] };
+    },
+  };
+  expect(describeFakeRun(runFakeService(service, createFakeScenario(['pay', 'show'])))).toBe('pass');
 });

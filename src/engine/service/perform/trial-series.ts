@@ -50,7 +50,16 @@ export function* runSeries(run: RunContext, runner: TrialRunner, options: Series
     const trial = yield* runner.runPlan(plan);
     const looks = [yield* log.look(trial, 'settled', test)];
     const subject = subjectOf(plan.requests);
-    if (plan.requests.length > 1 && hasOverlap(trial)) raced.add(subject);
+    const isRace = plan.requests.length > 1;
+    if (isRace && hasOverlap(trial)) raced.add(subject);
+    // It takes two serial runs to see that a value in a reply is generated, and a mere note is not investigated.
+    if (
+      revisionOf(run.scenario).widerTrials &&
+      isRace &&
+      !isFailing(looks) &&
+      findAnomaly(looks, log.serial()) === 'replies'
+    )
+      for (const order of [plan.requests, plan.requests.toReversed()]) yield* log.ensure(order, 2);
     const listSymptoms = () => [findAnomaly(looks, log.serial())!, ...listDifferingPaths(looks, log.serial())];
     const isKnown = () => found.has(subject) && listSymptoms().every((one) => found.get(subject)!.has(one));
     if (trial.problem === undefined && isFailing(looks) && !isKnown()) {

@@ -73,7 +73,7 @@ function listBrokenUpdates(inputs: ScriptInputs): string[] {
 }
 
 /**
- * The order of the queue. Each pair is tried in its first state before any gets a further one. Faults and data in memory
+ * The order of the queue. Each pair is tried in its first state before any gets a further one. Most faults, and data in memory,
  * come last, because they cost starts. Within a rank, scenarios with the same state follow each other, because they share its serial runs.
  */
 function createPriorities(): (rank: number, steps: object[]) => number {
@@ -85,6 +85,8 @@ function createPriorities(): (rank: number, steps: object[]) => number {
   };
 }
 
+/** An update with several commits often fails a fault, so it follows the likeliest pairs although it costs starts. */
+const SEVERAL_COMMITS_RANK = 1;
 const FURTHER_STATE_RANK = PAIR_KINDS.length;
 const FAULT_RANK = FURTHER_STATE_RANK + 1;
 const MEMORY_RANK = FAULT_RANK + 1;
@@ -186,7 +188,9 @@ export function scriptComparison(
       ...pairs.filter((pair) => sharesData(pair) || sharesMemory(pair)).flatMap(scriptPair),
       ...special.writers.filter((name) => isObserved(inputs, name)).map(scriptWritingRead),
       ...broken.flatMap((name) =>
-        isObserved(inputs, name) ? scriptStates([name], scriptSingleRequests(inputs, name), FAULT_RANK) : [],
+        isObserved(inputs, name)
+          ? scriptStates([name], scriptSingleRequests(inputs, name), rankFaults(model, name))
+          : [],
       ),
     ],
     unobserved: unobserved.map((subjects) => ({
@@ -206,6 +210,11 @@ export function scriptComparison(
       ...describeUnseen(pilot, model),
     ],
   };
+}
+
+function rankFaults({ found }: ServiceModel, name: string): number {
+  const writes = found.filter(({ operation, effect }) => operation === name && effect === 'lasting');
+  return new Set(writes.map(({ id }) => id)).size > 1 ? SEVERAL_COMMITS_RANK : FAULT_RANK;
 }
 
 /** Each request runs alone a few times. A race holds each step of its requests, and a fault breaks each write in a few ways. */

@@ -224,7 +224,8 @@ async function serveCall(adapter: Adapter, call: AdapterCall): Promise<AdapterRe
     if (hook === 'leader' || error instanceof TypeError) console.error(hook, error);
     const text = describeAdapterError(error);
     if (isAdapterMistake(error)) notify({ adapter: 'mistake', text });
-    return { error: `in "${hook}": ${text}` };
+    // Without an adapter of the user's, the name of its function would mean nothing.
+    return { error: settings.adapter === undefined && hook === 'prepare' ? text : `in "${hook}": ${text}` };
   }
 }
 
