@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { openScenario } from '../../engine/run/open-scenario.js';
+import { openScenario, SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
 import { withSeed } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { ScenarioError } from '../../engine/scenario/scenario-error.js';
@@ -87,17 +87,18 @@ export function planSeeds(
   }));
 }
 
-/** Loads every scenario with the `settings` of `--config`, and throws one ScenarioError with the problems of all of them. */
+/** Loads every scenario with the settings of `--config`, and throws one ScenarioError with the problems of all of them. */
 export function openScenarios(
   files: readonly string[],
   system: System | undefined,
-  settings?: readonly string[],
+  { config: settings, node, external }: Pick<RunRequest, 'config' | 'node' | 'external'>,
 ): Scenario[] {
+  const registries = { ...SCENARIO_CONTEXT, lacksNodeCommand: node === undefined && external === undefined };
   const problems = [];
   const scenarios: Scenario[] = [];
   for (const file of files) {
     try {
-      scenarios.push(openWithSettings(settings, (config) => openScenario(file, system, config)));
+      scenarios.push(openWithSettings(settings, (config) => openScenario(file, system, config, registries)));
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
       problems.push(...error.problems);

@@ -57,6 +57,7 @@ export function buildRunReport(
       ...(verdict.verdict === 'unknown' && log ? describeRepeatedLine(log, nodeLogsOfRun(result, log)) : []),
       ...addUnmatchedPatterns(verdict.remarks, result),
       ...listDateRemarks(result),
+      ...listMutantRemarks(result),
     ],
     ...(verdict.verdict === 'fail' && log && { printedException: quoteMemberError(log)?.text }),
     onTrust: verdict.onTrust,
@@ -91,6 +92,15 @@ function listDateRemarks({ log, verdict, checks, broken, output = [] }: RunResul
     ...output.map(({ text }) => text),
   ]);
   return remark === undefined ? [] : [remark];
+}
+
+/** A mutant has a bug, so a pass shows a gap in the scenario. */
+function listMutantRemarks({ scenario, verdict }: RunResult): string[] {
+  if (verdict.verdict !== 'pass') return [];
+  const mutants = new Set(scenario.nodes.flatMap(({ run }) => ('mutant' in run ? [run.mutant] : [])));
+  return [...mutants].map(
+    (name) => `this scenario did not catch the mutant ${name}. "touchstone list mutants ${name}" describes its bug`,
+  );
 }
 
 /** If only the progress check failed and a node stopped responding, that node is the likely cause. */

@@ -62,7 +62,7 @@ export const addListCommand: AddCommand = (program, console, finish) => {
 };
 
 const LISTS = {
-  systems: (own?: System) => systemsToList(own).map(({ name, says: description }) => [name, description]),
+  systems: (own?: System) => systemsToList(own).map((system) => [system.name, describeSystem(system)]),
   checkers: (own?: System) => checkersToList(own).map(({ name, says: description }) => [name, description]),
   rules: (own?: System) =>
     checkersToList(own).flatMap(({ name, rules }) =>
@@ -89,6 +89,10 @@ const LISTS = {
       ]),
     ),
 } satisfies Record<string, (own?: System) => string[][]>;
+
+function describeSystem({ says, program, node, spec }: System): string {
+  return (program ?? node ?? spec.members) === undefined ? `${says} (needs --node)` : says;
+}
 
 function systemsToList(own: System | undefined): System[] {
   return own === undefined ? Object.values(SYSTEMS) : [own];

@@ -126,14 +126,9 @@ export async function runScenarioFiles(
   const onSkipped = (why: string): void => console.err(`skipped: ${escapeTerminal(why)}\n`);
   let planned: PlannedRun[];
   try {
-    planned = planRuns(
-      openScenarios(found, resolveSystemFlag(request.system), request.config),
-      request,
-      contextOf(console),
-      {
-        onSkipped,
-      },
-    );
+    planned = planRuns(openScenarios(found, resolveSystemFlag(request.system), request), request, contextOf(console), {
+      onSkipped,
+    });
   } catch (error) {
     if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
     throw error;

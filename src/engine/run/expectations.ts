@@ -3,6 +3,7 @@ import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../../
 import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AllowedOutcome, OperationStep, Scenario } from '../scenario/scenario.js';
 import { findUnmetBalances } from './expected-balances.js';
@@ -68,8 +69,9 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
       const [verb, events] = operation === undefined ? ['started', []] : ['completed', [operation.invoke]];
       unmet.push({ where: step.where, summary: `${name} never ${verb}; expected ${expected}`, events });
     } else if (!allowed.some((one) => meets(one, operation, history))) {
-      const gaveUp = formatGaveUp(history, operation.invoke, operation.end);
-      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}${gaveUp === undefined ? '' : `. ${gaveUp}`}`;
+      const cause =
+        formatGaveUp(history, operation.invoke, operation.end) ?? explainMismatch(allowed, operation.end, history);
+      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}${cause === undefined ? '' : `. ${cause}`}`;
       unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
     }
   }
@@ -106,6 +108,19 @@ function meets(allowed: AllowedOutcome, { end }: RecordedOperation, history: His
   return Object.entries(allowed.values).every(
     ([field, rule]) => Object.hasOwn(result, field) && matchesValueRule(rule, result[field]),
   );
+}
+
+/** Says what can be expected instead, if the scenario seems to have mistaken the form of the result. */
+function explainMismatch(allowed: readonly AllowedOutcome[], end: number, history: History): string | undefined {
+  const result = history.body(end);
+  const outcome = outcomeName(end, result, history);
+  if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
+    return '"fail" means an error. For a refusal, write "expect: refused"';
+  const expectedFields = allowed.flatMap((one) => ('values' in one ? Object.keys(one.values) : []));
+  const missing = expectedFields.find((field) => !Object.hasOwn(result, field));
+  if (outcome !== 'ok' || missing === undefined) return undefined;
+  const fields = Object.keys(result);
+  return `The result has no field "${missing}". A step can expect ok, refused, fail or info${fields.length > 0 ? `, or values of ${joinWithAnd(fields)}` : ''}`;
 }
 
 /** Returns `ok`, `fail`, `info` or `refused`. A refusal is recorded as an `ok` whose result is `refused`. */

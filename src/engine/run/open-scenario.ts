@@ -22,8 +22,13 @@ export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTE
  * Reads a scenario file, and the system file that it names unless `system` replaces it. The keys of `config` replace the file's.
  * Throws ScenarioError.
  */
-export function openScenario(path: string, system?: System, config?: Scenario['config']): Scenario {
-  const loaded = loadScenario(path, SCENARIO_CONTEXT, system ?? ((file) => openNamedSystem(path, file)), config);
+export function openScenario(
+  path: string,
+  system?: System,
+  config?: Scenario['config'],
+  registries = SCENARIO_CONTEXT,
+): Scenario {
+  const loaded = loadScenario(path, registries, system ?? ((file) => openNamedSystem(path, file)), config);
   const scenario = loaded.kept === undefined ? loaded : withCommandsFrom(dirname(path), loaded);
   if (system?.file === undefined) return scenario;
   // The history records the source, and a replay must not take the system that was replaced.

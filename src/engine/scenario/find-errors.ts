@@ -4,42 +4,17 @@
  * to a copy of the scenario, and that copy is validated again. A later error is thus one that the author would get after following
  * the advice.
  */
-import { joinWithOr } from '../../support/format-text.js';
 import { adviseOnErrors } from './advice/advise.js';
-import { rankSystems } from './advice/assume-system.js';
-import { formatTopicLine } from './advice/topics.js';
 import type { EditableDocument } from './document.js';
 import type { CompleteRegistries } from './registries.js';
 import { omitReferenceErrors } from './resolve/references.js';
-import { childOf, scalarAt, withChild } from './short-forms/edit.js';
 import { expandShortForms } from './short-forms/expand.js';
 import type { FieldError } from './validate/field-error.js';
-import { quoteYamlValue } from './validate/phrases.js';
 import type { SchemaValidator } from './validate/validator.js';
 import type { YamlMap } from './yaml/tree.js';
 
 /** Enough for a misspelled section, a step of an unknown kind in it, a group in that, and a wrong key in each. */
 const MAX_ROUNDS = 6;
-const SHOWN_SYSTEMS = 3;
-
-/** Reports that the scenario names no known system. Returns it with the system that suits it best. */
-export function assumeSystem(document: EditableDocument, tree: YamlMap, { systems }: CompleteRegistries): YamlMap {
-  const ranked = rankSystems(document.value, systems).slice(0, SHOWN_SYSTEMS);
-  const written = childOf(tree, 'system');
-  const describe = (name: string) => formatTopicLine({ line: `system: ${name}`, description: systems[name]!.says });
-  document.reportRepaired({
-    path: written === undefined ? [] : ['system'],
-    message:
-      written === undefined ? '"system" is missing' : `there is no system ${quoteYamlValue(document.value.system)}`,
-    expected: `${joinWithOr(Object.keys(systems))}, or the path of a system file, such as ./my-system.yaml`,
-    nearest: ranked[0]!,
-    help: [
-      `the rest of the file was validated for ${ranked[0]}. The closest systems are:`,
-      ...ranked.map((name) => `  ${describe(name)}`),
-    ],
-  });
-  return withChild(tree, 'system', scalarAt(written ?? tree, ranked[0]!));
-}
 
 /**
  * Reports the errors that the schema finds in `tree`, whose short forms are expanded. Leaves the document with the repaired

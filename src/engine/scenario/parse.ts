@@ -2,8 +2,9 @@ import { basename } from 'node:path';
 import { FAULTS } from '../../runtime/faults/registry.js';
 import type { System } from '../../systems/api/system.js';
 import { SYSTEMS } from '../catalog/registry.js';
+import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
 import { createScenarioDocument, type ScenarioDocument } from './document.js';
-import { assumeSystem, reportSchemaErrors } from './find-errors.js';
+import { reportSchemaErrors } from './find-errors.js';
 import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';
 import type { Scenario } from './scenario.js';
@@ -57,6 +58,7 @@ export function parseScenario(
   }
   const complete = withSystem({ systems: SYSTEMS, faults: FAULTS, ...registries }, document.value.system, source);
   const isKnown = typeof document.value.system === 'string' && Object.hasOwn(complete.systems, document.value.system);
+  if (isKnown) reportMissingNode(document, complete);
   const named = isKnown ? tree : assumeSystem(document, tree, complete);
   const name = String(scalarValueOf(childOf(named, 'system')));
   const expanded = withConfig(expandShortForms(named, complete, complete.systems[name]), config);

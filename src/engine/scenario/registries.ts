@@ -14,8 +14,9 @@ export interface ScenarioRegistries {
    * Lets operations name nonexistent nodes and accounts. Off by default, because in a handwritten file it is a typo.
    */
   allowUnknownNames?: boolean;
+  /** True if no flag supplies the nodes, so that the system or the scenario must have a program for them. */
+  lacksNodeCommand?: boolean;
 }
 
 /** Registries with the defaults filled in. */
-export type CompleteRegistries = Required<Omit<ScenarioRegistries, 'allowUnknownNames'>> &
-  Pick<ScenarioRegistries, 'allowUnknownNames'>;
+export type CompleteRegistries = ScenarioRegistries & Required<Pick<ScenarioRegistries, 'systems' | 'faults'>>;

@@ -39,13 +39,14 @@ export function mergeRepeatedProblems(problems: readonly ScenarioProblem[]): Sce
   const groups = groupByKey(problems, ({ message, expected, nearest }) => JSON.stringify([message, expected, nearest]));
   const shown = new Set<string>();
   const isNew = (text: string) => !shown.has(text) && shown.add(text);
+  const isNewHelp = (text: string) => ![...shown].some((earlier) => earlier.includes(text)) && isNew(text);
   return [...groups.values()].map((group) => {
     const { example, help, ...first } = group[0]!;
     const otherPlaces = [...new Set(group.map(({ line, column }) => `${line}:${column}`))].slice(1);
     return {
       ...first,
       ...(example !== undefined && (isNew(example) || first.expected === undefined) && { example }),
-      ...(help !== undefined && isNew(help.join('\n')) && { help }),
+      ...(help !== undefined && isNewHelp(help.join('\n')) && { help }),
       ...(otherPlaces.length > 0 && { otherPlaces }),
     };
   });

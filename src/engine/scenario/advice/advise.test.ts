@@ -2,15 +2,17 @@ import fc from 'fast-check';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { runInSimulation } from '../../run/simulate.js';
 import { parseScenario } from '../parse.js';
 import { ScenarioError, type ScenarioProblem } from '../scenario-error.js';
 import { schemaForSystem } from '../schema/scenario.js';
 import { createSchemaValidator } from '../validate/validator.js';
+import { describeStarterScenario } from './starter.js';
 import { formatTopicLine, listScenarioTopics } from './topics.js';
 
-function problemsOf(text: string): readonly ScenarioProblem[] {
+function problemsOf(text: string, registries = SCENARIO_CONTEXT): readonly ScenarioProblem[] {
   try {
-    parseScenario(text, 'a.yaml', SCENARIO_CONTEXT);
+    parseScenario(text, 'a.yaml', registries);
     return [];
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -24,6 +26,7 @@ test.each([
   ['shard-bank', 'shards: 1', 'config: {clusters: 1}'],
   ['bank', 'repeat: 5', 'touchstone explore FILE --seeds 100'],
   ['bank', 'network: {latency: 7ms}', 'network: {delay: 7ms}'],
+  ['bank', 'network: {latency: 5ms..50ms}', 'network: {delay: {uniform: [5ms, 50ms]}}'],
   ['bank', 'expect: {total: 30}', 'checks: [default, money-conservation]'],
   ['bank', 'concurrency: 4', 'workload: {clients: 4}'],
   ['bank', 'isolation: serializable', 'checks: [default, serializability]'],
@@ -67,6 +70,50 @@ test('a misplaced setting still counts for the rest of the file', () => {
 });
 
 const BANKS = Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined);
+
+test.each(BANKS)('the complete scenario for %s runs, with its steps and with its workload', (name) => {
+  const text = describeStarterScenario(name, SYSTEMS[name]!).slice(1).join('\n');
+  const withWorkload = text.replace(/steps:.*instead of steps:/s, '').replace(/# (?=workload|faults)/g, '');
+  for (const variant of [text, withWorkload])
+    expect(runInSimulation(parseScenario(variant, 'a.yaml', SCENARIO_CONTEXT)).verdict.verdict).not.toBe('fail');
+});
+
+test.each([
+  ['system: chandy-lamport', 'snapshot-bank'],
+  ['system: distributed-lock', 'mutex-ledger'],
+  ['system: causal-broadcast', 'branch-bank'],
+  ['system: database\nchecks: [serializability]', 'paxos-bank'],
+  ['system: lin-kb', 'lin-kv'],
+])('for %j, recommends %s', (text, nearest) => {
+  expect(problemsOf(`${text}\nworkload: {}`)).toMatchObject([{ nearest }]);
+});
+
+test('a missing node is reported with the other errors, and with a system that has one', () => {
+  const registries = { ...SCENARIO_CONTEXT, lacksNodeCommand: true };
+  const text = 'system: txn-rw-register\nworkload: {}\n';
+  expect(problemsOf(`${text}seed: x`, registries)).toMatchObject([
+    { line: 1, help: expect.arrayContaining(['a complete scenario for paxos-bank:']) },
+    { line: 3 },
+  ]);
+  expect(problemsOf(`${text}nodes: {run: {command: [a]}}`, registries)).toEqual([]);
+});
+
+test.each([
+  ['workload: {mix: {read: 60%, transfer: 40%}}', []],
+  ['workload: {operations: {transfer: 9, audit: 1}}', ['operations cannot be a map', 'unknown key "audit"']],
+  [
+    'steps: [parallel: [{node: n7, op: acquire, hold: 50ms}]]',
+    ['there is no node "n7"', 'bank has no operation "acquire"'],
+  ],
+  ['steps: [{at: n7, balance: {account: []}}]', ['there is no node "n7"', 'account cannot be an empty list']],
+])('reports all errors of %j at once', (text, messages) => {
+  expect(problemsOf(`system: bank\n${text}`).map(({ message }) => message)).toEqual(messages);
+});
+
+test('does not suggest a key that the entry already has', () => {
+  const text = 'system: bank\nworkload: {}\nfaults: [{at: 1ms, crash: n2, restart_after: 5ms}]';
+  expect(problemsOf(text)).toMatchObject([{ nearest: 'for' }]);
+});
 
 test.each([...BANKS, 'lin-kv', 'txn-list-append'])('every line that an error can show for %s is valid', (name) => {
   const registries = { ...SCENARIO_CONTEXT, systems: SYSTEMS, faults: FAULTS };

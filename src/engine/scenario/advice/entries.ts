@@ -2,17 +2,18 @@
  * Advice on the errors in one entry of `steps`, `together` or `faults`. If the entry is of no known kind, the schema can only guess
  * which kind was meant, so its errors are replaced by one that names the unknown word.
  */
-import { collapseRanges } from '../../../support/collapse-ranges.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
-import { joinWithOr } from '../../../support/format-text.js';
+import { joinWithAnd, joinWithOr } from '../../../support/format-text.js';
+import type { GrammarSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import { KIND_KEYS, OPERATION_KEYS, STEP_TAGS } from '../short-forms/steps.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices, quoteYamlValue } from '../validate/phrases.js';
 import { suggestionField } from '../validate/unknown-name.js';
-import { type Advice, removeKey, renameKey, replaceValue, valueAtPath } from './repair.js';
+import { type Advice, removeKey, renameKey, replaceQuantity, replaceValue, valueAtPath } from './repair.js';
 import { findBestTopic } from './search.js';
 import { findCheckIn, findSiblingKey } from './sections.js';
+import { describeStarterScenario } from './starter.js';
 import { type AdviceContext, formatTopicLine, propertiesOf, type Topic } from './topics.js';
 
 /** A key or a value that may say what kind of entry was meant. */
@@ -36,7 +37,7 @@ export function adviseOnEntry(path: FieldPath, errors: readonly FieldError[], co
   const isFault = (value: unknown) => keysOf(value).some((key) => Object.hasOwn(registries.faults, key));
   const adviseOnParts = (kinds: readonly Topic[], names: readonly string[]) => {
     const kind = kinds.find(({ name }) => names.includes(name));
-    return errors.map((error) => adviseOnPart(error, kind));
+    return errors.map((error) => adviseOnPart(error, kind, scenario));
   };
   if (path[0] === 'faults')
     return isFault(entry) ? adviseOnParts(topics.faults, keys) : [adviseOnUnknownFault(path, topics.faults, context)];
@@ -82,24 +83,34 @@ function adviseOnOtherOperation(path: FieldPath, { scenario, system, topics }: A
 }
 
 /** Advises on an error in an entry of a known kind. */
-function adviseOnPart(error: FieldError, kind: Topic | undefined): Advice {
+function adviseOnPart(error: FieldError, kind: Topic | undefined, scenario: AdviceContext['scenario']): Advice {
   const { path, schema } = error;
   const example = kind && { example: kind.line };
+  if (path[0] === 'faults' && path.at(-1) === 'until' && !error.key) {
+    const expected = 'an event, such as {event: enter}. To end a fault after some time, write "for: DURATION"';
+    return { error: { ...error, expected, ...example }, repair: removeKey(path) };
+  }
   if (!error.key) {
     // A suggested value already makes the line correct.
     const advised = error.nearest === undefined ? { ...error, ...example } : error;
-    // No other value of the entry depends on an expectation, on the name of a client, or on how long a duration is.
+    // No other value of the entry depends on an expectation, on the name of a client, or on how large a quantity is.
     if (path.at(-1) === 'client') return { error: advised, repair: replaceValue(path, 'c1') };
     if (path.at(-1) === 'expect') return { error, repair: removeKey(path) };
-    return { error: advised, repair: schema?.title === 'duration' ? replaceValue(path, '1s') : undefined };
+    return { error: advised, repair: replaceQuantity(error) };
   }
   // A union of maps cannot be validated without the key that says which one is meant.
   if (schema?.additionalProperties !== false) return { error: { ...error, ...example } };
-  const nearest = error.nearest ?? findSiblingKey(error);
-  return {
-    error: { ...error, ...(nearest && { nearest }), ...example },
-    repair: nearest === undefined ? removeKey(path) : renameKey(path, nearest),
-  };
+  const nearest = findSiblingKey(error, scenario);
+  if (nearest !== undefined) return { error: { ...error, nearest, ...example }, repair: renameKey(path, nearest) };
+  const { nearest: _taken, ...unknown } = error;
+  const expected = path.at(-3) === 'do' && { expected: describeArguments(String(path.at(-2)), schema) };
+  return { error: { ...unknown, ...expected, ...example }, repair: removeKey(path) };
+}
+
+function describeArguments(operation: string, schema: GrammarSchema): string {
+  const names = Object.keys(propertiesOf(schema));
+  const taken = names.length === 0 ? 'no arguments' : `only ${joinWithAnd(names.map((name) => `"${name}"`))}`;
+  return `${operation} without this key. It takes ${taken}, and the step's "at" names the node`;
 }
 
 /** These keys only describe a step. */
@@ -120,11 +131,14 @@ function adviseOnAssertion(path: FieldPath, { scenario, topics }: AdviceContext)
   return { error: { path, message, expected, ...(shown && { example: formatTopicLine(shown) }) } };
 }
 
+/** A shorter word resembles others by chance, as `put` does `cut`. */
+const MIN_MISSPELLED_LENGTH = 4;
+
 function adviseOnUnknownStep(path: FieldPath, kinds: readonly Topic[], context: AdviceContext): Advice {
   const { scenario, system, topics } = context;
   const step = valueAtPath(scenario, path);
   const { culprit, kind } = findKind(listKindWords(step, path, [...OPERATION_KEYS, ...LABEL_KEYS]), kinds);
-  const help = describeSteps(context);
+  const help = describeStarterScenario(String(scenario.system), system);
   const expected = describeChoices(Object.keys(system.operations), culprit?.word);
   const example = kind && { example: kind.line };
   if (culprit === undefined) return { error: { path, message: 'this step names no operation', expected, help } };
@@ -134,30 +148,14 @@ function adviseOnUnknownStep(path: FieldPath, kinds: readonly Topic[], context: 
   const message = `${system.name} has no operation ${quoteYamlValue(culprit.word)}`;
   if (kind === undefined) {
     // The less common steps and faults have no example, but their names may be misspelled too.
-    const rare = suggestionField(culprit.word, [...STEP_TAGS, ...Object.keys(context.registries.faults)]);
+    const rareNames = [...STEP_TAGS, ...Object.keys(context.registries.faults)];
+    const rare = culprit.word.length >= MIN_MISSPELLED_LENGTH && suggestionField(culprit.word, rareNames);
     return { error: { ...place, message, expected, ...rare, help } };
   }
   const unknown = topics.operations.includes(kind)
     ? { message, expected }
     : { message: `there is no step ${quoteYamlValue(culprit.word)}` };
   return { error: { ...place, ...unknown, nearest: kind.name, ...example }, repair: useKind(culprit, kind) };
-}
-
-const COMMON_STEPS = ['wait', 'until', 'partition', 'heal'];
-const MAX_SHOWN_OPERATIONS = 8;
-const MAX_SHOWN_ACCOUNTS = 10;
-
-/** Nothing in a step of an unknown kind can be validated, so this must be enough to write the step anew. */
-function describeSteps({ system, topics: { operations, otherSteps, names } }: AdviceContext): string[] {
-  const accounts = collapseRanges(names.account).slice(0, MAX_SHOWN_ACCOUNTS).join(', ');
-  return [
-    `the steps of ${system.name}${accounts && `, which has the accounts ${accounts},`} include:`,
-    ...operations
-      .filter(({ name }) => system.operations[name]!.feature === undefined)
-      .slice(0, MAX_SHOWN_OPERATIONS)
-      .map((operation) => `  ${formatTopicLine(operation)}`),
-    ...otherSteps.filter(({ name }) => COMMON_STEPS.includes(name)).map(({ line }) => `  ${line}`),
-  ];
 }
 
 function adviseOnUnknownFault(path: FieldPath, kinds: readonly Topic[], context: AdviceContext): Advice {

@@ -1,4 +1,5 @@
 /** Edits that do to a scenario what the advice on an error tells its author to do. */
+import { isCertainlyValid } from '../../../support/schema-fast-path.js';
 import { childOf, renameMapKeys, scalarAt, withChild, withoutChild } from '../short-forms/edit.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import type { YamlMap, YamlNode } from '../yaml/tree.js';
@@ -25,6 +26,13 @@ export function changeValue(path: FieldPath, change: (node: YamlNode) => YamlNod
 
 export function replaceValue(path: FieldPath, value: string | number): Repair {
   return changeValue(path, (node) => scalarAt(node, value));
+}
+
+/** Replaces an invalid duration or number by a valid one. Returns undefined for a value of any other kind. */
+export function replaceQuantity({ path, schema }: FieldError): Repair | undefined {
+  if (schema?.title === 'duration') return replaceValue(path, '1s');
+  const isNumber = schema?.type === 'integer' || schema?.type === 'number';
+  return isNumber && isCertainlyValid(1, schema) ? replaceValue(path, 1) : undefined;
 }
 
 /** Turns a single value into a list. With `ofKeys`, a map becomes the list of its keys. */

@@ -3,7 +3,16 @@ import { joinWithOr } from '../../../support/format-text.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError } from '../validate/field-error.js';
-import { type Advice, convertToList, moveKey, removeKey, renameKey, replaceValue, valueAtPath } from './repair.js';
+import {
+  type Advice,
+  convertToList,
+  moveKey,
+  removeKey,
+  renameKey,
+  replaceQuantity,
+  replaceValue,
+  valueAtPath,
+} from './repair.js';
 import { formatFlowValue } from './samples.js';
 import { findBestTopic, type SearchHit } from './search.js';
 import {
@@ -17,12 +26,16 @@ import {
 
 /** The sections in which an author states what must hold. */
 const ASSERTING_SECTIONS = ['checks', 'expect', 'finally'];
+const WITHOUT_EXPECT =
+  'no such key, because the checks run without it. A map under "expect" only lists the rules to "fail"';
 /** A longer value is not repeated in an example. */
 const MAX_QUOTED_LENGTH = 50;
 
 export function adviseOnSection(error: FieldError, context: AdviceContext): Advice {
   if (error.path[0] === 'checks' && error.path.length === 2) return adviseOnCheck(error, context);
-  return error.key ? adviseOnKey(error, context) : adviseOnValue(error, context);
+  if (error.key) return adviseOnKey(error, context);
+  const isInWorkload = error.path[0] === 'workload' && error.path.length === 2;
+  return isInWorkload ? adviseOnWorkloadValue(error, context) : adviseOnValue(error, context);
 }
 
 function adviseOnKey(error: FieldError, context: AdviceContext): Advice {
@@ -35,19 +48,25 @@ function adviseOnKey(error: FieldError, context: AdviceContext): Advice {
   const expected = path.length === 1 && { expected: `a key such as ${joinWithOr(COMMON_SCENARIO_KEYS)}` };
   if (hit !== undefined && (hit.isComplete || error.nearest === undefined))
     return adviseToUse(hit, { ...error, ...expected }, context);
-  const nearest = error.nearest ?? (isSetting ? undefined : findSiblingKey(error));
+  const nearest = error.nearest ?? (isSetting ? undefined : findSiblingKey(error, context.scenario));
   const listed = { ...error, ...expected, ...(nearest && { nearest }) };
   if (nearest !== undefined) return { error: listed, repair: renameKey(path, nearest) };
   const finalState = path[0] === 'expect' && context.topics.settings.find(({ name }) => name === 'finally');
   return {
-    error: { ...listed, ...(finalState && { example: formatTopicLine(finalState) }) },
+    error: { ...listed, ...(finalState && { expected: WITHOUT_EXPECT, example: formatTopicLine(finalState) }) },
     repair: path.length <= 2 ? removeKey(path) : undefined,
   };
 }
 
-/** Returns the key of the same map that an unknown one is a synonym of. */
-export function findSiblingKey({ path, schema }: FieldError): string | undefined {
-  const siblings = Object.keys(propertiesOf(schema)).map((name) => ({ name, description: '' }));
+/** Returns the key that an unknown one is a misspelling or a synonym of, among those that its map still lacks. */
+export function findSiblingKey(
+  { path, schema, nearest }: FieldError,
+  scenario: AdviceContext['scenario'],
+): string | undefined {
+  const map = Object(valueAtPath(scenario, path.slice(0, -1)));
+  if (nearest !== undefined && !Object.hasOwn(map, nearest)) return nearest;
+  const unused = Object.keys(propertiesOf(schema)).filter((name) => !Object.hasOwn(map, name));
+  const siblings = unused.map((name) => ({ name, description: '' }));
   return findBestTopic(String(path.at(-1)), siblings)?.topic.name;
 }
 
@@ -140,6 +159,23 @@ function listWordsIn(value: unknown): string[] {
   return [...(Array.isArray(value) ? [] : Object.keys(value)), ...Object.values(value).flatMap(listWordsIn)];
 }
 
+/** Always repairs the value, because only a valid workload is searched for keys that exclude each other. */
+function adviseOnWorkloadValue(error: FieldError, context: AdviceContext): Advice {
+  const { path } = error;
+  const value = valueAtPath(context.scenario, path);
+  if (path[1] === 'operations' && typeof value === 'object' && value !== null) {
+    const expected = 'the number of operations. Their kinds belong in "mix"';
+    const example = formatTopicLine(context.topics.settings.find(({ name }) => name === 'mix')!);
+    const repair = Array.isArray(value) ? removeKey(path) : renameKey(path, 'mix');
+    return { error: { ...error, expected, example }, repair };
+  }
+  if (path[1] === 'keys' && (typeof value === 'number' || Array.isArray(value))) {
+    const expected = 'a workload without "keys", which sets how often each account is used, not which accounts exist';
+    return { error: { ...error, expected }, repair: removeKey(path) };
+  }
+  return { error: adviseOnValue(error, context).error, repair: replaceQuantity(error) ?? removeKey(path) };
+}
+
 function adviseOnValue(error: FieldError, { scenario, topics }: AdviceContext): Advice {
   const { path, schema } = error;
   // A suggested value already makes the line correct.
@@ -157,8 +193,10 @@ function adviseOnValue(error: FieldError, { scenario, topics }: AdviceContext): 
   const check = isAssertion ? findCheckIn(valueAtPath(scenario, path.slice(0, 2)), topics.checks) : undefined;
   const advised = withExample(check ?? settingAt(2) ?? settingAt(1));
   if (!isSection || value === null) return { error: advised };
-  if (path[0] === 'nodes' && Array.isArray(value) && value.length > 0)
-    return { error: advised, repair: replaceValue(path, value.length) };
+  if (path[0] === 'nodes' && Array.isArray(value) && value.length > 0) {
+    const expected = `the number of nodes. Their names are fixed: ${topics.names.node.slice(0, 2).join(', ')} and so on`;
+    return { error: { ...advised, expected }, repair: replaceValue(path, value.length) };
+  }
   const needsList = schema?.type === 'array' && !Array.isArray(value);
   return { error: advised, repair: needsList ? convertToList(path, { ofKeys: path[0] === 'checks' }) : undefined };
 }

@@ -45,7 +45,7 @@ export const WORD_SYNONYMS: Readonly<Record<string, string>> = {
 
   client: 'process session thread actor user customer',
   at: 'node server replica branch on via target time start begin after',
-  for: 'duration lasting length',
+  for: 'duration lasting length restart recover heal downtime end',
   as: 'name id label',
   expect: 'assert expected result returns should',
   from: 'source src sender',

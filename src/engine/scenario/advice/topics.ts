@@ -8,7 +8,7 @@ import type { Searchable } from './search.js';
 export interface Topic extends Searchable {
   line: string;
   /** Is shown instead of the description. */
-  warning?: string;
+  warning?: string | undefined;
   /** For a key of the scenario or of one of its sections: where it stands, and what it takes. */
   setting?: { path: readonly string[]; schema: GrammarSchema };
 }
@@ -88,7 +88,8 @@ const MAX_LINE_LENGTH = 140;
 export function formatTopicLine({ line, description, warning }: Omit<Topic, 'name'>): string {
   if (warning !== undefined) return `${line}  # ${warning}`;
   const text = description.replace(/ \([^)]*\)/g, '').replace(/, (given as|as in) .*/, '');
-  const ends = [...text.matchAll(/[.,;:](?= )|\.?$/g)].map(({ index }) => index);
+  // A colon after the first word of a sentence, as in "any: a random node", ends no clause.
+  const ends = [...text.matchAll(/(?:[.,;]|(?<!(?:^|\. )\w+):)(?= )|\.?$/g)].map(({ index }) => index);
   const end = ends.findLast((one) => one > 0 && line.length + one <= MAX_LINE_LENGTH);
   return end === undefined ? line : `${line}  # ${text.slice(0, end)}`;
 }
@@ -107,6 +108,7 @@ const SAMPLE_VALUES: Readonly<Record<string, string>> = {
   'workload.duration': '2s',
   'workload.rate': '100',
   network: '{delay: 5ms, loss: 0.1}',
+  'network.delay': '{uniform: [5ms, 50ms]}',
   'network.order': 'any',
   'network.loss': '0.1',
   'network.duplicate': '0.1',
@@ -116,6 +118,17 @@ const SAMPLE_VALUES: Readonly<Record<string, string>> = {
   'limits.quiet': '500ms',
   'limits.start': '10s',
   'limits.patience': '1m',
+};
+
+/** For the settings whose description lacks what authors look for under their names. */
+const SETTING_WARNINGS: Readonly<Record<string, string>> = {
+  'network.delay': 'or 5ms. For one link, write faults: [{at: 0ms, delay: 50ms, only: {from: n1, to: n2}}]',
+};
+
+/** The schema of a transaction does not describe its parts. */
+const SAMPLE_TRANSACTIONS: Readonly<Record<string, string>> = {
+  'txn-rw-register': '{ops: [[r, 1, null], [w, 2, 5]]}',
+  'txn-list-append': '{ops: [[r, 1, null], [append, 2, 5]]}',
 };
 
 const REPEAT_TOPIC: Topic = {
@@ -141,6 +154,7 @@ function listSettings(root: GrammarSchema, samples: Readonly<Record<string, stri
     name: path.at(-1)!,
     description: String(schema.description ?? ''),
     line: formatSettingLine(path, samples[path.join('.')] ?? formatSettingSample(schema)),
+    warning: SETTING_WARNINGS[path.join('.')],
     setting: { path, schema },
   });
   return COMMON_SCENARIO_KEYS.flatMap((section) => {
@@ -176,12 +190,13 @@ function listChecks({ name: system, spec }: System, { checkers }: CompleteRegist
   }));
 }
 
-function listOperations(system: System, names: SampleNames): Topic[] {
-  return Object.entries(system.operations).map(([name, { says, arguments: schema }]) => ({
-    name,
-    description: says,
-    line: `{client: c1, at: ${names.node[0]}, do: {${name}: ${formatSampleArguments(Object(schema), names)}}}`,
-  }));
+export function listOperations(system: System, names: SampleNames): Topic[] {
+  return Object.entries(system.operations).map(([name, { says, arguments: schema }]) => {
+    const args = SAMPLE_TRANSACTIONS[system.name] ?? formatSampleArguments(Object(schema), names);
+    // A system with clusters routes the request by its account, which the first node may not hold.
+    const at = system.groups === undefined ? `at: ${names.node[0]}, ` : '';
+    return { name, description: says, line: `{client: c1, ${at}do: {${name}: ${args}}}` };
+  });
 }
 
 function listControlSteps([first]: readonly Topic[]): Topic[] {
@@ -195,12 +210,13 @@ function listControlSteps([first]: readonly Topic[]): Topic[] {
 }
 
 /** Lists the faults that any system can have. The lines lack their braces and their timing. */
-function listFaults({ faults }: CompleteRegistries, { node: [node] }: SampleNames): Topic[] {
+function listFaults({ faults }: CompleteRegistries, { node: [node, ...others] }: SampleNames): Topic[] {
+  const [peer] = others;
   const values = {
-    partition: `{isolate: ${node}}`,
+    partition: peer ? `[[${node}], [${others.slice(0, 2).join(', ')}]]` : `{isolate: ${node}}`,
     crash: node,
     pause: node,
-    delay: `50ms, only: {from: ${node}}`,
+    delay: `50ms, only: {from: ${node}${peer ? `, to: ${peer}` : ''}}`,
     loss: '0.1',
     duplicate: '0.1',
     reorder: '0.5',

@@ -60,13 +60,29 @@ export function resolveSteps(
   const context: StepContext = { ...about, document, names: new Set(), faults: new Map(), aliases: new Map() };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
-  const steps = raw.flatMap((step, i) =>
-    document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : [],
-  );
+  const steps = raw.flatMap((step, i) => {
+    if (document.isValid(['steps', i])) return [resolveStep(context, step, ['steps', i])];
+    checkInvalidStep(context, Object(step), ['steps', i]);
+    return [];
+  });
   // Each trial is rolled back, so none can refer to the result of another.
   const resolveRequest = (step: RawMap, path: FieldPath) =>
     resolveOperation({ ...context, earlier: new Set(context.earlier) }, step, path);
   return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveRequest) }) };
+}
+
+/** Reports the unknown nodes of a step that has other errors, so that its author can correct all of them at once. */
+function checkInvalidStep(context: StepContext, step: RawMap, path: FieldPath): void {
+  const { document, nodes, aliases } = context;
+  if (Array.isArray(step.together))
+    for (const [i, one] of step.together.entries()) checkInvalidStep(context, Object(one), [...path, 'together', i]);
+  const targets = [...nodes, ...aliases.keys()];
+  for (const key of ['at', 'node']) {
+    const name = step[key];
+    // Any other word may be a role, or an alias that an invalid step defines.
+    const isUnknown = typeof name === 'string' && /^n(ode)?-?\d+$/.test(name) && !targets.includes(name);
+    if (isUnknown) document.report({ path: [...path, key], ...unknownNameFields('node', name, targets) });
+  }
 }
 
 function resolveStep(context: StepContext, step: RawMap, path: FieldPath): ScenarioStep {
@@ -231,8 +247,12 @@ function resolveArguments(
     const checked = (one: unknown, ...place: number[]): string => {
       const word = String(one);
       const isKnown = names.length === 0 || names.includes(word);
-      if (!isKnown)
-        document.report({ path: [...path, operation, name, ...place], ...unknownNameFields(noun, word, names) });
+      if (isKnown) return word;
+      const isSharded = noun === 'account' && Object.keys(groups).length > 1;
+      const help = isSharded && {
+        help: ['each cluster holds only some accounts. A step without "at" goes to the right one'],
+      };
+      document.report({ path: [...path, operation, name, ...place], ...unknownNameFields(noun, word, names), ...help });
       return word;
     };
     resolved[name] = Array.isArray(value) ? value.map((one, i) => checked(one, i)) : checked(value);

@@ -30,6 +30,8 @@ function problemsOf(system: string, text: string) {
 test.each([
   ['bank', 'name: a\ndescription: b\nnodes: 5', 'scenario: a\nx-description: b\nnodes: {count: 5}'],
   ['bank', 'nodes: [n1, n2]\naccounts: {a: 1, b: 2}', 'nodes: {count: 2}\nconfig: {balances: {a: 1, b: 2}}'],
+  ['lin-kv', 'nodes: [n1, n2]', 'nodes: {ids: [n1, n2]}'],
+  ['snapshot-bank', 'steps: [snapshot: {node: n2}]', 'steps: [{client: c1, at: n2, do: {snapshot: {}}}]'],
   ['bank', 'accounts: 3\nconfig: {initialBalance: 1}', 'config: {accounts: 3, initialBalance: 1}'],
   ['mutex-ledger', 'accounts: {n1: 1, n2: 2, n3: 3}', 'config: {initialBalance: {n1: 1, n2: 2, n3: 3}}'],
   ['bank', 'expect: {balances: {a1: 1}}', 'finally: {balances: {a1: 1}}'],

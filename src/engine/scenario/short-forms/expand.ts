@@ -3,7 +3,7 @@
  * No short form is also a valid long form. What fits none stays as it is, and validation reports it. editor.ts describes the
  * same forms as JSON Schema.
  */
-import { traitsOf } from '../../../history/traits.js';
+import { type SystemTraits, traitsOf } from '../../../history/traits.js';
 import type { System } from '../../../systems/api/system.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { YamlMap, YamlNode } from '../yaml/tree.js';
@@ -33,16 +33,15 @@ export function expandShortForms(
   { checkers, faults }: CompleteRegistries,
   system: System | undefined,
 ): YamlMap {
-  const { firstNodeNumber } = traitsOf(system?.spec);
-  const ids = listNodeItems(childOf(childOf(tree, 'nodes'), 'ids'));
-  const firstNode = String(scalarValueOf(ids[0]) ?? `n${firstNodeNumber}`);
+  const traits = traitsOf(system?.spec);
+  let root = changeChild(renameMapKeys(tree, SCENARIO_KEY_ALIASES), 'nodes', (nodes) => expandNodes(nodes, traits));
+  const ids = listNodeItems(childOf(childOf(root, 'nodes'), 'ids'));
+  const firstNode = String(scalarValueOf(ids[0]) ?? `n${traits.firstNodeNumber}`);
   const aliases = listNodeItems(childOf(tree, 'steps')).flatMap((step) =>
     ['as', 'others'].flatMap((key) => listNodeItems(childOf(step, key))),
   );
   const nodeNames = [...ids, ...aliases].map(scalarValueOf);
-  let root = renameMapKeys(tree, SCENARIO_KEY_ALIASES);
   if (childOf(childOf(root, 'expect'), 'balances')) root = renameMapKeys(root, { expect: 'finally' });
-  root = changeChild(root, 'nodes', (nodes) => expandNodes(nodes, firstNodeNumber));
   root = changeChild(root, 'checks', (checks) => changeItems(checks, (check) => expandCheck(check, checkers)));
   root = changeChild(root, 'faults', (all) =>
     changeItems(all, (one) => (one.kind === 'map' ? expandShortFault(one, faults) : one)),
@@ -51,11 +50,12 @@ export function expandShortForms(
   return moveAccounts(root, system);
 }
 
-function expandNodes(nodes: YamlNode, first: number): YamlNode {
+function expandNodes(nodes: YamlNode, { firstNodeNumber, allowsNodeNames }: SystemTraits): YamlNode {
   if (typeof scalarValueOf(nodes) === 'number') return mapAt(nodes, { count: nodes });
-  const hasUsualNames =
-    nodes.kind === 'list' && nodes.items.every((name, i) => scalarValueOf(name) === `n${first + i}`);
-  return hasUsualNames ? mapAt(nodes, { count: scalarAt(nodes, nodes.items.length) }) : nodes;
+  if (nodes.kind !== 'list') return nodes;
+  const hasUsualNames = nodes.items.every((name, i) => scalarValueOf(name) === `n${firstNodeNumber + i}`);
+  if (hasUsualNames) return mapAt(nodes, { count: scalarAt(nodes, nodes.items.length) });
+  return allowsNodeNames ? mapAt(nodes, { ids: nodes }) : nodes;
 }
 
 function expandCheck(check: YamlNode, checkers: object): YamlNode {

@@ -30,8 +30,8 @@ export const KIND_KEYS = ['op', 'action', 'type'];
 export const VALUE_LABELS = ['node', 'nodes', 'target', 'groups', 'probability', 'rate'];
 /** The long forms of these faults have such keys. */
 export const FAULTS_WITH_LABELS = ['skew', 'random'];
-/** Where each node has one account, an operation lacks these arguments, and they name the node that receives it. */
-export const OWNER_ARGUMENTS = ['from', 'account'];
+/** If an operation lacks these arguments, as where each node has one account, they name the node that receives it. */
+export const OWNER_ARGUMENTS = ['from', 'account', 'node'];
 /** Each identifies a step in its long form. An operation with such a name needs `do`. */
 export const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
 const KILLS = listFaultKinds(({ stops }) => stops === 'kill');
@@ -99,7 +99,7 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
       step = withChild(withoutChild(step, operation), 'do', call);
     } else if (isBareRestart(step)) {
       return step;
-    } else if (keys.some(isFault) || keys.includes('when')) {
+    } else if (!namesUnknownKind(step, vocabulary) && (keys.some(isFault) || keys.includes('when'))) {
       const as = childOf(step, 'as');
       step = mapAt(step, { fault: withoutChild(step, 'as'), ...(as && { as }) });
     } else step = renameMapKeys(step, STEP_KEY_ALIASES);
@@ -113,6 +113,11 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
     const unusedClient = createNamer('c', listNodeItems(group), 'client');
     return changeItems(group, (one) => expandStep(one, vocabulary, unusedClient));
   });
+}
+
+/** In `{op: acquire, hold: 50ms}`, `hold` is an argument, although a fault has that name. An operator's `action` is a fault. */
+function namesUnknownKind(step: YamlMap, { system }: StepVocabulary): boolean {
+  return !traitsOf(system?.spec).hasOperator && KIND_KEYS.some((key) => step.entries.has(key));
 }
 
 function completeOperation(written: YamlMap, vocabulary: StepVocabulary, nextClient: () => string): YamlMap {

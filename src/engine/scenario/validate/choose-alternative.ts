@@ -1,3 +1,4 @@
+import { joinWithOr } from '../../../support/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError } from './field-error.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';
@@ -13,7 +14,7 @@ export type AlternativeChoice = { branch: number } | { fieldError: FieldError };
 export function chooseAlternative(
   value: unknown,
   branches: readonly GrammarSchema[],
-  title?: unknown,
+  { title, examples }: GrammarSchema = {},
 ): AlternativeChoice | undefined {
   const candidates = [...branches.keys()].filter((i) => typesOf(branches[i]!).includes(typeOf(value)));
   if (typeOf(value) !== 'object' || candidates.length < 2)
@@ -23,7 +24,9 @@ export function chooseAlternative(
   if (tagged.length === 1) return { branch: tagged[0]! };
   if (tagged.length > 1) return chooseAmongTagged(keys, tagged, branches);
   const untagged = candidates.find((i) => tagOf(branches[i]!) === undefined);
-  return untagged === undefined ? chooseWithoutTag(keys, candidates, branches, title) : { branch: untagged };
+  return untagged === undefined
+    ? chooseWithoutTag(keys, candidates, branches, { title, examples })
+    : { branch: untagged };
 }
 
 /** Handles a value that has the tags of several alternatives. This is valid if one of them allows all its keys. */
@@ -40,19 +43,21 @@ function chooseWithoutTag(
   keys: string[],
   candidates: number[],
   branches: readonly GrammarSchema[],
-  title: unknown,
+  { title, examples }: GrammarSchema,
 ): AlternativeChoice {
   const tags = candidates.map((i) => tagOf(branches[i]!)!);
   const valid = [...new Set(candidates.flatMap((i) => keysOf(branches[i]!)))];
   const unexpected = keys.find((key) => !valid.includes(key));
   if (unexpected !== undefined) {
     const message = `unknown key ${quoteYamlValue(unexpected)}`;
+    // The keys alone show neither their values nor the alternatives that are not maps.
+    const forms = Array.isArray(examples) ? `, as in ${joinWithOr(examples.map(String))}` : '';
     return {
       fieldError: {
         path: [unexpected],
         key: true,
         message,
-        expected: describeChoices(tags, unexpected),
+        expected: describeChoices(tags, unexpected) + forms,
         ...suggestionField(unexpected, valid),
       },
     };

@@ -125,7 +125,8 @@ export function invalidValue(value: unknown, schema: GrammarSchema, path: FieldP
   const expected = describeSchema(schema);
   if (isDuration && typeof value === 'number') return { path, ...explainBadDuration(value), expected };
   const verb = typeof path[path.length - 1] === 'number' ? 'contain' : 'be';
-  const corrected = coerceString(value, schema);
+  // The weights of a mix are relative, so they may be written as shares.
+  const corrected = coerceString(value, path.at(-2) === 'mix' ? { ...schema, maximum: 1 } : schema);
   return {
     path,
     message: `${nameOf(path)} cannot ${verb} ${quoteYamlValue(value)}`,

@@ -6,6 +6,8 @@ import type { GrammarSchema } from '../schema/definitions.js';
 
 /** Messages truncate longer lists. */
 const MAX_LISTED = 16;
+/** Naming the last few words takes little more room than "or 3 more". */
+const MAX_EXTRA = 3;
 
 /** Describes what a schema accepts, such as "an integer from 1 to 100" or "one of any, sim or nats". */
 export function describeSchema(schema: GrammarSchema): string {
@@ -49,8 +51,7 @@ export function describeChoices(words: readonly string[], like?: string): string
   const start = like?.split('/')[0];
   const samePrefix = words.filter((word) => word.startsWith(`${start}/`));
   if (samePrefix.length > 0 && samePrefix.length < words.length) return describeChoices(samePrefix);
-  // Naming the last word takes no more room than "1 more".
-  if (words.length <= MAX_LISTED + 1) return `one of ${joinWithOr(words)}`;
+  if (words.length <= MAX_LISTED + MAX_EXTRA) return `one of ${joinWithOr(words)}`;
   const ranges = collapseRanges(words);
   if (ranges.length <= MAX_LISTED) return `one of ${ranges.join(', ')}`;
   const isAlike = (word: string) => Number(like !== undefined && word.startsWith(like.slice(0, 3)));

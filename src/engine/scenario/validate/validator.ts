@@ -48,7 +48,7 @@ function findErrors(schema: GrammarSchema, value: unknown, path: FieldPath, frac
 
 function findErrorsInUnion({ keyword, schema, value, path }: SchemaViolation, fractionAt: FractionAt): FieldError[] {
   const branches = schema[keyword] as GrammarSchema[];
-  const choice = chooseAlternative(value, branches, schema.title);
+  const choice = chooseAlternative(value, branches, schema);
   if (choice !== undefined && 'fieldError' in choice)
     return [{ ...choice.fieldError, path: [...path, ...choice.fieldError.path], schema }];
   const errors = choice === undefined ? [] : findErrors(branches[choice.branch]!, value, path, fractionAt);
