@@ -57,6 +57,7 @@ export function reportMissingNode(document: EditableDocument, registries: Comple
     help: [
       `without a node of your own, use ${other}: ${systems[other]!.says}`,
       ...describeStarterScenario(other, systems[other]!),
+      `the rest of the file was validated for ${name}, whose nodes and operations differ from these`,
     ],
   });
 }
