@@ -1,7 +1,7 @@
 import { collapseRanges } from '../../../support/collapse-ranges.js';
 import type { System } from '../../../systems/api/system.js';
 import { formatFlowValue, listSampleNames } from './samples.js';
-import { formatTopicLine, listOperations, propertiesOf } from './topics.js';
+import { formatTopicLine, listOperationTopics, propertiesOf } from './topics.js';
 
 const MAX_SHOWN_OPERATIONS = 4;
 const MAX_SHOWN_ACCOUNTS = 10;
@@ -14,7 +14,7 @@ export function describeStarterScenario(name: string, system: System): string[] 
   const config = chooseConfig(system);
   const names = listSampleNames({ config }, system);
   const accounts = collapseRanges(names.account).slice(0, MAX_SHOWN_ACCOUNTS).join(', ');
-  const operations = listOperations(system, names)
+  const operations = listOperationTopics(system, names)
     .filter((operation) => system.operations[operation.name]!.feature === undefined)
     .slice(0, MAX_SHOWN_OPERATIONS);
   const mix = system.defaultMix ?? Object.fromEntries(operations.map((operation) => [operation.name, 1]));

@@ -45,7 +45,7 @@ export function listScenarioTopics(
   registries: CompleteRegistries,
 ): ScenarioTopics {
   const names = listSampleNames(scenario, system);
-  const operations = listOperations(system, names);
+  const operations = listOperationTopics(system, names);
   const faults = listFaults(registries, names);
   const checks = listChecks(system, registries);
   const timed = faults.map((fault) => ({ ...fault, line: `{at: 20ms, for: 100ms, ${fault.line}}` }));
@@ -190,7 +190,7 @@ function listChecks({ name: system, spec }: System, { checkers }: CompleteRegist
   }));
 }
 
-export function listOperations(system: System, names: SampleNames): Topic[] {
+export function listOperationTopics(system: System, names: SampleNames): Topic[] {
   return Object.entries(system.operations).map(([name, { says, arguments: schema }]) => {
     const args = SAMPLE_TRANSACTIONS[system.name] ?? formatSampleArguments(Object(schema), names);
     // A system with clusters routes the request by its account, which the first node may not hold.
