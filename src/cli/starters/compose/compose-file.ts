@@ -29,6 +29,8 @@ const MAX_INDENTED_LINES = 100;
 const DEEP_INDENTATION = ' '.repeat(40);
 
 export interface ComposeProject {
+  /** The key `name` of the first file. */
+  name: string | undefined;
   services: ComposeService[];
   /** The variables that were taken to be empty. */
   unset: string[];
@@ -59,7 +61,8 @@ export function readComposeFiles(repository: Repository, files: string[]): Compo
       mounts[target] = file ?? '';
       if (content !== undefined) contents[target] = content;
     }
-  return { services, unset: [...scope.unset], profiles: scope.plain(scope.variables.get('COMPOSE_PROFILES')) };
+  const name = scope.plain(parseDocument(repository, files[0]!).name);
+  return { name, services, unset: [...scope.unset], profiles: scope.plain(scope.variables.get('COMPOSE_PROFILES')) };
 }
 
 /** An included project has files of variables of its own, but the variables of the `including` one take precedence. */

@@ -59,7 +59,7 @@ export function convertCompose(
   const members = writeMembers(conversion, targets, entry);
   const preparations = [...conversion.tools.values(), ...conversion.preparations];
 
-  const name = slugify(basename(dirname(files[0]!)), 24).replace(/-$/, '');
+  const name = slugify(project.name ?? basename(dirname(files[0]!)), 24).replace(/-$/, '');
   const hasCeleryOnRedis =
     services.some(({ start }) => /\bcelery /.test(start.serve ?? '')) &&
     services.some(({ store }) => store?.use === 'redis');

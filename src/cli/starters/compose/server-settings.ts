@@ -61,7 +61,10 @@ export function convertServerSettings(repository: Repository, { store, container
   );
   const options = readOptions(container.command);
   const ignored = new Set(options.flatMap((one) => (isKept(one) || IMPLIED.test(one[0]) ? [] : one[0])));
-  if (ignored.size > 0) comments.push(`Left out: the server's options ${[...ignored].join(', ')}.`);
+  if (ignored.size > 0)
+    comments.push(
+      `Left out: the server's options ${Array.from(ignored, (name) => (name.length === 1 ? `-${name}` : name)).join(', ')}.`,
+    );
   const lines = [...configured, ...inline, ...options]
     .filter(isKept)
     .map(([name, value]) => format!.formatLine(normalizeName(name), value));
