@@ -26,6 +26,7 @@ this is never read`;
       { do: { at: 'n1', operation: 'balance', arguments: {} }, line: 5 },
       { print: 'balance table', line: 6 },
       { print: 'blockchain', line: 7 },
+      { settle: true, line: 8 },
       { print: 'blockchain', node: 'n2', line: 8 },
       { print: 'message log', node: 'n3', line: 9 },
       { wait: 3_000_000_000, line: 10 },
@@ -39,10 +40,12 @@ test('accepts a leading client number and abbreviated commands', () => {
   expect(commands).toEqual([
     { do: { at: 'n1', operation: 'transfer', arguments: { to: 'n2', amount: 400 } }, line: 1 },
     { do: { at: 'n2', operation: 'transfer', arguments: { to: 'n3', amount: 550 } }, line: 2 },
+    { settle: true, line: 3 },
     { do: { at: 'n3', operation: 'balance', arguments: {} }, line: 3 },
     { print: 'balance table', line: 4 },
     { print: 'blockchain', node: 'n2', line: 5 },
     { do: { at: 'n3', operation: 'transfer', arguments: { to: 'n1', amount: 200 } }, line: 6 },
+    { settle: true, line: 7 },
     { do: { at: 'n1', operation: 'balance', arguments: {} }, line: 7 },
   ]);
 });

@@ -72,7 +72,32 @@ export function readLedgerInput(text: string, file: string, settings: InputSetti
   const [given, count] = [countLedgerNodes(settings), cluster.nodes.length];
   if (isPerClient(settings.initialBalance) && given !== count)
     throw new AssignmentInputError(file, 1, `the script has ${count} clients, but initialBalance has ${given} entries`);
-  return { nodes: cluster.nodes, config: { ...cluster.config, ...settings }, commands };
+  return { nodes: cluster.nodes, config: { ...cluster.config, ...settings }, commands: settleBeforeQueries(commands) };
+}
+
+/**
+ * A script runs one command at a time, but a node replies to a transfer before its block has reached the others. So a query
+ * at one client first waits for the transfers of the other clients to arrive.
+ */
+function settleBeforeQueries(commands: readonly AssignmentCommand[]): AssignmentCommand[] {
+  const result: AssignmentCommand[] = [];
+  const unsettledSenders = new Set<string>();
+  for (const command of commands) {
+    const queried = queriedNodeOf(command);
+    if (queried !== undefined && [...unsettledSenders].some((sender) => sender !== queried)) {
+      result.push({ settle: true, line: command.line });
+      unsettledSenders.clear();
+    }
+    if ('do' in command && command.do.operation === 'transfer') unsettledSenders.add(command.do.at);
+    result.push(command);
+  }
+  return result;
+}
+
+/** Returns the node whose copy of the ledger a command shows. A print that names no client shows the longest chain. */
+function queriedNodeOf(command: AssignmentCommand): string | undefined {
+  if ('print' in command) return command.print === 'message log' ? undefined : command.node;
+  return 'do' in command && command.do.operation === 'balance' ? command.do.at : undefined;
 }
 
 /** Returns the number of clients that `settings` imply. They may be invalid. */

@@ -95,7 +95,7 @@ function createReader(first: DeploymentSetup): PromptReader {
         cluster = { nodes, config: { ...cluster.config, ...config } };
         return { restart: cluster, commands };
       };
-      return [{ name: '1', size: commands.length, start }];
+      return [{ name: '1', size: commands.filter((command) => !('settle' in command)).length, start }];
     },
     flush: () => ({ restart: cluster, commands: [] }),
   };
