@@ -68,3 +68,8 @@ test("counts the terms of a bank's own protocol, provided that its nodes report 
   expect(findPeriods(RAFT, lead(1, 'n1'), crash(50, 'n1'), ...votes)).toMatchObject([{ ballots: 40 }]);
   expect(findPeriods(RAFT, crash(50, 'n1'), ...votes)).toEqual([]);
 });
+
+test('finds nothing if a protocol of its own has a long timeout, and elects a leader in its second term', () => {
+  const votes = repeatMessage((round) => ({ type: 'request_vote', term: round < 20 ? 2 : 3 }), 1);
+  expect(findPeriods(RAFT, lead(1, 'n1'), crash(50, 'n1'), ...votes, lead(4050, 'n2'))).toEqual([]);
+});

@@ -20,8 +20,8 @@ export interface LeaderlessPeriod {
   healthy: number;
   /** The election timeout. Undefined if the configuration does not state it. */
   timeout: number | undefined;
-  /** The number of ballots in a row that elected nobody. Undefined if the messages show no ballots. */
-  ballots: number | undefined;
+  /** The number of ballots in a row that elected nobody. */
+  ballots: number;
 }
 
 /** Correct nodes lose a few elections in a row to split votes and lost messages. */
@@ -62,7 +62,9 @@ export function findLeaderlessPeriods(history: History): LeaderlessPeriod[] {
     if (gap.healthy < MIN_TIMEOUTS * timeout) return [];
     const ballots = countFailedBallots(history, cluster, gap);
     // A single ballot may have elected a leader that reports nothing and is idle.
-    if (!reportsLeaders && (ballots ?? 0) < 2) return [];
+    if (!reportsLeaders && ballots < 2) return [];
+    // The nodes may have a longer timeout than the assumed one. Only their failed ballots show how often it expired.
+    if (stated === undefined && ballots < MIN_TIMEOUTS) return [];
     const [start, end] = [time[gap.from], time[gap.to]];
     return { cluster: name, start, duration: end - start, healthy: gap.healthy, timeout: stated, ballots };
   });
@@ -121,7 +123,7 @@ function isWithinCluster(history: History, nodes: readonly string[], send: numbe
 }
 
 /** Counts the ballots, or Raft's terms, that first appeared between the last election and the end of the gap. */
-function countFailedBallots(history: History, { nodes, role }: Cluster, gap: Gap): number | undefined {
+function countFailedBallots(history: History, { nodes, role }: Cluster, gap: Gap): number {
   const { consensus } = history.header.spec;
   const [send, gained] = [history.kindOf('relay', 'send'), history.kindOf('node', role.gained)];
   const [seen, failed] = [new Set<string>(), new Set<string>()];
@@ -141,5 +143,5 @@ function countFailedBallots(history: History, { nodes, role }: Cluster, gap: Gap
   }
   const winner = gap.endsWithLeader && history.process[gap.to] >= 0 ? nodeAt(history, gap.to) : '';
   failed.delete(latestByNode.get(winner) ?? '');
-  return seen.size === 0 && consensus === undefined ? undefined : failed.size;
+  return failed.size;
 }

@@ -23,7 +23,6 @@ function describePeriod({ start, duration, healthy, timeout }: LeaderlessPeriod)
 
 /** Reports add the final period. */
 function describeBallots({ ballots }: LeaderlessPeriod): string {
-  if (ballots === undefined) return ' Its messages have no field "ballot" or "term", so its ballots were not counted';
   if (ballots === 0) return ' No ballot failed, so the nodes waited that long to start an election';
   return ballots === 1 ? ' 1 ballot elected nobody' : ` ${ballots} ballots in a row elected nobody`;
 }

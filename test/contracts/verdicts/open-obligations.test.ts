@@ -5,7 +5,11 @@ import { BANK, createShop, ID_CLUSTER, REGISTER, SET, SHOP, withSteps } from '..
 
 const ADD = { client: 'c1', at: 'n1', do: { add: { element: 1 } } };
 const GIVING_UP = withScenario(withBug(REGISTER, 'give-up'), { workload: { operations: 100, think: '100ms' } });
-const LEADER_ROLE = { events: { lead: {}, resign: {} }, roles: { leader: { gained: 'lead', lost: 'resign' } } };
+const RESIGNING_LEADER = {
+  config: { bug: 'resign', patienceMs: 100 },
+  events: { lead: {}, resign: {} },
+  roles: { leader: { gained: 'lead', lost: 'resign' } },
+};
 const UNREAD = withBug(SET, 'no-read');
 
 /** For each kind, a project that leaves an obligation of that kind open. */
@@ -27,7 +31,7 @@ const LEFT_OPEN: Record<ObligationKind, Project> = {
   'member-exit': withScenario(withBug(ID_CLUSTER, 'abort-on-join'), {
     faults: [{ at: '1s', for: '1s', replace: 'n2' }],
   }),
-  election: withScenario(withSystem(withBug(REGISTER, 'resign'), LEADER_ROLE), { workload: { think: '500ms' } }),
+  election: withScenario(withSystem(REGISTER, RESIGNING_LEADER), { workload: { think: '500ms' } }),
   'reported-events': withBug(REGISTER, 'asert'),
   action: withScenario(ID_CLUSTER, { faults: [{ at: '1s', action: 'backup' }] }),
   fault: withScenario(SET, { faults: [{ at: '60s', pause: 'n1' }] }),
