@@ -121,6 +121,9 @@ function resolveHealStep({ document, faults }: StepContext, name: string, path: 
   const number = faults.get(name);
   if (number !== undefined) return number;
   const known = [...faults.keys()].filter((key) => typeof key === 'string');
+  // A fault with a mistake has not registered its name.
+  const followsMistake = Array.from({ length: path[1] as number }).some((_, i) => !document.isValid(['steps', i]));
+  if (known.length === 0 && followsMistake) return 0;
   const expected = 'the name of an earlier step {fault: ..., as: NAME}';
   const unknown = known.length === 0 ? { message: `no earlier step starts a fault "${name}"`, expected } : undefined;
   document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameFields('fault', name, known)) });
