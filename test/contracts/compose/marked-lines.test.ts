@@ -124,6 +124,9 @@ test("runs the jar of Spring Boot that has the libraries, and builds it with the
       'build/libs/a.jar': '',
     },
   );
-  expect([members.command, marks]).toEqual(['cd {folder} && java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -jar {folder}/build/libs/a.jar', []]);
+  expect([members.command, marks]).toEqual([
+    'cd {folder} && java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -jar {folder}/build/libs/a.jar',
+    [],
+  ]);
   expect(preparations).toContain('./gradlew -p . bootJar');
 });

@@ -59,7 +59,7 @@ testWith(SHELF)('a finding costs one start, comes first, and is the same with tw
     2,
     3,
   ]);
-  expect(one.text).toMatch(/^Unconfirmed: compare rate \+ rate: compare\/no-serial-order/);
+  expect(one.text).toMatch(/\n\nUnconfirmed: compare rate \+ rate: compare\/no-serial-order.*\n {2}1 {2}fail/);
   const two = await conform([...flags, '--jobs', '2']);
   expect([two.code, two.verdicts.sort(), two.starts]).toEqual([1, one.verdicts.sort(), 4]);
 });
