@@ -65,7 +65,8 @@ async function compareWithLocal(servers: JetStreamServers, seeds: number): Promi
 
 /** Returns seconds. The CPU time includes the servers and the worker. */
 function measureExploration(seeds: number, ...flags: string[]): { wall: number; cpu: number } {
-  const [startedAt, cpuBefore] = [performance.now(), treeCpuSeconds()];
+  const startedAt = performance.now();
+  const cpuBefore = treeCpuSeconds();
   const command = ['explore', SCENARIO, '--first-seed', '1', '--seeds', String(seeds), '--json', ...flags];
   const { status, stdout, stderr } = measureCommand(command);
   const wall = (performance.now() - startedAt) / 1000;

@@ -32,7 +32,8 @@ export async function benchOutputs(keywords: readonly string[] = []): Promise<vo
 
 function measure(system: string, input: string, output: string): Promise<string> {
   return inTempDir(async (folder) => {
-    const [inputFile, outputFile] = [join(folder, 'input.csv'), join(folder, 'output.txt')];
+    const inputFile = join(folder, 'input.csv');
+    const outputFile = join(folder, 'output.txt');
     writeFileSync(inputFile, input);
     writeFileSync(outputFile, output);
     const command = ['check', '--system', system, '--input', inputFile, '--output', outputFile];

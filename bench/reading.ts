@@ -64,7 +64,8 @@ function recordRound(
     const msgId = ++msgIds[from]!;
     const body = JSON.stringify({ type, clock, msg_id: msgId, in_reply_to: inReplyTo });
     const seen = from === CLIENT ? undefined : deliveries[from]!;
-    const [node, receiver] = [NAMES[from]!, NAMES[to]!];
+    const node = NAMES[from]!;
+    const receiver = NAMES[to]!;
     recorder.record({
       v: 'relay',
       k: 'send',

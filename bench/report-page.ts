@@ -12,7 +12,8 @@ const ROUNDS = 3;
 /** Measures writing the HTML report of a generated history, and opening it in Chromium. */
 export function benchReportPage(events: number): Promise<void> {
   return inTempDir(async (folder) => {
-    const [history, page] = [join(folder, 'history.jsonl'), join(folder, 'report.html')];
+    const history = join(folder, 'history.jsonl');
+    const page = join(folder, 'report.html');
     writeFileSync(history, generateBranchBankHistory(events));
     const { status, stderr, seconds, megabytes } = measureCommand(['report', history, '-o', page]);
     if (status !== 0) throw new Error(`touchstone report failed\n${stderr}`);
@@ -38,7 +39,8 @@ async function measureOpening(browser: Browser, file: string): Promise<{ wall: n
   const readCpuSeconds = async () =>
     new Map((await session.send('SystemInfo.getProcessInfo')).processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
   const tab = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  const [before, start] = [await readCpuSeconds(), performance.now()];
+  const before = await readCpuSeconds();
+  const start = performance.now();
   await tab.goto(`${pathToFileURL(file).href}#e1000`);
   await tab.waitForSelector('body[data-ready]', { state: 'attached' });
   await tab.evaluate('new Promise(requestAnimationFrame)');

@@ -20,7 +20,8 @@ export async function benchReshard(): Promise<void> {
 
 /** Prints the result for one input, and returns the CPU seconds of the whole command. */
 function measure(pattern: TransferPattern, scale: number): Promise<number> {
-  const [accounts, transfers] = [ACCOUNTS * scale, TRANSFERS * scale];
+  const accounts = ACCOUNTS * scale;
+  const transfers = TRANSFERS * scale;
   return inTempDir(async (folder) => {
     const file = join(folder, 'input.csv');
     const rows = generateTransfers(pattern, accounts, transfers, 1).map(([from, to]) => `1,"(${from}, ${to}, 1)"\n`);

@@ -74,7 +74,8 @@ interface Measurement {
 /** Runs a load once through a checkout's command line. */
 function measure(checkout: string, load: Load, asScenarioFile: boolean): Promise<Measurement> {
   return inTempDir(async (folder) => {
-    const [file, out] = [join(folder, 'scenario.json'), join(folder, 'runs')];
+    const file = join(folder, 'scenario.json');
+    const out = join(folder, 'runs');
     if (asScenarioFile) writeFileSync(file, scenarioText(load));
     const command = asScenarioFile ? ['run', file] : benchArguments(load);
     const args = [join(checkout, CLI), ...command, '--nats', 'embedded', '--out', out];

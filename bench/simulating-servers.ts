@@ -28,7 +28,8 @@ function compareHosts(database: string, out: string): string {
   if (missing !== undefined) return `skipped: ${missing}`;
   const args = ['run', join(folder, 'scenarios', 'correct.yaml'), '--out', out];
   timeRun([...args, '--sim']);
-  const [simulated, real] = [timeRun([...args, '--sim']), timeRun(args)];
+  const simulated = timeRun([...args, '--sim']);
+  const real = timeRun(args);
   return `${simulated.text} simulated, ${real.text} in real time: ${(simulated.seconds / real.seconds).toFixed(2)} times as long`;
 }
 

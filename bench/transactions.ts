@@ -73,7 +73,8 @@ export async function benchTransactions({ only = [], seed }: TransactionBenchOpt
       measureJob(job, folder, rows);
     }
   });
-  const [generatedRows, hostile] = [rows.filter(isGenerated), rows.filter((row) => !isGenerated(row))];
+  const generatedRows = rows.filter(isGenerated);
+  const hostile = rows.filter((row) => !isGenerated(row));
   const aims = evaluateTargets(generatedRows, hostile);
   const seconds = (performance.now() - startedAt) / 1000;
   console.log(`\n  targets (${count} rows in ${(seconds / 60).toFixed(1)} minutes)`);

@@ -33,7 +33,8 @@ export async function measureFirstVerdict(system: string, { folder, env }: Proje
   const before = treeCpuSeconds();
   const command = [join(PACKAGE_ROOT, CLI), 'conform', system, '--sim'];
   const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
-  const [closed, stderr] = [once(child, 'close'), text(child.stderr)];
+  const closed = once(child, 'close');
+  const stderr = text(child.stderr);
   let first: { seconds: number; verdict: string; title: string } | undefined;
   let stdout = '';
   for await (const line of createInterface({ input: child.stdout })) {

@@ -21,7 +21,8 @@ export async function compareHosting(): Promise<void> {
         if (status !== 0) throw new Error(`${args.join(' ')} exited with code ${status}`);
         return seconds;
       });
-    const [hosted, apart] = [await measure('node'), await measure('node --no-deprecation')];
+    const hosted = await measure('node');
+    const apart = await measure('node --no-deprecation');
     const times = `${hosted.toFixed(1)} CPU s hosted, ${apart.toFixed(1)} in processes`;
     console.log(`    ${command}: ${times}, ${(apart / hosted).toFixed(2)} times as much`);
   }

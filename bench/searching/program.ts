@@ -25,7 +25,8 @@ export interface Program {
 }
 
 export function prepareProgram({ system, release }: ProgramChoice, folder: string): Program {
-  const [copy, runsFile] = [join(folder, 'system.yaml'), join(folder, 'runs.jsonl')];
+  const copy = join(folder, 'system.yaml');
+  const runsFile = join(folder, 'runs.jsonl');
   const home = dirname(join(PACKAGE_ROOT, system));
   const relocate = (_key: string, value: unknown) =>
     typeof value !== 'string' ? value : /^\.\.?\//.test(value) ? join(home, value) : value.replaceAll('{folder}', home);

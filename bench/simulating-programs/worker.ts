@@ -26,7 +26,8 @@ export interface ProgramRunsCost {
 process.on('message', async (request: ProgramRunsRequest) => {
   const { runs } = request;
   await runSeeds(request, runs + 1, Math.ceil(runs / 2));
-  const [treeBefore, ownBefore] = [treeCpuSeconds(), process.cpuUsage()];
+  const treeBefore = treeCpuSeconds();
+  const ownBefore = process.cpuUsage();
   await runSeeds(request, 1, runs);
   const seconds = treeCpuSeconds() - treeBefore;
   const { user, system } = process.cpuUsage(ownBefore);

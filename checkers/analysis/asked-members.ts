@@ -9,12 +9,15 @@ export const askedMembersOf = oncePerHistory((history): ReadonlyMap<number, stri
   const asked = new Map<number, string>();
   if (!traitsOf(history.header.spec).redirectsRequests) return asked;
   const { kind, process, ref } = history;
-  const [invoke, send] = [history.kindOf('client', 'invoke'), history.kindOf('relay', 'send')];
-  const [invokeOfClient, invokeOfRequest] = [new Map<number, number>(), new Map<number, number>()];
+  const invoke = history.kindOf('client', 'invoke');
+  const send = history.kindOf('relay', 'send');
+  const invokeOfClient = new Map<number, number>();
+  const invokeOfRequest = new Map<number, number>();
   for (let row = 0; row < history.length; row++) {
     if (kind[row] === invoke) invokeOfClient.set(process[row], row);
     if (kind[row] !== send) continue;
-    const [requesting, answered] = [invokeOfClient.get(process[row]), invokeOfRequest.get(ref[row])];
+    const requesting = invokeOfClient.get(process[row]);
+    const answered = invokeOfRequest.get(ref[row]);
     if (requesting !== undefined) invokeOfRequest.set(row, requesting);
     else if (answered !== undefined)
       for (const event of [answered, ref[row], row])

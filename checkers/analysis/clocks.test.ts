@@ -6,7 +6,8 @@ const event = (k: string): HandWrittenEvent => ({ v: 'node', k, node: 'n1' });
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 
 test('expects a clock where the schema has the field, and on tick events regardless of their schema', () => {
-  const [clocked, bare] = [{ properties: { clock: {} } }, { properties: { other: {} } }];
+  const clocked = { properties: { clock: {} } };
+  const bare = { properties: { other: {} } };
   const message = (body: object) => ({ says: '', from: 'node', to: 'node', body }) as const;
   const spec = {
     ...minimalHeader().spec,

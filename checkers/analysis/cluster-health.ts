@@ -31,8 +31,10 @@ interface Link {
 export function createClusterHealth(history: History, nodes: readonly string[], timeout: number): ClusterHealth {
   const { time } = history;
   const deliveries = firstDeliveriesOf(history);
-  const [send, ready] = [history.kindOf('relay', 'send'), history.kindOf('run', 'ready')];
-  const [begin, end] = [history.kindOf('fault', 'begin'), history.kindOf('fault', 'end')];
+  const send = history.kindOf('relay', 'send');
+  const ready = history.kindOf('run', 'ready');
+  const begin = history.kindOf('fault', 'begin');
+  const end = history.kindOf('fault', 'end');
   const ending = incarnationEndKindsOf(history);
   const running = new Set<string>();
   /** The active faults that act on nodes, by their numbers. */
@@ -53,7 +55,8 @@ export function createClusterHealth(history: History, nodes: readonly string[], 
   }
 
   function onSend(row: number): void {
-    const [from, to] = [nodeAt(history, row), history.participants[history.to[row]]];
+    const from = nodeAt(history, row);
+    const to = history.participants[history.to[row]];
     // A message to a node that is down says nothing about the link.
     if (from === to || !running.has(from) || !running.has(to)) return;
     const outgoing = getOrCreate(links, from, () => new Map<string, Link>());

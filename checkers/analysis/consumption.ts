@@ -28,7 +28,8 @@ export function createConsumptionCursor(
 ) {
   const certain = consumptionOf(history);
   const possible = certain.exact.includes(0) ? possibleConsumptionOf(history) : undefined;
-  let [nextCertain, nextPossible] = [0, 0];
+  let nextCertain = 0;
+  let nextPossible = 0;
   return {
     step(row: number): void {
       const process = history.process[row];

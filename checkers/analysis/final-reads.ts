@@ -68,7 +68,8 @@ export const finalReadsOf = oncePerHistory((history) => {
   for (let i = 0; i < operations.count; i++) {
     if (!operations.isHarness(i) || isSuperseded(operations.invoke[i])) continue;
     const { do: requestType, at: node } = operations.args(i);
-    const [row, end] = [operations.invoke[i], operations.end[i]];
+    const row = operations.invoke[i];
+    const end = operations.end[i];
     const isLinearizable = spec.recency?.latest?.includes(String(requestType)) === true;
     if (operations.ending[i] === ENDED_OK && isLinearizable) final.linearizable.push({ invoke: row, row: end });
     // A read that only confirms a dump may time out in a correct system.

@@ -19,7 +19,9 @@ const pause = (ms: number, node: string): Timed => [
 /** Returns 40 messages from n2 to n3, one every 100 ms. Without a latency, they are lost. */
 function repeatMessage(bodyOf: (round: number) => { type: string }, latency?: number): Timed[] {
   return Array.from({ length: 40 }, (_, i): Timed[] => {
-    const [ms, seq, body] = [100 * (i + 1), i + 1, bodyOf(i + 1)];
+    const ms = 100 * (i + 1);
+    const seq = i + 1;
+    const body = bodyOf(i + 1);
     const send: Timed = [
       ms,
       { v: 'relay', k: 'send', node: 'n2', seq, to: 'n3', type: body.type, body: JSON.stringify(body) },

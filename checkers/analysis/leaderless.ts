@@ -65,7 +65,8 @@ export function findLeaderlessPeriods(history: History): LeaderlessPeriod[] {
     if (!reportsLeaders && ballots < 2) return [];
     // The nodes may have a longer timeout than the assumed one. Only their failed ballots show how often it expired.
     if (stated === undefined && ballots < MIN_TIMEOUTS) return [];
-    const [start, end] = [time[gap.from], time[gap.to]];
+    const start = time[gap.from];
+    const end = time[gap.to];
     return { cluster: name, start, duration: end - start, healthy: gap.healthy, timeout: stated, ballots };
   });
 }
@@ -125,8 +126,10 @@ function isWithinCluster(history: History, nodes: readonly string[], send: numbe
 /** Counts the ballots, or Raft's terms, that first appeared between the last election and the end of the gap. */
 function countFailedBallots(history: History, { nodes, role }: Cluster, gap: Gap): number {
   const { consensus } = history.header.spec;
-  const [send, gained] = [history.kindOf('relay', 'send'), history.kindOf('node', role.gained)];
-  const [seen, failed] = [new Set<string>(), new Set<string>()];
+  const send = history.kindOf('relay', 'send');
+  const gained = history.kindOf('node', role.gained);
+  const seen = new Set<string>();
+  const failed = new Set<string>();
   const latestByNode = new Map<string, string>();
   for (let row = 0; row <= gap.to; row++) {
     if (history.kind[row] === gained && row < gap.from && nodes.includes(nodeAt(history, row))) failed.clear();

@@ -23,7 +23,8 @@ export function describeSuspectRenames(calls: readonly MappedCall[]): string[] {
 /** Checkers distinguish the keys 0 and "0", but a node that keeps them in a JavaScript object does not. */
 export function meaningAsOneKeyType(calls: readonly MappedCall[]): Meaning[] {
   const withType = (type: string) => calls.filter(({ args }) => typeof args.key === type);
-  const [numbers, strings] = [withType('number'), withType('string')];
+  const numbers = withType('number');
+  const strings = withType('string');
   const byText = new Map(numbers.map((call) => [String(call.args.key), call]));
   const asString = strings.find(({ args }) => byText.has(String(args.key)));
   if (asString === undefined) return [];

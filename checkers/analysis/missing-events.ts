@@ -222,7 +222,8 @@ function reportsSlotsInSequence(history: History, restores: ReadonlyMap<number, 
   const { events, ordered } = history.header.spec.consensus!;
   const last = new Float64Array(history.processes.length);
   for (const row of rowsOfKind(history, 'node', events.execute)) {
-    const [{ number, phase }, process] = [history.body(row), history.process[row]];
+    const { number, phase } = history.body(row);
+    const process = history.process[row];
     if (phase !== ordered || typeof number !== 'number') continue;
     if (restores.has(process) ? number < 1 : number !== ++last[process]) return false;
   }
@@ -242,16 +243,20 @@ function* findChosenExecutions(history: History): Iterable<Omission> {
   /** For each process that cannot have restored its state, and each transaction: the bits below. */
   const flagsByProcess: Uint8Array[] = [];
   const flagsOf = (process: number) => (flagsByProcess[process] ??= new Uint8Array(txIndexes.size));
-  const [EXECUTED_ENTRY, EXECUTED_DECISION, HELD] = [1, 2, 4];
+  const EXECUTED_ENTRY = 1;
+  const EXECUTED_DECISION = 2;
+  const HELD = 4;
   for (const row of rowsOfKind(history, 'node', events.execute)) {
     const flag = history.body(row).phase === ordered ? EXECUTED_ENTRY : EXECUTED_DECISION;
-    const [process, index] = [history.process[row], txIndexes.get(String(txAt(history, row)))];
+    const process = history.process[row];
+    const index = txIndexes.get(String(txAt(history, row)));
     if (index !== undefined && !restores.has(process)) flagsOf(process)[index] |= flag;
   }
   let chosen: ReturnType<typeof findMajorities> | undefined;
   for (const { action, tx, node, group, process, row } of accountActionsOf(history)) {
     if (action === 'release' || restores.has(process) || !isAlive(history, process)) continue;
-    const [flags, index] = [flagsOf(process), txIndexes.get(tx)!];
+    const flags = flagsOf(process);
+    const index = txIndexes.get(tx)!;
     if (action === 'hold') flags[index] |= HELD;
     const isDecision = action === 'post' && (flags[index] & HELD) !== 0;
     if (flags[index] & EXECUTED_DECISION || (!isDecision && flags[index] & EXECUTED_ENTRY)) continue;
@@ -275,9 +280,11 @@ function voteRowsOf(history: History): Int32Array {
 function findMajorities(history: History): ReadonlyMap<string, number> {
   const { ordered } = history.header.spec.consensus!;
   const { ofNode, nodes } = ownershipTimelineOf(history);
-  const [voters, chosen] = [new Map<string, Set<string>>(), new Map<string, number>()];
+  const voters = new Map<string, Set<string>>();
+  const chosen = new Map<string, number>();
   for (const row of voteRowsOf(history)) {
-    const [{ ballot, accepted }, node] = [history.body(row), nodeAt(history, row)];
+    const { ballot, accepted } = history.body(row);
+    const node = nodeAt(history, row);
     for (const vote of Array.isArray(accepted) ? accepted : []) {
       const key = `${ofNode(node)} ${vote?.tx} ${vote?.phase !== ordered}`;
       const { size } = getOrCreate(voters, JSON.stringify([key, vote?.number, ballot]), () => new Set()).add(node);
@@ -310,7 +317,8 @@ function* findOwnVotes(history: History): Iterable<Omission> {
   const voteOf = indexSenders(voteRowsOf(history), 'accepted');
   let proposalOf: typeof voteOf | undefined;
   for (const row of rowsOfKind(history, 'node', events.execute)) {
-    const [node, process] = [nodeAt(history, row), history.process[row]];
+    const node = nodeAt(history, row);
+    const process = history.process[row];
     const [[instance] = []] = parseInstances([history.body(row)]) ?? [];
     if (instance === undefined || voteOf(node, instance) !== undefined) continue;
     if (!(isAlive(history, process) || lastVotes.get(process)! > row)) continue;
@@ -337,7 +345,8 @@ function* findLeads(history: History): Iterable<Omission> {
   const { settled } = runMilestonesOf(history);
   const proposals = Int32Array.from(messages.propose.flatMap((type) => [...sendsOfType(history, type)]));
   for (const row of withoutEvent(history, events.lead, proposals, 'ballot')) {
-    const [node, ballot] = [nodeAt(history, row), parseBallot(history.body(row).ballot)];
+    const node = nodeAt(history, row);
+    const ballot = parseBallot(history.body(row).ballot);
     if (ballot?.node === node && row < settled && isAlive(history, history.process[row]))
       yield { kinds: [events.lead], node, proof: `led ballot ${ballot.number} (it proposes in event ${row})` };
   }

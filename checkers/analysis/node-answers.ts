@@ -149,11 +149,9 @@ const hasFollowers = oncePerHistory((history) => {
  */
 const lapsedOperationsOf = oncePerHistory((history) => {
   const { invoke, end } = clientOperationsOf(history);
-  const [classes, kinds, isDisturbed] = [
-    operationClassesOf(history),
-    requestsByKindOf(history),
-    faultLookupOf(history),
-  ];
+  const classes = operationClassesOf(history);
+  const kinds = requestsByKindOf(history);
+  const isDisturbed = faultLookupOf(history);
   const isAcknowledged = (i: number) => classes[i].class === 'acknowledged';
   const hasRefused = (node: string, code: unknown) =>
     requestsByNodeOf(history)

@@ -49,7 +49,8 @@ export const localObservedBalancesOf: (history: History) => readonly ObservedBal
   const balances: ObservedBalance[] = [];
   for (const reply of clientRepliesOf(history)) {
     const row = originOf(reply);
-    const [node, result] = [nodeAt(history, row), history.body(reply.row)];
+    const node = nodeAt(history, row);
+    const result = history.body(reply.row);
     collectBalances(history, { operation: reply.operation, row, node, result }, balances);
   }
   // The result of a transfer between clusters also contains a balance from the other cluster. Drop those.

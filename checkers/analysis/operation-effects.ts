@@ -53,7 +53,8 @@ function findErrorReplies(history: History): Int32Array {
   let next = 0;
   for (const row of rowsOfKind(history, 'relay', 'deliver')) {
     for (; next < count && invoke[next] < row; next++) latest[session[next]] = next;
-    const [operation, reply] = [latest[process[row]], ref[row]];
+    const operation = latest[process[row]];
+    const reply = ref[row];
     if (operation < 0 || end[operation] < row || ref[reply] < invoke[operation]) continue;
     if (errors[operation] !== OTHER_REPLY) errors[operation] = type[reply] === errorType ? reply : OTHER_REPLY;
   }

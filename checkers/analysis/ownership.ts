@@ -60,7 +60,9 @@ function readMoveEvents(history: History, { names }: AccountHolders) {
   let firstInvalidMove = -1;
   for (const row of rowsOfKind(history, 'node', history.header.spec.postings?.move)) {
     const body = history.body(row);
-    const [tx, account, to] = [String(txAt(history, row)), String(body.account), names.indexOf(String(body.to))];
+    const tx = String(txAt(history, row));
+    const account = String(body.account);
+    const to = names.indexOf(String(body.to));
     if (to < 0 && firstInvalidMove < 0) firstInvalidMove = row;
     if (addIfAbsent(seen, JSON.stringify([tx, account])) && to >= 0) reported.push({ row, account, to, tx });
   }

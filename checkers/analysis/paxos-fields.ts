@@ -108,7 +108,8 @@ function isSameJson(one: unknown, other: unknown): boolean {
 /** Formats two values by their transaction ids. If the ids are equal, adds a field in which the values differ. */
 export function formatDifferingValues(one: PaxosValue, other: PaxosValue): [string, string] {
   if (one.tx !== other.tx || !one.fields || !other.fields) return [formatPaxosValue(one), formatPaxosValue(other)];
-  const [first, second] = [one.fields, other.fields];
+  const first = one.fields;
+  const second = other.fields;
   const serialize = (field: unknown) => JSON.stringify(sortKeys(field));
   const field = Object.keys({ ...first, ...second }).find((key) => serialize(first[key]) !== serialize(second[key]));
   const formatWithField = (fields: Record<string, unknown>) => {

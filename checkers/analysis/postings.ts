@@ -256,7 +256,8 @@ export interface ReportedBlock {
 /** All blocks that nodes report, in history order. Empty if the system's spec names no block event. */
 export const reportedBlocksOf: (history: History) => readonly ReportedBlock[] = oncePerHistory((history) =>
   Array.from(rowsOfKind(history, 'node', history.header.spec.hashChain?.append), (row) => {
-    const [process, body] = [history.process[row], history.body(row)];
+    const process = history.process[row];
+    const body = history.body(row);
     const block = parseBlock(body);
     if (block !== undefined || memberEvidenceOf(history) === undefined) return { row, process, block };
     const { height, prev, hash, tx = 'no tx' } = body;

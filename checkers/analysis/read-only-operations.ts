@@ -61,7 +61,8 @@ function namesEveryLostElement(
 function createSetComparison(adds: readonly MappedCall[]) {
   const added = new Set(adds.map(elementOf));
   return (before: MappedCall, after: MappedCall): Comparison => {
-    const [earlier, later] = [elementsIn(before), elementsIn(after)];
+    const earlier = elementsIn(before);
+    const later = elementsIn(after);
     if ([...earlier].some((one) => !later.has(one)) || [...later].some((one) => !added.has(one))) return 'changed';
     return earlier.size > 0 ? 'unchanged' : 'unclear';
   };
@@ -72,7 +73,8 @@ function createCounterComparison(adds: readonly MappedCall[]) {
     const during = adds.filter((add) => overlaps(add, before, after));
     const sum = (clamp: (delta: number, zero: number) => number) =>
       during.reduce((total, { args }) => total + clamp(Number(args.delta), 0), 0);
-    const [low, high] = [sum(Math.min), sum(Math.max)];
+    const low = sum(Math.min);
+    const high = sum(Math.max);
     const change = Number(after.result!.value) - Number(before.result!.value);
     if (!(low <= change && change <= high)) return 'changed';
     return change === low + high && before.result!.value !== 0 ? 'unchanged' : 'unclear';

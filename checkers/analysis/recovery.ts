@@ -37,7 +37,11 @@ export function isUnconditional(spec: SystemSpec, name: string): boolean {
 }
 
 /** What became of an operation, in ascending order of how much of the system must have worked. */
-const [NO_REPLY, WAS_UNAVAILABLE, OTHER_ERROR, OWN_ERROR, SERVED] = [0, 1, 2, 3, 4];
+const NO_REPLY = 0;
+const WAS_UNAVAILABLE = 1;
+const OTHER_ERROR = 2;
+const OWN_ERROR = 3;
+const SERVED = 4;
 
 /** Returns the outages that lasted to the end of a run, however short. Silent nodes come first. */
 export const lastingOutagesOf = oncePerHistory((history: History): LastingOutage[] => {

@@ -27,7 +27,8 @@ export interface ObservedReply {
 export const clientRepliesOf: (history: History) => readonly ObservedReply[] = oncePerHistory((history) => {
   const { kind, process, processes, ref } = history;
   const { invoke, end, count, isHarness } = clientOperationsOf(history);
-  const [send, deliver] = [history.kindOf('relay', 'send'), history.kindOf('relay', 'deliver')];
+  const send = history.kindOf('relay', 'send');
+  const deliver = history.kindOf('relay', 'deliver');
   /** For each client process: its current operation. */
   const current = new Int32Array(processes.length).fill(-1);
   /** For each operation: the number of requests it sent. */
@@ -55,7 +56,9 @@ export const clientRepliesOf: (history: History) => readonly ObservedReply[] = o
       operationOf[row] = operation;
       requests[operation]++;
     } else if (request >= 0 && operationOf[request] >= 0) {
-      const [node, operation, isExtra] = [nodeAt(history, row), operationOf[request], isAnswered[request] === 1];
+      const node = nodeAt(history, row);
+      const operation = operationOf[request];
+      const isExtra = isAnswered[request] === 1;
       replyIndexOf[row] = replies.push({ row, request, delivered: -1, node, operation, requests: 0, isExtra }) - 1;
       isAnswered[request] = 1;
     }

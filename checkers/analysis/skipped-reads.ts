@@ -34,7 +34,8 @@ const MISSING_CODES: readonly unknown[] = [ERROR_CODES.keyDoesNotExist.code, 404
 /** Returns a declined read that seems to have missed a value. `names` are the operations of the model. */
 export function findSkippedMiss(history: History, names: readonly string[]): number | undefined {
   const { invoke, ending, args } = clientOperationsOf(history);
-  const [classes, effects] = [operationClassesOf(history), operationEffectsOf(history)];
+  const classes = operationClassesOf(history);
+  const effects = operationEffectsOf(history);
   const isSkipped = (i: number) =>
     effects[i] !== TOOK_EFFECT &&
     classes[i].reply !== undefined &&
@@ -96,11 +97,13 @@ function findLastingMiss(
 function followKey(history: History, operations: readonly number[]): KeyRead[] {
   const { invoke, end, ending, at, args, result } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
-  const [holders, lastReads] = [new Set<number>(), new Map<number, number>()];
+  const holders = new Set<number>();
+  const lastReads = new Map<number, number>();
   const reads: KeyRead[] = [];
   /** The acknowledged updates that nothing may have undone. */
   let stored: number[] = [];
-  let [updatesEnd, deletesEnd] = [-1, -1];
+  let updatesEnd = -1;
+  let deletesEnd = -1;
   for (const i of operations) {
     const hasEffect = effects[i] === TOOK_EFFECT;
     if (hasEffect) holders.add(at[i]);

@@ -50,7 +50,8 @@ export const transferRequestsOf: (history: History) => ReadonlyMap<string, Trans
       if (terms === undefined || terms.tx === '') continue;
       let request = requests.get(terms.tx);
       if (request === undefined) {
-        const [client, row] = [operations.client(i), operations.invoke[i]];
+        const client = operations.client(i);
+        const row = operations.invoke[i];
         requests.set(terms.tx, (request = Object.assign(terms, { client, row, appliedAt: '', write: undefined })));
       }
       requestOf[i] = request;

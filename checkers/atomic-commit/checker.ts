@@ -99,7 +99,8 @@ function noteUnreportedEffects({ history, unjudged }: FindingsBuilder): void {
 /** A transaction must not get both a commit and an abort message, whichever participants send them. */
 function checkDecision(findings: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx } = transaction;
-  const [commit, abort] = [firstCommitAction(transaction, 'commit'), firstCommitAction(transaction, 'abort')];
+  const commit = firstCommitAction(transaction, 'commit');
+  const abort = firstCommitAction(transaction, 'abort');
   if (commit === undefined || abort === undefined) return;
   const summary = `${tx} has conflicting decisions: ${commit.node} sent a commit to ${commit.to}, and ${abort.node} sent an abort to ${abort.to}.`;
   findings.lazyViolation('decision', () =>
@@ -168,10 +169,8 @@ function checkEffects(findings: FindingsBuilder, { tx, actions }: CrossClusterTr
 function checkUnilateralAbort(findings: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx, actions } = transaction;
   for (const group of votersOf(transaction)) {
-    const [vote, release] = [
-      firstCommitAction(transaction, 'vote', group)!,
-      firstCommitAction(transaction, 'release', group),
-    ];
+    const vote = firstCommitAction(transaction, 'vote', group)!;
+    const release = firstCommitAction(transaction, 'release', group);
     const abort = actions.find((action) => action.kind === 'abort' && action.group !== group);
     if (release === undefined || !isMissing(abort, release)) continue;
     const summary = `${release.node} aborted ${tx} without a decision from the coordinator. ${vote.node} had voted to commit, so the coordinator could still commit it.`;
@@ -251,16 +250,15 @@ function createPhaseCheck(findings: FindingsBuilder): (transaction: CrossCluster
     };
     const voters = votersOf(transaction);
     for (const group of voters) {
-      const [held, vote] = [
-        firstCommitAction(transaction, 'hold', group),
-        firstCommitAction(transaction, 'vote', group)!,
-      ];
+      const held = firstCommitAction(transaction, 'hold', group);
+      const vote = firstCommitAction(transaction, 'vote', group)!;
       const unreported = isMissing(held, vote) ? whyHoldUnreported(transaction, vote) : undefined;
       const risk = `If ${vote.node} crashes at that point, the cluster has no record of the vote`;
       if (unreported !== undefined) findings.unjudged('phases', 'unsupported', unreported);
       else if (reportIfEarly(vote, held, 'voted to commit', `${nameOf(group)} had prepared it. ${risk}`)) return;
     }
-    const [vote, commit] = [firstCommitAction(transaction, 'vote'), firstCommitAction(transaction, 'commit')];
+    const vote = firstCommitAction(transaction, 'vote');
+    const commit = firstCommitAction(transaction, 'commit');
     // A coordinating cluster needs the votes of all other clusters. A coordinating client needs every cluster's vote.
     const others = clusters.filter((group) => group !== commit?.group);
     const votes = others.length === 0 ? [vote] : others.map((group) => firstCommitAction(transaction, 'vote', group));

@@ -59,7 +59,8 @@ export function checkCoordinatorResult(
   transaction: CrossClusterTransaction,
 ): void {
   const { tx } = transaction;
-  const [prepare, abort] = [firstCommitAction(transaction, 'prepare', -1), firstCommitAction(transaction, 'abort', -1)];
+  const prepare = firstCommitAction(transaction, 'prepare', -1);
+  const abort = firstCommitAction(transaction, 'abort', -1);
   const applied = transferRequestsOf(history).get(tx)?.applied;
   if (prepare === undefined || applied === undefined || firstCommitAction(transaction, 'commit')) return;
   if (abort === undefined && runMilestonesOf(history).done < 0) return;

@@ -173,7 +173,8 @@ function checkCausalOrder(
 
   function join(k: number, p: number, slot: number): void {
     const { data } = store;
-    const [from, to] = [slot * width, p * width];
+    const from = slot * width;
+    const to = p * width;
     for (let q = 0; q < width; q++) {
       if (data[from + q] <= joined[to + q]) continue;
       joined[to + q] = data[from + q];

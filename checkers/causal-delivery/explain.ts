@@ -21,14 +21,16 @@ export function reportLateDelivery(
   findings: FindingsBuilder,
 ): void {
   const { history } = findings;
-  const [late, first] = [deliveries.sent[k], deliveries.sent[earlier]];
+  const late = deliveries.sent[k];
+  const first = deliveries.sent[earlier];
   const row = deliveries.at[k];
   const isFifo = history.process[late] === history.process[first];
   const rule = isFifo ? 'fifo' : 'causal';
   const waiver = reorderingWaiver(history, deliveries, row);
   if (waiver !== undefined) return findings.unjudged(rule, 'precondition', waiver);
   const receiver = formatIncarnation(history, history.process[row]);
-  const [lateName, firstName] = [formatSentMessage(history, late), formatSentMessage(history, first)];
+  const lateName = formatSentMessage(history, late);
+  const firstName = formatSentMessage(history, first);
   const path = isFifo ? [] : pathBetween(history, deliveries, late, first);
   if (!isFifo && memberEvidenceOf(history)?.events.get(first)?.isCaptured)
     findings.warn(

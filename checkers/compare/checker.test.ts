@@ -208,10 +208,8 @@ test.each<[string, Partial<ModelTrial>, string]>([
   ['differed and was not watched', {}, 'unknown'],
   ['got no reply and changed nothing', { changes: [], outcomes: ['timeout', 'timeout'] }, 'unknown'],
 ])('a good attempt after one that %s', (_name, attempt, verdict) => {
-  const [earlier, good] = [
-    { ...LOST_UPDATE, ...attempt },
-    { ...LOST_UPDATE, changes: [credit(10)] },
-  ];
+  const earlier = { ...LOST_UPDATE, ...attempt };
+  const good = { ...LOST_UPDATE, changes: [credit(10)] };
   expect(checkModelTrial(paying(), good, { earlier }).verdict).toBe(verdict);
 });
 

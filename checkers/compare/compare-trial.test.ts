@@ -19,7 +19,9 @@ const request = fc.record({
 });
 
 function execute(statements: readonly Statement[]) {
-  const [counters, registers, log] = [[10, 20], [0, 0], [] as string[]];
+  const counters = [10, 20];
+  const registers = [0, 0];
+  const log = [] as string[];
   for (const { verb, counter, request } of statements)
     if (verb === 'load') registers[request] = counters[counter];
     else if (verb === 'store') counters[counter] = registers[request] + request + 1;

@@ -3,12 +3,14 @@ import { closedRecord } from '../../src/support/closed-record.js';
 
 /** A history may come from anywhere, so the bodies of src/history/trials.ts are validated before they are read. */
 
-const [TEXT, COUNT] = [{ type: 'string' }, { type: 'integer', minimum: 0 }];
+const TEXT = { type: 'string' };
+const COUNT = { type: 'integer', minimum: 0 };
 const listOf = (items: object, limits: object = {}) => ({ type: 'array', items, ...limits });
 
 /** `length` is the number of events in the history. */
 export function trialEventSchemas(length: number) {
-  const [row, rows] = [{ ...COUNT, maximum: length - 1 }, listOf({ type: 'object' })];
+  const row = { ...COUNT, maximum: length - 1 };
+  const rows = listOf({ type: 'object' });
   const request = closedRecord({
     id: COUNT,
     operation: TEXT,

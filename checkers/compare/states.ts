@@ -45,7 +45,8 @@ export function listChangedCells(rows: readonly ChangedRow[]): (Cell & { count: 
 /** Names a table if its number of rows has changed, and otherwise its columns that have. */
 export function listChangedPaths(rows: readonly ChangedRow[]): { path: string; growth: number; row: ChangedRow }[] {
   return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
-    const [row, growth] = [own[0], sum(own.map(({ sign }) => sign))];
+    const row = own[0];
+    const growth = sum(own.map(({ sign }) => sign));
     const columns = growth === 0 ? listChangedCells(own).map((cell) => pathOfCell(row, cell)) : [];
     return (columns.length > 0 ? [...new Set(columns)] : [table]).map((path) => ({ path, growth, row }));
   });

@@ -46,7 +46,8 @@ export function learnVariation(settled: readonly Repetitions[], late: readonly R
     return masked === text ? value : masked;
   }
 
-  const [levels, unsteady] = [new Map<string, number>(), new Set<string>()];
+  const levels = new Map<string, number>();
+  const unsteady = new Set<string>();
   for (const runs of [...settled, ...late].filter(({ length }) => length > 1)) {
     const areNewKeys = createNewKeyTest(runs);
     for (const [path, lists] of groupByColumn(runs)) {
@@ -74,7 +75,8 @@ export function listMaskedIds(value: CellValue, masked: CellValue): string[] {
 }
 
 function findRecurringValues(runs: Repetitions): Set<string> {
-  const [seen, recurring] = [new Set<string>(), new Set<string>()];
+  const seen = new Set<string>();
+  const recurring = new Set<string>();
   for (const rows of runs) {
     const texts = rows.flatMap(({ cells }) => cells.map(({ value }) => String(value)));
     for (const text of new Set([...texts, ...texts.flatMap((one) => one.match(GENERATED_ID) ?? [])]))

@@ -26,7 +26,8 @@ import {
 export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEvent): void {
   const ballotState = state.ballotStateOf(group, ballot);
   const { leader, messages } = ballotState;
-  const [cluster, name] = [state.formatCluster(group), formatBallot(ballot)];
+  const cluster = state.formatCluster(group);
+  const name = formatBallot(ballot);
   if (leader?.node === node) return;
   if (leader !== undefined) {
     if (!addIfAbsent(state.reportedKeys, `two leaders ${group} ${ballot.key}`)) return;

@@ -27,7 +27,8 @@ function makeWellFormed(actions: readonly Action[]): Action[] {
 }
 
 function lineOf({ kind, node, ballot, number, tx }: Action): EventLine {
-  const [name, leader] = [NODES[node]!, NODES[ballot]!];
+  const name = NODES[node]!;
+  const leader = NODES[ballot]!;
   const common = { ballot: [ballot, leader] };
   const event = (k: string, fields: object): EventLine => ({ v: 'node', k, node: name, body: JSON.stringify(fields) });
   const send = (type: string, to: string, fields: object): EventLine => ({

@@ -95,7 +95,8 @@ type Handler = (state: PaxosState, event: PaxosEvent, to: string) => void;
 /** Returns a function that dispatches each Paxos message or local event to its handler. */
 function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (row: number) => void {
   const { history } = state;
-  const [send, execute] = [history.kindOf('relay', 'send'), history.kindOf('node', events.execute)];
+  const send = history.kindOf('relay', 'send');
+  const execute = history.kindOf('node', events.execute);
   const catchUp = history.typeOf(messages.catchUp ?? '');
   const post = history.kindOf('node', history.header.spec.postings?.post ?? '');
   const background = new Set(history.header.spec.background.map(history.typeOf));
@@ -122,7 +123,8 @@ function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (
     const [handler, list] = (isSend ? byType.get(history.type[row]) : byKind.get(history.kind[row])) ?? [];
     if (handler === undefined) return isSend && !background.has(history.type[row]) ? onOutcome(state, row) : undefined;
     const body = history.body(row);
-    const [ballot, instances] = [parseBallot(body.ballot), list === undefined ? [] : parseInstances(body[list])];
+    const ballot = parseBallot(body.ballot);
+    const instances = list === undefined ? [] : parseInstances(body[list]);
     if (ballot === undefined || instances === undefined) return state.markUnreadable(row);
     const node = nodeAt(history, row);
     const event = { row, node, group: state.groupOf(node), ballot, instances };

@@ -60,7 +60,8 @@ export function onCatchUp(state: PaxosState, row: number): void {
     const describe = () => {
       const [claimed, rivalName] =
         rival === undefined ? [formatPaxosValue(value)] : formatDifferingValues(value, rival.value);
-      const [to, type] = [history.participants[history.to[row]], history.types[history.type[row]]];
+      const to = history.participants[history.to[row]];
+      const type = history.types[history.type[row]];
       const claim = `${to} a ${type} that gives the chosen value of ${state.formatSlot(group, instance)} as ${claimed}`;
       const missing = rivalName && `the cluster had chosen ${rivalName}`;
       return { past: `${node} sent ${claim}`, present: `${node} sends ${claim}`, missing };
@@ -151,7 +152,8 @@ export function checkPaxosAgreement(state: PaxosState): void {
 function explainDisagreement(state: PaxosState, chosen: VoteTally, conflicting: VoteTally): Diagnosis {
   const { group, instance } = chosen;
   const [one, other] = formatDifferingValues(chosen.value, conflicting.value);
-  const [before, after] = [formatBallot(chosen.ballot), formatBallot(conflicting.ballot)];
+  const before = formatBallot(chosen.ballot);
+  const after = formatBallot(conflicting.ballot);
   const slot = state.formatSlot(group, instance);
   const votes = step(`a quorum votes for ${one} in ${before}`, ...chosen.votes);
   const proposer = conflicting.proposal?.node ?? conflicting.ballot.node;

@@ -36,7 +36,8 @@ export function onOutcome(state: PaxosState, row: number): void {
 
 /** Checks a balance change. It stands in for the execution, if the node does not report those. */
 export function onPost(state: PaxosState, row: number): void {
-  const [node, tx] = [nodeAt(state.history, row), txAt(state.history, row)];
+  const node = nodeAt(state.history, row);
+  const tx = txAt(state.history, row);
   if (typeof tx !== 'string') return state.unjudged('unchosen', 'unsupported', `event ${row} names no transaction`);
   checkOutcome(state, row, tx, false, (subject) => ({
     past: `${node} applied ${subject}`,

@@ -64,7 +64,8 @@ function checkLatestVote(
   instance: PaxosInstance,
 ): boolean {
   const tallies = state.talliesOf(group, instance);
-  const [latest, reported] = [latestVoteOf(state.history, tallies, node), reportedVotes.get(instance.key)];
+  const latest = latestVoteOf(state.history, tallies, node);
+  const reported = reportedVotes.get(instance.key);
   if (latest === undefined || reported === undefined || latest.isDisputed) return true;
   const { ballot, value } = reported;
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;

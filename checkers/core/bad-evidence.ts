@@ -94,7 +94,9 @@ const badEvidenceOf = oncePerHistory((history): BadEvidence | undefined => {
 
 function findBadResults(history: History, unreadable: ReadonlyMap<number, string>) {
   const { invoke, end, ending, isHarness } = clientOperationsOf(history);
-  const [results, acknowledged, indefinite] = [new Map<number, string>(), new Set<number>(), new Set<number>()];
+  const results = new Map<number, string>();
+  const acknowledged = new Set<number>();
+  const indefinite = new Set<number>();
   for (const { row, operation } of clientRepliesOf(history)) {
     if (!unreadable.has(row) || ending[operation] !== ENDED_OK || isHarness(operation)) continue;
     results.set(end[operation], unreadable.get(row)!);

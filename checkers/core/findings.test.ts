@@ -31,7 +31,9 @@ test('truncates a message to 600 characters', () => {
 });
 
 test('appends a cause as its own sentence, and puts its steps before the last step', () => {
-  const [request, crash, reply] = [step('c1 requests t', 0), step('n1 crashes', 1), step('n2 replies', 2)];
+  const request = step('c1 requests t', 0);
+  const crash = step('n1 crashes', 1);
+  const reply = step('n2 replies', 2);
   expect(withCause(['n1 crashed', crash], 't was lost.', request, reply)).toEqual([
     { text: 't was lost. Cause: n1 crashed.', cause: { text: 'n1 crashed', isLikely: false, offset: 12 } },
     request,

@@ -148,7 +148,8 @@ function checkFinalReads(object: Counter, phase: FinalPhase, findings: FindingsB
   const other = others.find(({ value }) => value !== first.value);
   if (other !== undefined && phase.hadTime !== 'yes') markUnconverged(tooEarly);
   else if (other !== undefined) {
-    const [a, b] = [nodeAt(history, first.invoke), nodeAt(history, other.invoke)];
+    const a = nodeAt(history, first.invoke);
+    const b = nodeAt(history, other.invoke);
     const summary = `the final reads${ofKey} disagree: ${a} read ${first.value}, and ${b} read ${other.value}.`;
     findings.violation('diverged', summary, readStep(history, first), readStep(history, other));
   }
@@ -196,7 +197,8 @@ function describeError(
   expected: readonly CounterRange[],
 ): string {
   if (value < 0 || adds.some((add) => add.value < 0)) return '';
-  const [{ min }, { max }] = [expected[0], expected.at(-1)!];
+  const { min } = expected[0];
+  const { max } = expected.at(-1)!;
   if (value < min) return ` The counter is at least ${min - value} too low, so it lacks an acknowledged add.`;
   return value > max
     ? ` The counter is at least ${value - max} too high, as if an add counted twice or a failed one counted.`

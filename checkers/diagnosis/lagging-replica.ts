@@ -84,7 +84,8 @@ function explainNotExecuted(
       step(`${node} receives the ${checkpoint}`, checkpointRow),
     ];
   // A commit message does not carry the value, so it only helps a node that voted for it.
-  const [vote, committed] = [voteRowOf(history, { votes }, node), find(commit, mentionsSlot('committed'))];
+  const vote = voteRowOf(history, { votes }, node);
+  const committed = find(commit, mentionsSlot('committed'));
   const notified = find(catchUp, mentionsSlot('chosen')) ?? (committed! > vote! ? committed : undefined);
   if (notified !== undefined) {
     const hasRestarted = history.process[notified] !== history.process[deliveries.at(-1)!];

@@ -18,7 +18,8 @@ export function explainLogState(
   if (trace === undefined || group < 0 || trace.paxos.silentLeaders.has(group)) return undefined;
   const tallies = trace.talliesFor(group, tx).filter((tally) => proposalRowOf(tally) < row);
   const log = `at that point, ${node}'s cluster had`;
-  const [chosen, last] = [tallies.findLast((tally) => tally.chosen! < row), tallies.at(-1)];
+  const chosen = tallies.findLast((tally) => tally.chosen! < row);
+  const last = tallies.at(-1);
   if (last === undefined) return [`${log} no log entry for ${tx}`];
   const slot = trace.paxos.formatSlot(group, (chosen ?? last).instance);
   if (chosen === undefined)

@@ -62,7 +62,8 @@ const STAGES: readonly ((progress: ClusterProgress) => Explanation | undefined)[
  * Explains where a transaction was stuck before the event `end`. Returns undefined if nothing shows that it was stuck.
  */
 export function explainStuckTransaction(history: History, tx: string, end = history.length): Explanation | undefined {
-  const [trace, request] = [paxosTraceOf(history), findRequest(history, tx)];
+  const trace = paxosTraceOf(history);
+  const request = findRequest(history, tx);
   if (trace === undefined || request === undefined) return undefined;
   const { paxos } = trace;
   const { groups } = request;
@@ -109,10 +110,8 @@ export function explainUnsettled(history: History, repeated: number, end: number
         !firstCommitAction(one, 'release', group),
     );
   const stuck = tx ?? [...crossClusterTransactionsOf(history).values()].find(isOpen)?.tx;
-  const [trace, cause] = [
-    paxosTraceOf(history),
-    stuck === undefined ? undefined : explainStuckTransaction(history, stuck, end),
-  ];
+  const trace = paxosTraceOf(history);
+  const cause = stuck === undefined ? undefined : explainStuckTransaction(history, stuck, end);
   if (trace === undefined || cause !== undefined || tx === undefined) return cause;
   const group = trace.paxos.groupOf(recipientOf(history, repeated));
   const leader = trace.leaderAt(group, end);
@@ -156,7 +155,8 @@ export function explainWaitingOperation(history: History, operation: number, end
 function findBlocker(history: History, operation: number, end: number): Explanation | undefined {
   const { tx, account, accounts, amount } = clientOperationsOf(history).args(operation);
   if (amount !== undefined || accounts !== undefined) return explainStuckTransaction(history, String(tx), end);
-  const [trace, group] = [paxosTraceOf(history), ownershipTimelineOf(history).ofAccount(String(account), end)];
+  const trace = paxosTraceOf(history);
+  const group = ownershipTimelineOf(history).ofAccount(String(account), end);
   if (trace === undefined || group < 0 || trace.paxos.silentLeaders.has(group)) return undefined;
   const leader = trace.leaderAt(group, end);
   if (leader === undefined) return [`${trace.paxos.formatCluster(group)} never elected a leader`];
@@ -241,10 +241,8 @@ function traceDelivery(
   const delivered = sends.filter((row) => deliveredAt(row) < end);
   const atLeader = delivered.find((row) => recipientOf(history, row) === leaderAt(group, deliveredAt(row))?.node);
   const last = atLeader ?? delivered.at(-1) ?? sends.at(-1)!;
-  const [message, to] = [
-    `the ${history.types[history.type[last]]} message for ${request.tx}`,
-    recipientOf(history, last),
-  ];
+  const message = `the ${history.types[history.type[last]]} message for ${request.tx}`;
+  const to = recipientOf(history, last);
   if (atLeader !== undefined)
     return {
       leader: to,

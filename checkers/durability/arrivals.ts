@@ -26,7 +26,8 @@ export function createArrivals(history: History, { messages }: ConsensusSpec) {
 
   function onDeliver(row: number): void {
     const node = nodeAt(history, row);
-    const [type, body] = [history.types[history.type[history.ref[row]]] ?? '', history.body(history.ref[row])];
+    const type = history.types[history.type[history.ref[row]]] ?? '';
+    const body = history.body(history.ref[row]);
     const receive = (topic: string) => void getOrCreate(arrivals, `${node} ${topic}`, () => row);
     const ballot = parseBallot(body.ballot);
     if (ballot !== undefined) receive(`ballot ${ballot.key}`);

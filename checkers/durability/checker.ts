@@ -75,13 +75,15 @@ function createAcknowledgmentCheck(
     relyOnWriteAfter(disk, since) || (!needsSync && hasUnsyncedChangeAfter(disk, since));
 
   return (row: number): void => {
-    const [kind, type] = [history.kind[row], history.type[row]];
+    const kind = history.kind[row];
+    const type = history.type[row];
     if (kind === deliver) arrivals.onDeliver(row);
     else if (kind === send) arrivals.onSend(row);
     if (kind !== send || type < 0 || (type !== vote && type !== promise)) return;
     const node = nodeAt(history, row);
     const body = history.body(row);
-    const [ballot, instances] = [parseBallot(body.ballot), type === vote ? parseInstances(body.accepted) : []];
+    const ballot = parseBallot(body.ballot);
+    const instances = type === vote ? parseInstances(body.accepted) : [];
     if (ballot === undefined || instances === undefined)
       return findings.unjudged('unsafe', 'unsupported', `event ${row} has no valid ballot or slot list`);
     const arrivedRows =
@@ -140,7 +142,8 @@ function explainUnsynced(node: string, disk: ObservedDisk, since: number): Expla
     const paths = [...new Set(files.map(({ path }) => path ?? 'disk'))];
     return { rows, target: paths.slice(0, 3).join(' and ') };
   };
-  const [waiting, failed] = [writesIn('unsynced'), writesIn('lost')];
+  const waiting = writesIn('unsynced');
+  const failed = writesIn('lost');
   // An unsynced write to another file, such as a debug log, must not hide a failed sync.
   if (failed.rows.length > 0 && failed.target !== waiting.target)
     return [

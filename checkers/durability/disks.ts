@@ -90,7 +90,8 @@ export function observeDisks(history: History, counts: { writes: number }) {
 
   function onWrite(disk: ObservedDisk, file: ObservedFile, kind: string, row: number): void {
     const body = history.body(row);
-    const [at, bytes] = [kind === 'replace' ? 0 : Number(body.at), Number(body.bytes)];
+    const at = kind === 'replace' ? 0 : Number(body.at);
+    const bytes = Number(body.bytes);
     counts.writes++;
     if (file.isBlank) {
       // The file exists for its data, so its durable name is no evidence that any state is durable.

@@ -30,7 +30,8 @@ interface Recovery {
  */
 export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDisks, counts: { recovered: number }) {
   const { history } = findings;
-  const [ready, deliver] = [history.kindOf('run', 'ready'), history.kindOf('relay', 'deliver')];
+  const ready = history.kindOf('run', 'ready');
+  const deliver = history.kindOf('relay', 'deliver');
   const ends = incarnationEndKindsOf(history);
   /** The balance changes that each process reports. */
   const posted = history.processes.map((): ReportedPosting[] => []);
@@ -152,7 +153,8 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
   }
 
   return (row: number): void => {
-    const [kind, process] = [history.kind[row], history.process[row]];
+    const kind = history.kind[row];
+    const process = history.process[row];
     const { participant } = history.processes[process];
     const recovery = recoveries[process];
     if (ends.has(kind)) keepLatest(beforeSync(participant), posted[process], disks.diskOf(participant).synced);

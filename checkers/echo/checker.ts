@@ -30,7 +30,8 @@ function check(history: History): Findings {
   const mayMissReplies = hasFaultsBeyondPartitions(history);
   let replies = 0;
   for (const i of requests) {
-    const [sent, returned] = [args(i).echo, result(i).echo];
+    const sent = args(i).echo;
+    const returned = result(i).echo;
     const client = nodeAt(history, invoke[i]);
     const request = () => `${client} sent ${quote(sent)} to ${args(i).at ?? 'a node'}`;
     const steps = () => step(`${client} requests an echo`, invoke[i], end[i]);

@@ -87,7 +87,9 @@ test('agrees with a naive implementation of the rules on random runs with plante
         lines.push({ v: 'node', k: 'apply', node, body: JSON.stringify(body) });
       };
       for (const [n, [{ at, change, end }, bugs]] of script.entries()) {
-        const [tx, local, remote] = [`t${n}`, NODES[at]!, NODES[1 - at]!];
+        const tx = `t${n}`;
+        const local = NODES[at]!;
+        const remote = NODES[1 - at]!;
         const write = `${local} ${bugs[0] === 0 ? 1 : n + 1}`;
         const operation = change > 0 ? 'deposit' : 'withdraw';
         const isApplied = end === 'applied' || end === 'info' ? bugs[1] !== 0 : bugs[1]! < 6;

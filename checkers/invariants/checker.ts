@@ -173,7 +173,8 @@ function checkOrder(findings: InvariantFindings, earlier: Claim, later: Claim): 
   }
   if (!addIfAbsent(reportedKeys, `${rule} ${seriesOf(later)}`)) return;
   lazyViolation(rule === 'malformed' ? rule : limitName({ rule, name: nameOfInvariantKey(later.body.key) }), () => {
-    const [node, key] = [later.node, formatReported(later.body.key)];
+    const node = later.node;
+    const key = formatReported(later.body.key);
     const [x, y] = formatDifference(earlier.body.value, later.body.value);
     const observed = `${key} decreased from ${x} to ${y} at ${node}`;
     const summary =

@@ -8,7 +8,8 @@ import { compareOrdered, isOrdered } from './values.js';
 export function createAgreementTracker(): (claim: InvariantClaim) => InvariantClaim | undefined {
   const firstByKey = new Map<string, { claim: InvariantClaim; value: string }>();
   return (claim) => {
-    const [key, value] = [canonicalJson(claim.body.key), canonicalJson(claim.body.value)];
+    const key = canonicalJson(claim.body.key);
+    const value = canonicalJson(claim.body.value);
     const first = firstByKey.get(key);
     if (first === undefined) firstByKey.set(key, { claim, value });
     return first?.value === value ? undefined : first?.claim;
@@ -22,7 +23,8 @@ export function seriesOf({ node, wipes = 0, body }: InvariantClaim): string {
 
 /** Returns a function that lists the earlier `monotonic` reports below which the given one must not be. */
 export function createSeriesTracker(): (claim: InvariantClaim) => InvariantClaim[] {
-  const [latest, latestDurable] = [new Map<string, InvariantClaim>(), new Map<string, InvariantClaim>()];
+  const latest = new Map<string, InvariantClaim>();
+  const latestDurable = new Map<string, InvariantClaim>();
   return (claim) => {
     const series = seriesOf(claim);
     const previous = latest.get(series);
@@ -37,7 +39,8 @@ export function createSeriesTracker(): (claim: InvariantClaim) => InvariantClaim
 
 /** Returns a function that returns whether a report violates its invariant. It must get them in order. */
 export function createViolationDetector(): (kind: string, claim: InvariantClaim) => boolean {
-  const [findDisagreement, listBounds] = [createAgreementTracker(), createSeriesTracker()];
+  const findDisagreement = createAgreementTracker();
+  const listBounds = createSeriesTracker();
   return (kind, claim) => {
     const { key, value, ok } = claim.body;
     if (kind === 'assert') return ok === false;

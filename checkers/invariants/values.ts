@@ -24,7 +24,8 @@ export function compareOrdered(a: unknown, b: unknown): number | undefined {
   }
   // UTF-8 bytes sort by code point, as strings do in Go, Python and Rust.
   if (typeof a === 'string' && typeof b === 'string') return Buffer.compare(Buffer.from(a), Buffer.from(b));
-  const [x, y] = [toNumber(a), toNumber(b)];
+  const x = toNumber(a);
+  const y = toNumber(b);
   return x === undefined || y === undefined ? undefined : Number(x > y) - Number(x < y);
 }
 

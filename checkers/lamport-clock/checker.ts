@@ -208,7 +208,8 @@ function checkRestart(
   const key = `${participant} ${wipes.count(participant, life)}`;
   incarnation.highest = latest.get(key)?.highest ?? -1;
   latest.set(key, incarnation);
-  const [before, clock] = [history.clock[incarnation.highest], history.clock[row]];
+  const before = history.clock[incarnation.highest];
+  const clock = history.clock[row];
   if (mayRestart || !(clock <= before)) return;
   const earlier = incarnation.highest;
   findings.lazyViolation('restart', () => [

@@ -52,7 +52,8 @@ export function findMessageClocksInReceipts(history: History): string | undefine
 export function checkEarlyReceipts({ history, violation, unjudged }: FindingsBuilder): number {
   let compared = 0;
   for (const { receipt, send } of memberEvidenceOf(history)?.unpaired ?? []) {
-    const [received, sent] = [receipt.body?.clock, send?.body?.clock];
+    const received = receipt.body?.clock;
+    const sent = send?.body?.clock;
     if (send !== undefined && sent === undefined) continue;
     if (typeof received !== 'number' || typeof sent !== 'number') {
       unjudged('receive', 'bad-evidence', `${receipt.member} ${describeUnpaired(send)} (event ${receipt.row})`);

@@ -41,7 +41,8 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
       mismatches.push([key, OBJECT_OP['failed-cas'], from, to, invoke[index], end[index]]);
       continue;
     }
-    const [request, reply] = [args(index), result(index)];
+    const request = args(index);
+    const reply = result(index);
     const name = String(request.do);
     const reject = (problem: string) => ({
       unsupported: `the operation "${name}" (event ${invoke[index]}) ${problem}`,

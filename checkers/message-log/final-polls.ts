@@ -77,7 +77,8 @@ function findUnreadNode(
   const harness = harnessOf(header);
   const polledNodes = (calls: readonly LogCall[]) =>
     new Set(calls.filter(({ client }) => client === harness).map(({ node }) => node));
-  const [refusing, others] = [polledNodes(failedPolls), polledNodes([...polls, ...indefinitePolls])];
+  const refusing = polledNodes(failedPolls);
+  const others = polledNodes([...polls, ...indefinitePolls]);
   const reached = new Map<string | undefined, Map<string, LogOffset>>();
   for (const { client, node, entries } of polls) {
     if (client !== harness) continue;

@@ -60,7 +60,8 @@ function findFirstEntry(
   isReached: (offset: LogOffset) => boolean,
 ): Observation | undefined {
   const entries = log?.entries ?? [];
-  let [low, high] = [0, entries.length];
+  let low = 0;
+  let high = entries.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (!isReached(entries[middle].offset)) low = middle + 1;

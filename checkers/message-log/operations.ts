@@ -136,7 +136,8 @@ export function readLogOperations(history: History): LogOperations {
 
   for (let index = 0; index < operations.count; index++) {
     const request = operations.args(index);
-    const [invoke, end] = [operations.invoke[index], operations.end[index]];
+    const invoke = operations.invoke[index];
+    const end = operations.end[index];
     const node = typeof request.at === 'string' ? request.at : undefined;
     const call = { client: nodeAt(history, invoke), node, invoke, end };
     if (!add(index, request, call))

@@ -72,7 +72,8 @@ function expectedFrom(
   );
   if (undetermined.length === 0) return byAll;
   const uncertain = undetermined.map(({ change }) => change);
-  const [min, counted] = [total - sum(uncertain), version - (all.length - undetermined.length)];
+  const min = total - sum(uncertain);
+  const counted = version - (all.length - undetermined.length);
   if (counted < 0) return { ...expected, balance: min, version: all.length - undetermined.length };
   if (undetermined.length > MAX_EXHAUSTIVE) return { ...expected, balance: min, uncertain };
   const possible = [...new Set(subsetSums(uncertain, counted))].map((sum) => min + sum);

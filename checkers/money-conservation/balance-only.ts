@@ -134,7 +134,8 @@ function checkOperation(bank: MoneyContext, account: AccountState, operation: Ba
   }
   if (change >= 0 || !isDecided) return;
   const bound = (include: (change: number) => boolean) => expected.balance + sum(expected.uncertain!.filter(include));
-  const [min, max] = [bound((one) => one < 0), bound((one) => one > 0)];
+  const min = bound((one) => one < 0);
+  const max = bound((one) => one > 0);
   const decision = { node, tx, account: operation.account, amount: -change, min, max, row };
   if (result === 'applied') checkSufficientFunds(bank, decision);
   else checkRefusal(bank, decision);

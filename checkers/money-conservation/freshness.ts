@@ -88,7 +88,8 @@ function indexChanges({ history, requests }: MoneyContext) {
       const seqs = [...known.keys()].sort((a, b) => a - b);
       const latest: TransferRequest[] = [];
       for (const seq of seqs) {
-        const [request, before] = [known.get(seq)!, latest.at(-1)];
+        const request = known.get(seq)!;
+        const before = latest.at(-1);
         latest.push(before !== undefined && before.row > request.row ? before : request);
       }
       return [stream, { seqs, latest }];

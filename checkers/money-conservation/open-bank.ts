@@ -119,7 +119,8 @@ function checkFinalTotal(bank: MoneyContext): void {
       'not every account returned a steady balance at the end of the run',
     );
   const balances = byAccount.map(([read]) => read.balances[0]);
-  const [total, expected] = [sum(balances.map(([, balance]) => balance)), sum([...initial.values()])];
+  const total = sum(balances.map(([, balance]) => balance));
+  const expected = sum([...initial.values()]);
   if (total === expected) return;
   bank.violation(
     'read-total',

@@ -46,7 +46,8 @@ test.each(Object.keys(EXPECTED_MESSAGES) as TwoClusterBug[])(
   'names the affected transfer for the bug "%s", with and without local events',
   (bug) => {
     for (const seed of SEEDS) {
-      const [reporting, silent] = [checkRun(bug, true, seed), checkRun(bug, false, seed)];
+      const reporting = checkRun(bug, true, seed);
+      const silent = checkRun(bug, false, seed);
       expect([reporting.money.verdict, silent.money.verdict]).toEqual(['fail', 'fail']);
       const culprit = EXPECTED_MESSAGES[bug].events.exec(reporting.summaries)?.[1];
       expect({ seed, culprit, summaries: reporting.summaries }).toEqual({

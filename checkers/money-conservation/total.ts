@@ -98,7 +98,8 @@ function checkReplicaTotals(bank: MoneyContext, dumps: readonly FinalDump[]): vo
 
 /** A handwritten history may contain the `dump_ok` messages without the harness's operations. */
 function hasDumpMessages(history: History): boolean {
-  const [type, harness] = [history.typeOf('dump_ok'), history.participantOf(HARNESS)];
+  const type = history.typeOf('dump_ok');
+  const harness = history.participantOf(HARNESS);
   return rowsOfKind(history, 'relay', 'send').some((row) => history.type[row] === type && history.to[row] === harness);
 }
 

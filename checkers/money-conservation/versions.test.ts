@@ -28,7 +28,8 @@ const acknowledged: HandWrittenEvent = {
   ...{ v: 'client', k: 'ok', node: 'c1', life: 1, op: 1 },
   body: JSON.stringify({ result: 'applied', tx: 'c1-1', legs: [leg('1', 7), leg('2', 13)] }),
 };
-const [debit, credit] = [post('n1', '1', -3), post('n2', '2', 3)];
+const debit = post('n1', '1', -3);
+const credit = post('n2', '2', 3);
 
 const violationsOf = (...events: HandWrittenEvent[]) =>
   moneyConservation

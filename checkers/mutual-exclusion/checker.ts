@@ -175,7 +175,8 @@ function checkExclusion(state: State, second: CriticalSection, holders: Readonly
   const isRevoked = ({ left }: CriticalSection) => left === undefined && history.header.spec.tolerates.crashes;
   const first = others.find((other) => !isRevoked(other) && !knows(must, other));
   if (first === undefined) return;
-  const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
+  const a = formatIncarnation(history, first.process);
+  const b = formatIncarnation(history, second.process);
   if (knows(may, first)) {
     const why = `cannot determine whether ${b} had learned by event ${second.entered} that ${a} had left, because nothing shows the order of those events`;
     return state.unjudged('overlap', 'ambiguous', why);
@@ -234,7 +235,8 @@ function reportPhysicalOverlap(
   first: CriticalSection,
   second: CriticalSection,
 ): void {
-  const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
+  const a = formatIncarnation(history, first.process);
+  const b = formatIncarnation(history, second.process);
   lazyViolation('physical-overlap', () => [
     `${a} and ${b} were in the critical section${formatLock(second)} at the same time.${formatPrintHint(history, first)}`,
     ...requestSteps(history, first, second),

@@ -135,7 +135,8 @@ function whyNotChecked(
  */
 function reportSilentClient({ history, violation }: FindingsBuilder, operation: number, silent: number): void {
   const { args, session, invoke } = clientOperationsOf(history);
-  const [client, name] = [formatIncarnation(history, session[operation]), `"${args(operation).do ?? '?'}"`];
+  const client = formatIncarnation(history, session[operation]);
+  const name = `"${args(operation).do ?? '?'}"`;
   violation(
     'unanswered',
     `client ${client} never reported the result of its ${name} operation, although it was not waiting for any node.`,
@@ -147,7 +148,8 @@ function reportSilentClient({ history, violation }: FindingsBuilder, operation: 
 /** `replyRow` is the delivery of a reply that arrived after the timeout, or -1. */
 function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation: number, replyRow = -1): void {
   const { args, session, ...rows } = clientOperationsOf(history);
-  const [invoke, end] = [rows.invoke[operation], rows.end[operation]];
+  const invoke = rows.invoke[operation];
+  const end = rows.end[operation];
   const { do: name, at = 'the node' } = args(operation);
   const client = formatIncarnation(history, session[operation]);
   const what = `${client}'s "${name ?? '?'}" operation`;
@@ -237,7 +239,8 @@ function mostRepeatedMessage(history: History, from: number, to: number) {
     const tx = history.tx[row] < 0 ? transactionNamedBy(history, row) : history.txName(history.tx[row]);
     const about = tx === undefined ? '' : ` for ${tx}`;
     const receiver = history.participants[history.to[row]];
-    const [sender, message] = [formatIncarnation(history, history.process[row]), `${type}${about} to ${receiver}`];
+    const sender = formatIncarnation(history, history.process[row]);
+    const message = `${type}${about} to ${receiver}`;
     const key = `${sender} ${message}`;
     const times = (sent.get(key) ?? 0) + 1;
     sent.set(key, times);

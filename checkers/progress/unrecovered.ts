@@ -21,7 +21,8 @@ function report({ history, violation }: FindingsBuilder, outage: LastingOutage):
   const { name, silentNode, since, lastSuccess, attempts } = outage;
   const { invoke, end, ending, args } = clientOperationsOf(history);
   const { lastEnd } = faultImpactOf(history);
-  const [first, last] = [attempts[0], attempts.at(-1)!];
+  const first = attempts[0];
+  const last = attempts.at(-1)!;
   const what =
     silentNode === undefined ? `no node serves "${name}" any more` : `${silentNode} does not reply to "${name}"`;
   const length = formatWait(history.time[end[last]] - history.time[since]);

@@ -194,7 +194,8 @@ function onMessage(state: State, row: number, node: string): void {
 
 function onMaelstromMessage(state: State, row: number, node: string): void {
   const { history, violation, contract, counts } = state;
-  const [type, to] = [history.types[history.type[row]], history.participants[history.to[row]]];
+  const type = history.types[history.type[row]];
+  const to = history.participants[history.to[row]];
   const role = state.roles[history.to[row]];
   counts.messages++;
   if (role === 'node' || history.header.services?.includes(to)) return;
@@ -262,7 +263,8 @@ function noteDefect(
 
 /** The types that an unreadable message could stand for: all that its sender may send to its recipient. */
 function typesOnLink({ history, spec, roles }: State, row: number): string[] {
-  const [sender, recipient] = [history.processes[history.process[row]].role, roles[history.to[row]]];
+  const sender = history.processes[history.process[row]].role;
+  const recipient = roles[history.to[row]];
   return Object.entries(spec.messages)
     .filter(([, { from, to }]) => [sender, 'any'].includes(from) && [recipient, 'any'].includes(to))
     .map(([type]) => type);
@@ -302,7 +304,8 @@ function checkReply(state: State, row: number, node: string, answers: string | u
   const request = history.ref[row];
   const requestType = history.types[history.type[request]] ?? '';
   if (request >= 0 && requestType !== 'init') checkSeenCoversRequest(state, row, request, node);
-  const [requestTx, replyTx] = [history.tx[request], history.tx[row]];
+  const requestTx = history.tx[request];
+  const replyTx = history.tx[row];
   const steps = () => [
     step(request < 0 ? '' : `${nodeAt(history, request)} sends ${requestType}`, request),
     step(`${node} replies with ${type}`, row),

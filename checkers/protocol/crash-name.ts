@@ -48,7 +48,8 @@ export function haveSameException(stored: string, found: string): boolean {
 
 /** Earlier releases stored a secret as `*`, like data. That hides one word, so the other words and the place must be equal. */
 function differsInOldMasks(stored: string, found: string): boolean {
-  const [a, b] = [stored.split(' '), found.split(' ')];
+  const a = stored.split(' ');
+  const b = found.split(' ');
   return a.length === b.length && a.every((word, i) => word === '*' || word === b[i]);
 }
 

@@ -51,7 +51,8 @@ export function createClientMessageCheck(findings: FindingsBuilder): ClientMessa
   }
 
   return (row, spec) => {
-    const [type, request] = [history.types[history.type[row]], history.ref[row]];
+    const type = history.types[history.type[row]];
+    const request = history.ref[row];
     if (request < 0)
       return warnOnce(row, 'stray', (message) => `${message} that replies to no request and was ignored`);
     const requestType = history.types[history.type[request]];

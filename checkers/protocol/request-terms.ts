@@ -87,7 +87,8 @@ function findWrongLegs(history: History, { tx, legs }: Body): string | undefined
 const wrongHoldsOf = oncePerHistory((history): ReadonlyMap<number, string> => {
   const { hold, post } = history.header.spec.postings ?? {};
   const wrong = new Map<number, string>();
-  const [changes, amounts] = [new Set<string>(), new Set<string>()];
+  const changes = new Set<string>();
+  const amounts = new Set<string>();
   for (const row of rowsOfKind(history, 'node', hold)) {
     const { tx, account, change } = history.body(row);
     const terms = requestedOf(history).terms.get(tx) ?? [];

@@ -100,11 +100,9 @@ function hasBalance({ operations }: SessionAnalysis, { operation }: SessionStep)
 }
 
 function formatRead(log: SessionAnalysis, read: SessionStep): string {
-  const [client, node, balance] = [
-    sessionClientOf(log, read),
-    sessionNodeOf(log, read),
-    formatSessionResult(log, read),
-  ];
+  const client = sessionClientOf(log, read);
+  const node = sessionNodeOf(log, read);
+  const balance = formatSessionResult(log, read);
   if (read.outcome === 'read') return `${client} read ${balance} at ${node}`;
   const refused = `${node} refused ${client}'s ${formatSessionRequest(log, read)}`;
   return hasBalance(log, read) ? `${refused} based on ${balance}` : refused;

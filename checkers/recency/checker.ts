@@ -94,7 +94,8 @@ function reportStaleRead(
   before: SessionStep,
 ): void {
   const { invoke, end } = log.operations;
-  const [reader, observer] = [sessionClientOf(log, read), sessionClientOf(log, before)];
+  const reader = sessionClientOf(log, read);
+  const observer = sessionClientOf(log, before);
   // In a cluster, the reply may come from another node than the one that the client contacted first.
   const where = log.history.header.groups === undefined ? ` at ${sessionNodeOf(log, read)}` : '';
   findings.lazyViolation(rule, () =>

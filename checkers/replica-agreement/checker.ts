@@ -92,7 +92,8 @@ function checkForks(findings: FindingsBuilder) {
   const nodes = new Set<string>();
   /** The longest ledger seen so far, indexed by height - 1: each block's hash and the event that first reported it. */
   const longest: { hash: string; row: number }[] = [];
-  let [comparisons, blocks] = [0, 0];
+  let comparisons = 0;
+  let blocks = 0;
   for (const { row, process, block } of reportedBlocksOf(history)) {
     if (block === undefined) {
       findings.unjudged('fork', 'unsupported', `event ${row} is not a well-formed block`);
@@ -247,7 +248,8 @@ function checkFinalBalances(
       (account) => first.accounts.get(account)?.balance !== dump.accounts.get(account)?.balance,
     );
     if (difference === undefined) continue;
-    const [a, b] = [first.accounts.get(difference), dump.accounts.get(difference)];
+    const a = first.accounts.get(difference);
+    const b = dump.accounts.get(difference);
     const formatFinal = (one: typeof a) =>
       `${one ? `a final balance of ${one.balance}` : 'no final balance'} for account ${formatAccount(history, difference)}`;
     findings.lazyViolation('final-balances', () => [

@@ -62,7 +62,8 @@ export function checkFinalOwners(findings: FindingsBuilder): void {
     else checkTrackedOwner(findings, account, first);
   }
   for (const [migration, sides] of effects) {
-    const [moved, stayed] = [sides.get(true), sides.get(false)];
+    const moved = sides.get(true);
+    const stayed = sides.get(false);
     if (moved === undefined || stayed === undefined) continue;
     const summary = `${formatMigration(migration)} moved account ${formatAccount(history, moved.account)}, but not account ${formatAccount(history, stayed.account)}. Only part of the migration took effect.`;
     findings.violation('atomic', summary, moved.step, stayed.step);

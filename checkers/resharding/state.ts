@@ -120,7 +120,8 @@ function statesAfter(
   // If the account moves on unchanged, the next migration is checked against the same last change.
   if (lastMoveOf(account, next?.row)?.row !== row) return [];
   if (next !== undefined) {
-    const [version, balance] = [next.version - 1, next.balance - next.change];
+    const version = next.version - 1;
+    const balance = next.balance - next.change;
     const [past, present] = ['found', 'finds'].map((verb) => `the next transfer (${next.tx} on ${next.node}) ${verb}`);
     return next.group === target ? [{ version, balance, row: next.row, past, present }] : [];
   }

@@ -30,7 +30,8 @@ export function explainMissingElement(
   const missing = acknowledged.filter(({ value }) => !present.has(value));
   const names = missing.slice(0, MAX_LISTED).map(({ value }) => formatWorkloadValue(log, value));
   const list = `${names.join(', ')}${missing.length > names.length ? ` and ${missing.length - names.length} more` : ''}`;
-  const [reader, element] = [nodeAt(history, read.invoke), formatWorkloadValue(log, add.value)];
+  const reader = nodeAt(history, read.invoke);
+  const element = formatWorkloadValue(log, add.value);
   const others = log.operations.filter(({ elements }) => elements?.includes(add.value));
   const other = others.findLast(({ end }) => end < read.invoke) ?? others[0];
   const seenText =

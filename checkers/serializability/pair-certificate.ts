@@ -49,7 +49,8 @@ export function buildPairCertificate(
 function versionCycle(operations: readonly number[], owner: Int32Array): DependencyEdge[] {
   return operations.flatMap((op, i) => {
     const before = operations.at(i - 1)!;
-    const [from, to] = [owner[before]!, owner[op]!];
+    const from = owner[before]!;
+    const to = owner[op]!;
     return from === to ? [] : [{ from, to, type: 'ww', by: [before, op] }];
   });
 }

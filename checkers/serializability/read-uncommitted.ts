@@ -75,7 +75,8 @@ function checkVersionOrder(transactions: Transactions, budget: SearchBudget): Ou
 /** Removes the elements that may have been rolled back from every list: [1 2] and [1 3] agree if 2 was aborted. */
 function withAcknowledgedElements({ transactions, writer, owner }: VersionIndex): Transactions {
   const { micro, outcome } = transactions;
-  const [oldList, oldLists] = [transactions.list!, transactions.lists!];
+  const oldList = transactions.list!;
+  const oldLists = transactions.lists!;
   const list = oldList.slice();
   const lists = oldLists.slice();
   const version = transactions.version.slice();
@@ -135,7 +136,8 @@ function findOverwrites(index: ReadsFromIndex): DependencyEdge[] {
   const edges: DependencyEdge[] = [];
   for (let to = 0; to < log.count; to++) {
     for (let at = readFirst[to]!; at < readFirst[to + 1]!; at++) {
-      const [from, read] = [readFrom[at]!, readOp[at]!];
+      const from = readFrom[at]!;
+      const read = readOp[at]!;
       const write = from === INITIAL_STATE ? undefined : writeOf(to, read);
       if (write !== undefined) edges.push({ from, to, type: 'ww', by: [writeOf(from, read)!, write], shownBy: read });
     }

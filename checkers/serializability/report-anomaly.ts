@@ -196,7 +196,8 @@ function summarizeStaleRead(cycle: readonly DependencyEdge[], format: Transactio
   const read = cycle.find(({ type }) => type === 'rw');
   const order = cycle.find(({ type }) => type === 'rt' || type === 'so');
   if (read?.by === undefined || order === undefined) return undefined;
-  const [reader, writer] = [format.name(read.from), format.name(read.to)];
+  const reader = format.name(read.from);
+  const writer = format.name(read.to);
   const precedence = PRECEDENCE[order.type];
   const source = read.because?.[0]?.from;
   const staleRead = `${reader} ${format.action(read.by[0])}`;

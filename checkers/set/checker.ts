@@ -113,7 +113,8 @@ function explainMissing(
   const names = examples.map(({ value }) => formatWorkloadValue(log, value));
   const more = count > names.length ? ` and ${count - names.length} more` : '';
   const proof = examples[0].proof!;
-  const [reader, witness] = [nodeAt(history, read.invoke), nodeAt(history, proof.invoke)];
+  const reader = nodeAt(history, read.invoke);
+  const witness = nodeAt(history, proof.invoke);
   const when = proof.end < read.invoke ? ' before that read began' : '';
   const atNode = formatServingNode(history, read);
   const isAdd = proof.f === 'add';

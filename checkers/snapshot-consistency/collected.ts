@@ -51,7 +51,8 @@ function noteWithheld(
     : snapshots[completed.snapshots[firstAbove(completed.rows, invoke[operation]) - 1]];
   if (expected === undefined || expected === returned || !wasComplete(expected)) return;
   const row = end[operation];
-  const [part, other] = [expected.parts[nodeIndex], returned?.parts[nodeIndex]];
+  const part = expected.parts[nodeIndex];
+  const other = returned?.parts[nodeIndex];
   // If two snapshots overlapped, either may count as the latest.
   const isLast =
     other !== undefined &&
@@ -109,7 +110,8 @@ function differenceOf(context: SnapshotContext, collected: Collected): { summary
   const sources = [...context.analysis.nodes.map(({ name }) => name), ...collected.channels.map(({ from }) => from)];
   for (const source of sources) {
     const amounts = collected.channels.filter(({ from }) => from === source).map(({ amount }) => amount);
-    const [claimed, recorded] = [amounts.join(' and ') || 'nothing', recordedOf(context, collected, source)];
+    const claimed = amounts.join(' and ') || 'nothing';
+    const recorded = recordedOf(context, collected, source);
     if (recorded !== undefined && claimed !== recorded.amount)
       return {
         summary: `${claimed} for the channel from ${source}, but it had recorded ${recorded.amount}`,

@@ -16,7 +16,8 @@ import { checkShownTotals } from './shown-totals.js';
  */
 export function checkMemberSnapshots(history: History, checkSteps: () => Findings): Findings {
   const { snapshots: spec, transit } = history.header.spec;
-  const [returned, reported] = [readReturnedSnapshots(history), readReportedSnapshots(history)];
+  const returned = readReturnedSnapshots(history);
+  const reported = readReportedSnapshots(history);
   const { ending, args } = clientOperationsOf(history);
   // If no snapshot has begun, the members had nothing to report.
   const hasBegun =

@@ -28,7 +28,8 @@ export function readSnapshots(history: History, spec: SnapshotSpec, transit: Tra
     [`node ${spec.channel}`, onChannel],
   ]);
   const handlerByKind = history.kinds.map(({ v, k }) => handlers.get(`${v} ${k}`));
-  const [recv, join] = [history.kindOf('node', NODE_KINDS.recv), history.kindOf('node', spec.join ?? '')];
+  const recv = history.kindOf('node', NODE_KINDS.recv);
+  const join = history.kindOf('node', spec.join ?? '');
   const { count, at, delivery } = consumptionOf(history);
   let next = 0;
   for (let row = 0; row < history.length; row++) {
@@ -103,7 +104,8 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
   const channelState = channelStateOf(snapshot, channel!);
   if (channelState.marker < 0) channelState.marker = row;
   else {
-    const [from, to] = [channelState.from.node.name, channelState.to.node.name];
+    const from = channelState.from.node.name;
+    const to = channelState.to.node.name;
     const summary = `${from} sent its marker for snapshot ${snapshot.name} to ${to} twice.`;
     snapshot.duplicates.push({
       rule: 'marker',

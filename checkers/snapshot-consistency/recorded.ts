@@ -139,7 +139,8 @@ function findUnbackedPostings(
     const isCarried = carried.has(`${tx} ${isDebit}`);
     const isFirst = addIfAbsent(done, `${tx} ${isDebit}`);
     if (isFirst && isCarried) return [];
-    const [verb, transfer] = [isDebit ? 'debit' : 'credit', formatTransfer(history, tx)];
+    const verb = isDebit ? 'debit' : 'credit';
+    const transfer = formatTransfer(history, tx);
     const problem = isDebit ? ' without sending it' : ', which no node had sent';
     const summary = `${verb}ed ${transfer}${isFirst ? problem : ' twice'}`;
     return [{ summary, action: `${verb}s ${transfer}${isFirst ? problem : ' again'}`, row, change }];

@@ -108,7 +108,8 @@ function commandsOf(history: History, { begin, collect, script }: SnapshotSpec):
 function isExecutable({ balances }: ScriptModel, { action, node, args }: Command): boolean {
   if (action === 'drain') return true;
   if (action !== 'send') return balances.has(node) === (action !== 'create');
-  const [to, amount] = [String(args.to), args.amount as number];
+  const to = String(args.to);
+  const amount = args.amount as number;
   return balances.has(node) && balances.has(to) && to !== node && Number.isSafeInteger(amount) && amount >= 0;
 }
 
@@ -126,7 +127,8 @@ const ACTIONS = {
 };
 
 function checkSend({ model, findings }: Replay, { node, args, result, row, end }: Command): void {
-  const [to, amount] = [String(args.to), args.amount as number];
+  const to = String(args.to);
+  const amount = args.amount as number;
   const held = model.balances.get(node)!;
   const mustRefuse = amount > held;
   const isRefused = result.result === 'refused';

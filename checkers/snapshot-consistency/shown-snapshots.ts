@@ -100,7 +100,8 @@ function groupStates(states: readonly ShownPart[]): ShownSnapshot[] {
   return series.flatMap((parts): ShownSnapshot[] => {
     const accounts = [...groupByKey(parts, ({ place }) => place).values()];
     const counts = accounts.map(({ length }) => length);
-    const [fewest, most] = [Math.min(...counts), Math.max(...counts)];
+    const fewest = Math.min(...counts);
+    const most = Math.max(...counts);
     // A collector may also print its own state when it records it.
     if (collected.length > 0 && fewest === 1 && parts[0].name !== '')
       return [{ states: accounts.map((own) => own.at(-1)!), channels: [], isGuessed: false }];
@@ -124,7 +125,8 @@ function attachChannels({ time }: History, snapshots: readonly ShownSnapshot[], 
       const named = states.filter((state) => name === '' || state.name === '' || state.name === name);
       return named.some((state) => state.member === member) ? named.filter((state) => state.member === member) : named;
     });
-    const [before, after] = [own.findLast((state) => state.row < row), own.find((state) => state.row > row)];
+    const before = own.findLast((state) => state.row < row);
+    const after = own.find((state) => state.row > row);
     const isTableNext =
       after?.snapshot.states.every((state) => state.member === after.member) &&
       before &&

@@ -103,7 +103,8 @@ function check(history: History): Findings {
 /** A node that serves no update and says that it is unavailable may be a follower, unless all nodes do that. */
 function countRefusalsByFollowers(history: History, name: string): number {
   const { count, at, end, ending, args, isHarness } = clientOperationsOf(history);
-  const [effects, replies] = [operationEffectsOf(history), lastRepliesOf(history)];
+  const effects = operationEffectsOf(history);
+  const replies = lastRepliesOf(history);
   const addressed = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i) && at[i] >= 0);
   const served = addressed.filter((i) => ending[i] === ENDED_OK || effects[i] === DECLINED);
   const leaders = new Set(served.filter((i) => isUpdateIn(history.header.spec, args(i))).map((i) => at[i]));

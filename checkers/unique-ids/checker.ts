@@ -39,7 +39,8 @@ function check(history: History): Findings {
       }
       findings.lazyViolation('duplicate', () => {
         const id = formatWorkloadValue(log, request.value);
-        const [a, b] = [nodeAt(history, first.invoke), nodeAt(history, request.invoke)];
+        const a = nodeAt(history, first.invoke);
+        const b = nodeAt(history, request.invoke);
         return [
           `the ID ${id}${ofKey} was issued twice, ${a === b ? `both times to ${a}` : `to ${a} and to ${b}`}.`,
           step(`${a} receives ${id}`, first.invoke, first.end),

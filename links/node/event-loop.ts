@@ -40,7 +40,8 @@ export function trackAsyncContexts({ AsyncResource }: typeof import('node:async_
 export function addTimer(task: Task): void {
   task.runInContext ??= bindContext(() => task.run());
   const { timers } = loop();
-  let [low, high] = [0, timers.length];
+  let low = 0;
+  let high = timers.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (timers[middle].dueNs > task.dueNs) low = middle + 1;

@@ -102,7 +102,8 @@ function loadCommonJs(file: string, parent?: object): Untyped {
   const { commonJs: cache, entryPoint } = registry();
   if (file in cache) return cache[file].exports;
   const { format, text } = readModuleSource(file);
-  const [id, path] = [file === entryPoint ? '.' : file, dirname(file)];
+  const id = file === entryPoint ? '.' : file;
+  const path = dirname(file);
   const module: Untyped = { id, filename: file, path, exports: {}, loaded: false, parent, children: [], paths: [] };
   cache[file] = module;
   try {

@@ -41,7 +41,8 @@ function errorsOf(client: Untyped) {
 export type NatsErrors = ReturnType<typeof errorsOf>;
 
 function matchesSubject(pattern: string, subject: string): boolean {
-  const [wanted, tokens] = [pattern.split('.'), subject.split('.')];
+  const wanted = pattern.split('.');
+  const tokens = subject.split('.');
   const lengthFits = wanted.at(-1) === '>' ? tokens.length >= wanted.length : tokens.length === wanted.length;
   return lengthFits && wanted.every((token, index) => token === '*' || token === '>' || token === tokens[index]);
 }

@@ -31,8 +31,10 @@ export function createSubscription(
   owner: SubscriptionOwner,
 ): SimulatedSubscription {
   const queue: unknown[] = [];
-  let [received, processed] = [0, 0];
-  let [isClosed, isIterating] = [false, false];
+  let received = 0;
+  let processed = 0;
+  let isClosed = false;
+  let isIterating = false;
   let failure: Error | undefined;
   let drained: Promise<void> | undefined;
   let wakeIterator = () => {};

@@ -14,13 +14,16 @@ export interface BusyLoopDetector {
 const MAX_POLLS_PER_STEP = 20_000;
 /** A sleep lasts this share of the time that the loop has already taken, which bounds how late it notices a change. */
 const SLEEP_SHARE = 0.2;
-const [MIN_SLEEP, MAX_SLEEP] = [1e6, 100e6];
+const MIN_SLEEP = 1e6;
+const MAX_SLEEP = 100e6;
 const ENDLESS_AFTER = 2e9;
 
 export function createBusyLoopDetector(steps: Pick<Steps, 'now' | 'count'>): BusyLoopDetector {
-  let [step, polls] = [0, 0];
+  let step = 0;
+  let polls = 0;
   /** When the current loop first slept, and when its latest sleep ends. */
-  let [loopStart, sleepEnd] = [0, -Infinity];
+  let loopStart = 0;
+  let sleepEnd = -Infinity;
   return {
     poll(weight) {
       if (step !== steps.count) [step, polls] = [steps.count, 0];

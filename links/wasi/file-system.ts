@@ -108,7 +108,8 @@ export function createModuleFileSystem(
 
   function locate(path: string): { parent: FileNode; name: string; node: FileNode | undefined } {
     if (path === '/') return { parent: root, name: '', node: root };
-    const [parent, name] = [find(posix.dirname(path)), posix.basename(path)];
+    const parent = find(posix.dirname(path));
+    const name = posix.basename(path);
     return { parent, name, node: entryOf(parent, name) };
   }
 

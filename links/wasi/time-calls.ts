@@ -59,7 +59,8 @@ export function createTimeCalls(sandbox: Sandbox): ModuleImports {
       sleepIfBusy(sandbox);
       const calledAt = steps.now;
       for (;;) {
-        let [ready, earliest] = [0, Infinity];
+        let ready = 0;
+        let earliest = Infinity;
         for (let at = subscriptions; at < subscriptions + count * SUBSCRIPTION_BYTES; at += SUBSCRIPTION_BYTES) {
           const due = dueTimeOf(at, calledAt);
           if (due <= steps.now) writeEvent(events + ready++ * EVENT_BYTES, at);

@@ -28,7 +28,8 @@ export function optionTypesOf(names: readonly OptionName[]): Record<string, stri
 /** Writes validated options as the command line would, so that one parser serves both. An object has no such form. */
 export function toOptionFlags(options: object, names: readonly OptionName[]): OptionFlags {
   const entries = names.flatMap((name): [string, unknown][] => {
-    const [key, value] = [flagKeyOf(name), (options as Record<string, unknown>)[name]];
+    const key = flagKeyOf(name);
+    const value = (options as Record<string, unknown>)[name];
     // Unlike `String`, this never writes an exponent.
     if (typeof value === 'number')
       return [[key, value.toLocaleString('en-US', { useGrouping: false, maximumFractionDigits: 20 })]];

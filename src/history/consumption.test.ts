@@ -68,7 +68,8 @@ test('marks a process as exact if and only if both bounds agree', () => {
   const counts = [0, 0];
   fc.assert(
     fc.property(randomHistories, (history) => {
-      const [must, may] = [naiveConsumed(history, 'must'), naiveConsumed(history, 'may')];
+      const must = naiveConsumed(history, 'must');
+      const may = naiveConsumed(history, 'may');
       const isExact = history.processes.map((_, p) =>
         [...must].every(([row, known]) => history.process[row] !== p || known.length === may.get(row)!.length),
       );

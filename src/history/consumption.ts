@@ -131,11 +131,9 @@ export function findUnreportedReceives(history: History): UnreportedReceive[] {
   const { kind, process, ref, seen, type, tx, length } = history;
   const recv = history.kindOf('node', NODE_KINDS.recv);
   if (recv < 0) return [];
-  const [send, deliver, init] = [
-    history.kindOf('relay', 'send'),
-    history.kindOf('relay', 'deliver'),
-    history.typeOf('init'),
-  ];
+  const send = history.kindOf('relay', 'send');
+  const deliver = history.kindOf('relay', 'deliver');
+  const init = history.typeOf('init');
   const { transit } = history.header.spec;
   const credit = transit?.credit === undefined ? -1 : history.kindOf('node', transit.credit);
   const transitType = transit === undefined ? -1 : history.typeOf(transit.message);

@@ -183,13 +183,15 @@ export function nameStoredField(table: string, column: string, keyColumn = 'key'
 
 const createFinder = (isArgument: boolean) =>
   createDataRewriter(String, (name, value) => rememberSecret(name, value, isArgument));
-const [IN_ARGUMENTS, IN_OTHER_DATA] = [createFinder(true), createFinder(false)];
+const IN_ARGUMENTS = createFinder(true);
+const IN_OTHER_DATA = createFinder(false);
 
 /** Remembers the secrets in a history, so that reports also mask them where they have no name. Reads each history once. */
 export function rememberHistorySecrets(history: History): void {
   if (history.readings.has(rememberHistorySecrets)) return;
   history.readings.set(rememberHistorySecrets, true);
-  const [invoke, trial] = [history.kindOf('client', 'invoke'), history.kindOf('run', 'trial')];
+  const invoke = history.kindOf('client', 'invoke');
+  const trial = history.kindOf('run', 'trial');
   for (let row = 0; row < history.length; row++) {
     const why = history.why(row);
     if (why !== '') rewrite(why, '', IN_OTHER_DATA);

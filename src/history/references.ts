@@ -74,7 +74,8 @@ export function unwrapResult(result: Fields): unknown {
 /** Follows a reference as far as the result has values. Null is none, as in `{id: null}` for a booking that was not made. */
 export function followReference(result: unknown, reference: string) {
   const keys = reference.split('.');
-  let [value, depth] = [result, 1];
+  let value = result;
+  let depth = 1;
   for (; depth < keys.length && listFields(value).includes(keys[depth]!); depth++) value = Object(value)[keys[depth]!];
   return {
     value,

@@ -10,7 +10,8 @@ export interface RecordedResharding {
 
 /** Returns a run's reshardings in order. They never overlap. */
 export function findReshardings(history: History): RecordedResharding[] {
-  const [planned, resharded] = [history.kindOf('run', 'planned'), history.kindOf('run', 'resharded')];
+  const planned = history.kindOf('run', 'planned');
+  const resharded = history.kindOf('run', 'resharded');
   const found: RecordedResharding[] = [];
   for (let row = 0; row < history.length; row++) {
     if (history.kind[row] === planned) found.push({ planned: row });

@@ -15,7 +15,8 @@ export interface RecordedStall {
 export type StallEvent = RecordedStall & { node: string; life: number };
 
 export function readStallEvents(history: History, firstRow = 0): StallEvent[] {
-  const [ofNode, ofMember] = [history.kindOf('run', 'stall'), history.kindOf('run', 'member-stall')];
+  const ofNode = history.kindOf('run', 'stall');
+  const ofMember = history.kindOf('run', 'member-stall');
   const stalls: StallEvent[] = [];
   for (let row = firstRow; Math.max(ofNode, ofMember) >= 0 && row < history.length; row++) {
     const process = history.kind[row] === ofNode ? history.processes[history.process[row]!] : undefined;

@@ -25,14 +25,14 @@ export function findFirstDifference(
   second: History,
   select = selectAll,
 ): HistoryDifference | undefined {
-  const [firstEvents, secondEvents] = [select(first), select(second)];
-  const [firstRows, secondRows] = [
-    rowsByParticipant(first, firstEvents.rows),
-    rowsByParticipant(second, secondEvents.rows),
-  ];
+  const firstEvents = select(first);
+  const secondEvents = select(second);
+  const firstRows = rowsByParticipant(first, firstEvents.rows);
+  const secondRows = rowsByParticipant(second, secondEvents.rows);
   const differences = [...new Set([...firstRows.keys(), ...secondRows.keys()])].flatMap(
     (participant): HistoryDifference[] => {
-      const [a, b] = [firstRows.get(participant) ?? [], secondRows.get(participant) ?? []];
+      const a = firstRows.get(participant) ?? [];
+      const b = secondRows.get(participant) ?? [];
       let equalEvents = 0;
       while (
         equalEvents < a.length &&

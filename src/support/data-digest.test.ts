@@ -23,7 +23,8 @@ test('equality and hashes agree with fingerprints', () => {
   const values = fc.sample(data, { numRuns: 300, seed: 1 });
   const copies = fc.sample(data, { numRuns: 300, seed: 1 }).map((value) => ({ value, text: fingerprintOf(value) }));
   const disagreements = values.flatMap((one) => {
-    const [text, { hash }] = [fingerprintOf(one), digestData(one)];
+    const text = fingerprintOf(one);
+    const { hash } = digestData(one);
     return copies.filter((other) => {
       const isSame = text === other.text;
       return isSameData(one, other.value) !== isSame || (digestData(other.value).hash === hash) !== isSame;

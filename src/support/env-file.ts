@@ -12,7 +12,8 @@ export type VariableLookup = (name: string, operator: string) => string | undefi
 /** Replaces `$NAME`, `${NAME}`, `$$` and the forms with an operator, such as `${NAME:-DEFAULT}`, which may be nested. */
 export function interpolateVariables(text: string, lookUp: VariableLookup): string {
   const pattern = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:(?=\})|(:?)([-+?])))/g;
-  let [result, position] = ['', 0];
+  let result = '';
+  let position = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     const [, bare, braced, colon, operator = ''] = match;
     const end = braced === undefined ? pattern.lastIndex - 1 : findClosingBrace(text, pattern.lastIndex);

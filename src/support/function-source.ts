@@ -76,7 +76,8 @@ function pathOf(node: AnyNode): string[] | undefined {
   if (node.type === 'SequenceExpression' && node.expressions.length === 2 && node.expressions[0].type === 'Literal')
     return pathOf(node.expressions[1]);
   if (node.type !== 'MemberExpression') return undefined;
-  const [owner, key] = [pathOf(node.object), keyOf(node)];
+  const owner = pathOf(node.object);
+  const key = keyOf(node);
   return owner === undefined || key === undefined ? undefined : [...owner, key];
 }
 

@@ -38,7 +38,8 @@ test.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)(
 
 test('a cleanup script gets the current environment, and earlier duties are kept', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'reaper-'));
-  const [earlier, later] = [mkdtempSync(join(folder, 'a')), mkdtempSync(join(folder, 'b'))];
+  const earlier = mkdtempSync(join(folder, 'a'));
+  const later = mkdtempSync(join(folder, 'b'));
   const program = `
 import { writeFileSync } from 'node:fs';
 import { guardCleanup } from ${JSON.stringify(`file://${compiledEntry('src/support/process-groups.ts')}`)};

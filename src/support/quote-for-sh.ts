@@ -8,7 +8,8 @@ export function quoteForSh(word: string): string {
 export function spliceShWord(start: string, word: string): string {
   const open: string[] = [];
   for (let at = 0; at < start.length; at++) {
-    const [sign, inner] = [start[at]!, open.at(-1)];
+    const sign = start[at]!;
+    const inner = open.at(-1);
     if (sign === inner) open.pop();
     else if (inner === "'" || inner === '\n') continue;
     else if (sign === '\\') at++;

@@ -13,7 +13,8 @@ const LAST_DIGITS = 1000;
 
 /** Whether some subset of `numbers` adds up to `sum`. Returns undefined if the search exceeds its limits. */
 export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean | undefined {
-  let [min, max] = [0, 0];
+  let min = 0;
+  let max = 0;
   for (const number of numbers) {
     if (number < 0) min += number;
     else max += number;
@@ -70,7 +71,8 @@ function bundleEqualSizes(sizes: readonly number[]): number[] {
 /** Builds the table of reachable sums as a bit set. `sizes` are ascending. */
 function searchTable(target: number, sizes: readonly number[]): boolean | undefined {
   let reachable = 1n;
-  let [total, work] = [0, 0];
+  let total = 0;
+  let work = 0;
   const isReached = (value: number) => value <= total && ((reachable >> BigInt(value)) & 1n) === 1n;
   for (const [i, size] of sizes.entries()) {
     if (size > target) break;

@@ -159,7 +159,8 @@ interface CrashPoint {
 
 /** Returns every crash point for the trigger up to the time when all faults heal. */
 function crashPointsOf(log: History, trigger: 'event' | 'message', triggerName: string): CrashPoint[] {
-  const [lead, resign] = [log.kindOf('node', 'lead'), log.kindOf('node', 'resign')];
+  const lead = log.kindOf('node', 'lead');
+  const resign = log.kindOf('node', 'resign');
   const kind = trigger === 'event' ? log.kindOf('node', triggerName) : log.kindOf('relay', 'send');
   const leading = new Set<number>();
   const times = new Map<string, number>();

@@ -49,7 +49,8 @@ export const keptFailuresCampaign: Campaign = {
 
 /** Keeps a failure in a copy of the nodes, runs it on edited ones, and returns what went wrong. */
 async function tryKeptFailure(name: string, folder: string): Promise<string[]> {
-  const [protocol, bug] = [dirname(name), basename(name)];
+  const protocol = dirname(name);
+  const bug = basename(name);
   const system = PROTOCOLS.find((row) => row.name === protocol && row.bugs.includes(bug))?.system ?? 'bank';
   const [script, failures, out] = [`${protocol}.mjs`, 'failures', 'runs'].map((file) => join(folder, file));
   const nodeFlags = (command: string) => ['--node', `node ${command}`, '--transport', 'stdio', '--out', out];

@@ -50,7 +50,9 @@ export function countMigrations(log: History): Record<string, number> {
 export function randomMigrationScenario(seed: number): Scenario {
   const random = createScenarioRandom('migration', 'paxos-bank', seed);
   const { between, pick } = random;
-  const [size, clusters, clients] = [pick(1, 2, 3, 3, 3, 5), pick(2, 3, 3), between(2, 4)];
+  const size = pick(1, 2, 3, 3, 3, 5);
+  const clusters = pick(2, 3, 3);
+  const clients = between(2, 4);
   // A source gives up after 11 times `patienceMs`, so short timers and long faults cause rollbacks.
   const patienceMs = pick(60, 100, 100, 250);
   const messageTypes = [...faultableMessageTypes('paxos-bank'), ...migrationMessageTypes()];

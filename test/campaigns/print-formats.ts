@@ -20,7 +20,8 @@ export function checkPrintFormat(name: string, index: number) {
     return { ...checkAssignmentOutput(run.system, run.input, output), input: run.input, output };
   };
   const run = generateBankRun(seed);
-  const [right, changed] = [check(run), check(withImpossibleBalance(run, seed))];
+  const right = check(run);
+  const changed = check(withImpossibleBalance(run, seed));
   let problem: string | undefined;
   if (right.verdict === 'fail') problem = `a right output fails: ${right.because}\n${right.input}\n${right.output}`;
   else if (changed.verdict === 'pass') problem = `an impossible balance passes:\n${changed.input}\n${changed.output}`;
@@ -49,7 +50,8 @@ export const printFormatsCampaign: Campaign = {
         ],
   summarize(tallies) {
     const total = (key: 'runs' | 'pass') => [...tallies.values()].reduce((sum, tally) => sum + tally[key], 0);
-    const [runs, passed] = [total('runs'), total('pass')];
+    const runs = total('runs');
+    const passed = total('pass');
     const isTooLow = runs >= 100 && passed < MIN_FORMAT_PASS_RATE * runs;
     return { figures: { runs, passed }, problems: isTooLow ? [`only ${passed} of ${runs} right outputs passed`] : [] };
   },

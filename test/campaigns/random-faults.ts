@@ -36,7 +36,9 @@ function scenarioOf(name: string, seed: number): Scenario {
   const system = name.replace(IMPATIENT, '');
   const random = createScenarioRandom('weather', name, seed);
   const { between, pick } = random;
-  const [size, clusters, clients] = [pick(1, 2, 3, 3, 3, 3, 5), pick(2, 2, 2, 3), between(2, 4)];
+  const size = pick(1, 2, 3, 3, 3, 3, 5);
+  const clusters = pick(2, 2, 2, 3);
+  const clients = between(2, 4);
   // With values above the clients' own retry timeout, clients keep contacting a leader that has been replaced.
   const patienceMs = pick(100, 250, 600, 1200);
   const required = Object.entries(SYSTEMS[system]!.operations).filter(([, { feature }]) => feature === undefined);

@@ -76,7 +76,8 @@ function type(name: string, lines: readonly string[]): Promise<string[]> {
 
 describe.each(Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.prompt !== undefined))('%s', (name) => {
   test("the commands' examples parse in order, in any case", () => {
-    const [upper, lower] = [openReader(name), openReader(name)];
+    const upper = openReader(name);
+    const lower = openReader(name);
     for (const example of examplesOf(name))
       expect(upper.parse(example.toUpperCase())).toEqual(lower.parse(example.toLowerCase()));
   });
@@ -177,7 +178,8 @@ test.each([
   ['branch-bank', 'deposit 1.5', 'invalid amount "1.5": expected an integer'],
 ])('%s rejects "%s" and stays as it was', (name, line, message) => {
   const prompt = SYSTEMS[name]!.prompt!;
-  const [reader, untouched] = [openReader(name), openReader(name)];
+  const reader = openReader(name);
+  const untouched = openReader(name);
   expect(() => {
     try {
       reader.parse(line);

@@ -11,11 +11,9 @@ import { type ClusterProject, runClusterProject } from '../support/run/cluster-p
 
 const lacksPython = whyNotRunnable('python3') !== undefined && !process.env.CI;
 const testUnless = (problem?: string) => (lacksPython || problem ? test.skip : test.concurrent);
-const [anywhere, withNamespaces, withDisk] = [
-  testUnless(),
-  testUnless(whyNoNamespaces({})),
-  testUnless(whyNoLossyDisk({})),
-];
+const anywhere = testUnless();
+const withNamespaces = testUnless(whyNoNamespaces({}));
+const withDisk = testUnless(whyNoLossyDisk({}));
 
 const parent = mkdtempSync(join(tmpdir(), 'machines-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));

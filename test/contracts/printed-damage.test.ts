@@ -89,7 +89,8 @@ describe.each([
   test('--output and --program both report the total first', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'damage-'));
     try {
-      const [inputFile, outputFile] = [join(folder, 'input.csv'), join(folder, 'output.txt')];
+      const inputFile = join(folder, 'input.csv');
+      const outputFile = join(folder, 'output.txt');
       writeFileSync(inputFile, input);
       writeFileSync(outputFile, outcomes + formatTable(right.with(0, '11=8')));
       for (const args of [

@@ -18,7 +18,8 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
 
   /** Returns the output with one balance changed or removed, and the line that this gives. */
   function alter({ 0: marked, 1: balance, index }: RegExpExecArray): [text: string, line: string][] {
-    const [start, end] = [output.lastIndexOf('\n', index) + 1, output.indexOf('\n', index)];
+    const start = output.lastIndexOf('\n', index) + 1;
+    const end = output.indexOf('\n', index);
     const values = [Number(balance) + 1, Number(balance) === 10 ? 0 : 10, ''];
     const lines = values.map((value) => output.slice(start, index) + value + output.slice(index + marked.length, end));
     // Without its only line, a print that the input does not request leaves no trace.

@@ -66,7 +66,8 @@ function runVariant(url: string, members: object, store: object = {}, fields: ob
 }
 
 describe('beside a server that is not ours', () => {
-  let [port, connections] = [0, 0];
+  let port = 0;
+  let connections = 0;
   const decoy = createServer((socket) => {
     connections++;
     socket.on('error', () => {}).resume();

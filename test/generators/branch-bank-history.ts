@@ -130,7 +130,8 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
     for (; applied[b]! < count; applied[b]!++) {
       const write = writes[applied[b]!]!;
       if (write.by === b) continue;
-      const [origin, branch] = [branches[write.by]!, branches[b]!];
+      const origin = branches[write.by]!;
+      const branch = branches[b]!;
       const { seq, change } = write;
       send(origin, branch, 'write', { seq, change }, ++origin.clock);
       receive(branch, origin.clock);
@@ -144,7 +145,8 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
   return () => {
     const c = randomBelow(clients.length);
     const b = randomBelow(NODES.length);
-    const [customer, branch] = [customers[c]!, branches[b]!];
+    const customer = customers[c]!;
+    const branch = branches[b]!;
     const op = ++operations[c]!;
     const amount = 1 + randomBelow(9);
     const kind = ['query', 'deposit', 'withdraw', 'query'][randomBelow(4)]!;

@@ -23,8 +23,10 @@ export function generateClusterOutput(shape: ClusterOutputShape, seed: number): 
   const accountAt = (index: number) => (index % 3) * size + Math.floor(index / 3) + 1;
   const transfers = Array.from({ length: shape.transfers }, (_, position) => {
     const sender = below(shape.accounts);
-    const [from, to] = [accountAt(sender), accountAt((sender + 1 + below(shape.accounts - 1)) % shape.accounts)];
-    const [amount, time] = [1 + below(9), position + random() * DISPLACEMENT[shape.execution]];
+    const from = accountAt(sender);
+    const to = accountAt((sender + 1 + below(shape.accounts - 1)) % shape.accounts);
+    const amount = 1 + below(9);
+    const time = position + random() * DISPLACEMENT[shape.execution];
     return { from, to, amount, time, tuple: `(${from}, ${to}, ${amount})`, status: 'failed: insufficient balance' };
   });
   const executed = transfers.toSorted((a, b) => a.time - b.time);

@@ -75,7 +75,8 @@ export function printClocks(
 ): History {
   const { draw, after, print, request, run } = createProgram(seed, { lamportClock: { ticks: [] } });
   const clocks = perMember(() => 0);
-  const [sharesTick, sleep] = [draw.chance(0.5), draw.pick([1000, 3000])];
+  const sharesTick = draw.chance(0.5);
+  const sleep = draw.pick([1000, 3000]);
 
   function send(from: string, type: string, receivers: string[]): void {
     const before = clocks[from];
@@ -128,8 +129,11 @@ export function printClocksCarelessly(seed: number, bug?: 'no max'): History {
     ]);
     return (action: () => void) => (max === 0 ? action() : after(draw.integer(min, max), action));
   });
-  const [sendShows, receiptShows] = [draw.integer(0, 2), draw.integer(0, 5)];
-  const [restamps, hasSilentTicks, replies] = [draw.chance(0.3), draw.chance(0.3), draw.chance(0.7)];
+  const sendShows = draw.integer(0, 2);
+  const receiptShows = draw.integer(0, 5);
+  const restamps = draw.chance(0.3);
+  const hasSilentTicks = draw.chance(0.3);
+  const replies = draw.chance(0.7);
   function send(from: string, type: string, receivers: string[]): void {
     const stamp = ++clocks[from];
     beforeSendLine(() => {
@@ -171,7 +175,8 @@ export function printPings(seed: number, receiptStyle: (typeof RECEIPT_STYLES)[n
       const [from, to] = draw.sample(['n1', 'n2'], 2);
       request(from, 'ping');
       clocks[from] += from === 'n1' ? 6 : 1;
-      const [stamp, before] = [clocks[from], clocks[to]];
+      const stamp = clocks[from];
+      const before = clocks[to];
       print(from, 'send', { type: 'ping', to, clock: stamp }, 0);
       clocks[to] = Math.max(before, hasBug ? 0 : stamp) + 1;
       const clock = [clocks[to], before, clocks[to] - 1, stamp][RECEIPT_STYLES.indexOf(receiptStyle)];
@@ -258,7 +263,9 @@ export function printSnapshots(
   const nameOf = draw.pick<(round: number) => unknown>([(round) => round, () => 1, () => undefined]);
   const wrongRound = hasBug ? draw.integer(0, 3) : -1;
   function take(round: number): void {
-    const [initiator, snapshot, states] = [draw.pick(MEMBERS), nameOf(round), perMember(() => 100)];
+    const initiator = draw.pick(MEMBERS);
+    const snapshot = nameOf(round);
+    const states = perMember(() => 100);
     const channels = MEMBERS.flatMap((from) => peersOf(from).map((to) => ({ from, to }))).flatMap((ends, i) => {
       const amounts = Array.from({ length: draw.integer(Number(i === 0), 2) }, () => draw.integer(1, 9));
       for (const amount of amounts) states[ends.from] -= amount;

@@ -19,7 +19,8 @@ export function decodeSegments(
     onExchange: (exchange) => exchanges.push(exchange),
   });
   for (const [i, segment] of segments.entries()) {
-    const [isClient, bytes] = [segment[0] === '>', Buffer.from(segment.slice(1), 'latin1')];
+    const isClient = segment[0] === '>';
+    const bytes = Buffer.from(segment.slice(1), 'latin1');
     for (let at = 0, size = 0; at < bytes.length; at += size) {
       size = nextSize();
       conversation.send(isClient, bytes.subarray(at, at + size), i * 1e6);

@@ -345,7 +345,8 @@ function specPage(): string[] {
 }
 
 function jsonOutputPage(): string[] {
-  const [report, verdict] = [readSchema('report.schema.json'), readSchema('verdict.schema.json')];
+  const report = readSchema('report.schema.json');
+  const verdict = readSchema('verdict.schema.json');
   const links = {
     'runs[].checks': 'list of [verdicts](#verdicts)',
     'runs[].statistics.operations': 'map of `count`, `ok`, `fail` and `info`',

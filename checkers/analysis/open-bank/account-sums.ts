@@ -76,7 +76,8 @@ export function findUnreachableBalance(
 ): string | undefined {
   const all = requested.sum(account, event);
   const initial = history.header.accounts[account];
-  const [lowest, highest] = [initial + required.sum.credits - all.debits, initial + all.credits - required.sum.debits];
+  const lowest = initial + required.sum.credits - all.debits;
+  const highest = initial + all.credits - required.sum.debits;
   if (max < lowest || min > highest) return lowest === highest ? String(lowest) : `between ${lowest} and ${highest}`;
   const optional = all.count - required.sum.count;
   if (min !== max || optional === 0 || optional > MAX_EXACT_TRANSFERS) return undefined;

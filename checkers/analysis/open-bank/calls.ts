@@ -98,7 +98,9 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
     // Where each node has an account, a request need not name it.
     const account = args.account ?? (args.do === 'balance' ? result.account : undefined);
     if (args.do === totals!.transfer) {
-      const [from, to, amount] = [String(args.from ?? args.at), String(args.to), Number(args.amount)];
+      const from = String(args.from ?? args.at);
+      const to = String(args.to);
+      const amount = Number(args.amount);
       const tx = String(args.tx ?? `at event ${invoke}`);
       const known = ending === ENDED_FAIL ? { is: 'failed' as const, end, result } : outcomeIn(result, end);
       const outcome = known ?? resolveDoubt(operation);

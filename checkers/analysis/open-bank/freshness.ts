@@ -52,7 +52,8 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   const reportUnmatched = createUnmatchedReporter(findings);
   /** Without a floor from reads, the search for a prefix starts where the last one of the scope ended. */
   const starts = new Map<number, number>();
-  let [next, compared] = [0, 0];
+  let next = 0;
+  let compared = 0;
   for (const call of observations) {
     for (; next < completed.length && completed[next].end < call.invoke; next++) {
       const earlier = completed[next];

@@ -34,7 +34,8 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
 
   return (writer) => {
     const { operation, session, outcome } = writer;
-    const [args, result] = [argsOf(operation), resultOf(operation)];
+    const args = argsOf(operation);
+    const result = resultOf(operation);
     const { balance } = result;
     const isWrite = outcome === 'applied';
     const changes = changesIn(history, args);
@@ -95,7 +96,8 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
   const unclear = new Set<AccountWrites>();
   for (let i = 0; i < operations.count; i++) {
     if (operations.ending[i] === ENDED_FAIL || operations.result(i).result === 'refused') continue;
-    const [session, row] = [operations.session[i], operations.invoke[i]];
+    const session = operations.session[i];
+    const row = operations.invoke[i];
     for (const { account, change } of changesIn(history, operations.args(i))) {
       const all = getOrCreate(byAccount, account, () => ({
         stream: -1,
@@ -155,7 +157,8 @@ function createSubsetSolver(): (changes: readonly number[], count: number, short
     budget -= count;
     if (budget < 0 || count > MAX_CHANGES) return undefined;
     // Bounds on the sum of any subset of the changes from index k on.
-    const [min, max] = [new Float64Array(count + 1), new Float64Array(count + 1)];
+    const min = new Float64Array(count + 1);
+    const max = new Float64Array(count + 1);
     for (let k = count - 1; k >= 0; k--) {
       min[k] = min[k + 1] + Math.min(changes[k], 0);
       max[k] = max[k + 1] + Math.max(changes[k], 0);

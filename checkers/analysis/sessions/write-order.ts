@@ -37,7 +37,8 @@ export function checkSessionWriteOrder(history: History, dependency: SessionDepe
   const stateChecker = createStateChecker(log, dependency, (observed, writer, missing) =>
     findings.reportMissing(ELSEWHERE_RULE, writer, missing, () => {
       const { missingText, steps } = describeMissing(log, dependency, writer, missing);
-      const [where, write] = [formatState(log, observed), formatOwnWrite(log, writer)];
+      const where = formatState(log, observed);
+      const write = formatOwnWrite(log, writer);
       return [
         `${where} contains ${write}, but is missing ${missingText}.`,
         ...steps,
@@ -49,7 +50,8 @@ export function checkSessionWriteOrder(history: History, dependency: SessionDepe
   const onMiss = (writer: SessionStep, missing: WriteId) =>
     findings.reportMissing(ORDER_RULE, writer, missing, () => {
       const { missingText, steps } = describeMissing(log, dependency, writer, missing);
-      const [node, write] = [sessionNodeOf(log, writer), formatOwnWrite(log, writer)];
+      const node = sessionNodeOf(log, writer);
+      const write = formatOwnWrite(log, writer);
       return [
         `${node} applied ${write} to a state that was missing ${missingText}.`,
         ...steps,

@@ -28,7 +28,8 @@ const BEGIN: EventLine = { v: 'fault', k: 'begin', fault: 1 };
 const END: EventLine = { v: 'fault', k: 'end', fault: 1 };
 const HEALED: EventLine = { v: 'run', k: 'healed' };
 const CRASH = { scenario: { faults: [{ crash: 'n1' }] } };
-const [WRITE, READ] = [(key: number) => ({ do: 'write', key, value: 1 }), (key: number) => ({ do: 'read', key })];
+const WRITE = (key: number) => ({ do: 'write', key, value: 1 });
+const READ = (key: number) => ({ do: 'read', key });
 
 function assess(lines: EventLine[], header: Partial<Header> = {}) {
   const history = historyFromEvents(

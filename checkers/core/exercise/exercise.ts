@@ -56,7 +56,9 @@ export function measureExercise(history: History, planned?: number): RunExercise
   const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdateIn(history.header.spec, args(i)));
   const counts = [0, 0, 0];
   for (const i of byClients) counts[effects[i]]++;
-  const [tookEffect, declined, unanswered] = [counts[TOOK_EFFECT], counts[DECLINED], counts[UNANSWERED]];
+  const tookEffect = counts[TOOK_EFFECT];
+  const declined = counts[DECLINED];
+  const unanswered = counts[UNANSWERED];
   const started = tookEffect + declined + unanswered;
   const skipped = findSkippedOperations(history).reduce((sum, { operations }) => sum + operations, 0);
   const due = Math.max(started + skipped, planned ?? 0);
@@ -148,7 +150,8 @@ function countOverlapping(history: History, operations: Int32Array): number {
   const { invoke, end } = clientOperationsOf(history);
   let overlapping = 0;
   // Operations that overlap, directly or through others, form a run. Each one in a run of several overlaps another.
-  let [size, busyUntil] = [0, -1];
+  let size = 0;
+  let busyUntil = -1;
   for (const i of operations) {
     size = invoke[i] < busyUntil ? size + 1 : 1;
     if (size > 1) overlapping += size === 2 ? 2 : 1;

@@ -145,7 +145,8 @@ export function isSendTrigger(when: unknown): boolean {
 export function hasMessageBetweenNodes(history: History): boolean {
   const { header, process, processes, participants, to } = history;
   return rowsOfKind(history, 'relay', 'send').some((row) => {
-    const [sender, receiver] = [processes[process[row]!]!, participants[to[row]!]!];
+    const sender = processes[process[row]!]!;
+    const receiver = participants[to[row]!]!;
     return sender.role === 'node' && receiver !== sender.participant && header.nodes.includes(receiver);
   });
 }

@@ -56,7 +56,8 @@ export const faultImpactOf = oncePerHistory((history: History) => {
   const hasTouched = createTouchTest(history);
   const generators = instances.filter(({ kind }) => isFaultGenerator(kind));
   const byFault = new Map<string, FaultExercise>();
-  let [firstEnd, lastEnd] = [-1, -1];
+  let firstEnd = -1;
+  let lastEnd = -1;
   for (const instance of instances) {
     const { fault: number, kind, end } = instance;
     if (isFaultGenerator(kind)) continue;
@@ -92,7 +93,8 @@ function findInstances(history: History): FaultInstance[] {
   const instances: FaultInstance[] = [];
   const active = new Map<number, FaultInstance>();
   for (const row of rows.sort((a, b) => a - b)) {
-    const [fault, { k }] = [history.seq[row], history.kinds[history.kind[row]]];
+    const fault = history.seq[row];
+    const { k } = history.kinds[history.kind[row]];
     const current = active.get(fault);
     if (k === 'begin' || k === 'strike') {
       const { kind: plannedKind = 'unknown', entry = {} } = planned[fault - 1] ?? {};

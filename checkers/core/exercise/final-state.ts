@@ -43,7 +43,8 @@ export function measureFinalReads(history: History, lastFault: number): FinalRea
 function measureKeys(history: History, by: FinalReadCoverage['by'], row: number): FinalReadCoverage | undefined {
   const { count, invoke, args, isHarness } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
-  const [written, read] = [new Set<string>(), new Set<string>()];
+  const written = new Set<string>();
+  const read = new Set<string>();
   let isWholeStateRead = false;
   let hasWholeStateRead = false;
   for (let i = 0; i < count; i++) {

@@ -59,7 +59,8 @@ export function findUnseenWrites(history: History, kinds: readonly string[]): Un
 function countMisses(history: History, of: UnseenWrites['of'], accesses: Accesses): UnseenWrites | undefined {
   const firstWritten = new Map<Key, number>();
   const unseen: UnseenWrites = { of, reads: 0, finalReads: 0 };
-  let [hasRead, hasWrite] = [false, false];
+  let hasRead = false;
+  let hasWrite = false;
   for (const access of accesses) {
     if (access === SAW_WRITE) return undefined;
     const { invoke, end, writes, resets = false, misses } = access;
@@ -82,7 +83,8 @@ function* accessesOfTransactions(history: History): Accesses {
   for (let t = 0; t < count; t++) {
     if (outcome[t] === TX_OUTCOME.fail) continue;
     const isOk = outcome[t] === TX_OUTCOME.ok;
-    const [ownVersions, ownKeys] = [new Set<number>(), new Set<number>()];
+    const ownVersions = new Set<number>();
+    const ownKeys = new Set<number>();
     const misses: number[] = [];
     for (let op = first[t]; op < first[t + 1]; op++) {
       if (micro[op] === MICRO_OP.write) {
@@ -114,7 +116,8 @@ function* accessesOfObjects(log: ObjectLog): Accesses {
   const initial = start.is === 'known' && kind !== 'queue' ? orAbsent(start.value) : Number.NaN;
   const isInitial = (token: number) => Object.is(orAbsent(token), initial);
   for (let i = 0; i < count; i++) {
-    const [isCas, isFailedCas] = [operation[i] === OBJECT_OP.cas, operation[i] === OBJECT_OP['failed-cas']];
+    const isCas = operation[i] === OBJECT_OP.cas;
+    const isFailedCas = operation[i] === OBJECT_OP['failed-cas'];
     const isRead = operation[i] === OBJECT_OP.read || operation[i] === OBJECT_OP.dequeue;
     const observes = end[i] >= 0 && (isRead || isCas || isFailedCas);
     if (observes && isInitial(value[i]) === isFailedCas) yield SAW_WRITE;
@@ -141,7 +144,9 @@ function* accessesOfOffsets(history: History): Accesses {
     Object.entries(offsets ?? {}).flatMap(([key, at]) => (Number(at) > 0 ? key : []));
   for (let i = 0; i < count; i++) {
     if (ending[i] !== ENDED_OK) continue;
-    const [request, reply, times] = [args(i), result(i), { invoke: invoke[i], end: end[i] }];
+    const request = args(i);
+    const reply = result(i);
+    const times = { invoke: invoke[i], end: end[i] };
     if (!LISTINGS.includes(String(request.do)))
       yield {
         ...times,

@@ -112,7 +112,8 @@ function addLikelyCauses(concluded: RunVerdict, history: History): RunVerdict {
   // The summary of a suite shows only the reason.
   const cause = verdict === 'unknown' && deadEnds.length > 0 ? `. Meanwhile, ${deadEnds.shift()}` : '';
   const remarks = [...deadEnds, ...concluded.remarks];
-  const [exception, repeated] = [quotePrintedException(history)?.text, quoteRepeatedError(history)?.text];
+  const exception = quotePrintedException(history)?.text;
+  const repeated = quoteRepeatedError(history)?.text;
   if (verdict === 'fail') return { ...concluded, remarks: [exception ?? [], repeated ?? [], remarks].flat() };
   const lead = exception === undefined ? '' : `${endSentence(exception)} That may be why the run is undecided: `;
   return { ...concluded, because: `${lead}${because}${cause}`, remarks: [repeated ?? [], remarks].flat() };

@@ -19,7 +19,9 @@ function createPurchases(
   nameOf = (_: number) => 'buy',
 ) {
   const events = Array.from({ length: 60 }, (_, n): HandWrittenEvent[] => {
-    const [at, client, reply] = [`n${1 + (n % 2)}`, `c${n + 1}`, { type: 'buy_ok', ...replyTo(n) }];
+    const at = `n${1 + (n % 2)}`;
+    const client = `c${n + 1}`;
+    const reply = { type: 'buy_ok', ...replyTo(n) };
     const { type, [HTTP_STATUS]: _status, ...result } = reply as Reply;
     return [
       { v: 'client', k: 'invoke', node: client, body: JSON.stringify({ do: nameOf(n), at }) },

@@ -11,10 +11,8 @@ const DELIVER: EventLine = { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', f
 const HOLD: EventLine = { v: 'relay', k: 'hold', node: 'n2', from: 'n1', fromSeq: 1, why: 'partition' };
 const BEGIN: EventLine = { v: 'fault', k: 'begin', fault: 1 };
 const END: EventLine = { v: 'fault', k: 'end', fault: 1 };
-const [PARTITION, DELAY] = [
-  { at: '10ms', for: '5ms', partition: { isolate: 'n1' } },
-  { at: '10ms', delay: '5ms' },
-];
+const PARTITION = { at: '10ms', for: '5ms', partition: { isolate: 'n1' } };
+const DELAY = { at: '10ms', delay: '5ms' };
 
 const TRAFFIC: EventLine = { v: 'run', k: 'traffic', body: '{"routes":[{"from":"n1","to":"n2","bytes":9}]}' };
 

@@ -224,7 +224,8 @@ export function listActionCalls(history: History): ReadonlyMap<string, number[]>
 function requireActions({ history, author }: RunFacts, faults: readonly RequestedFault[]): Obligation[] {
   return [...listActionCalls(history)].map(([name, rows]) => {
     const callers = faults.filter(({ entry, isRequired }) => isRequired && entry.action === name);
-    const [caller, targets] = [callers.at(0), callers.flatMap(({ entry }) => entry.on)];
+    const caller = callers.at(0);
+    const targets = callers.flatMap(({ entry }) => entry.on);
     const obligation = obligate(
       'action',
       `the action ${name} succeeds`,

@@ -26,7 +26,8 @@ export function mergeObligations(into: MergedObligations, from: readonly Obligat
   }
 }
 
-const [TEXT, FLAG] = [{ type: 'string' }, { type: 'boolean' }];
+const TEXT = { type: 'string' };
+const FLAG = { type: 'boolean' };
 
 /** Validates an obligation that comes from a shard or a worker. */
 export const OBLIGATION_SCHEMA = closedRecord(

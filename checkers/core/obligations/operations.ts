@@ -108,7 +108,8 @@ export function countExpectedFailures(history: History): number {
 
 function requireLoad({ history, exercise }: RunFacts): Obligation[] {
   const { due, tookEffect, declined, neverStarted } = exercise.operations;
-  const [answered, started] = [tookEffect + declined, due - neverStarted];
+  const answered = tookEffect + declined;
+  const started = due - neverStarted;
   const source = operationSourceOf(history);
   const noteSkipped = (count: string, why: string) =>
     obligate('load', 'every operation starts', source).note(`${count} never started because ${why}`, {

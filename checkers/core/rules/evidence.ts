@@ -33,7 +33,8 @@ export function findRuleEvidence(
   error: unknown,
   isUpdate: (operation: RuleOperation) => boolean,
 ): RuleEvidence {
-  const [place, message] = [formatThrowSite(error), describeAssertion(error)];
+  const place = formatThrowSite(error);
+  const message = describeAssertion(error);
   const all = [...input.others, ...input.pending];
   const calls = Math.max(MIN_CALLS, Math.min(MAX_CALLS, Math.floor(MAX_VISITED_OPERATIONS / all.length)));
   const fails = (changed: Partial<RuleInput>, withSameMessage = true) => {

@@ -29,7 +29,8 @@ export function findExaminedOperation(rule: UserRule, timeline: Timeline): numbe
 
 /** A rule that searches the operations by type must also find one. Otherwise it had nothing to compare the final reads with. */
 export function examinesFinalState(rule: UserRule, input: RuleInput): boolean {
-  let [readsState, searches] = [false, false];
+  let readsState = false;
+  let searches = false;
   const subjects = input.subjects.map(createView({ onValue: () => (readsState = true) }));
   const others = input.others.map(createView({ onValue: stopWatchedCall, onType: () => (searches = true) }));
   const readsOperations = callRule(rule, { subjects, others, pending: [] }) !== undefined;

@@ -209,7 +209,8 @@ test.each([
 ])('refuses the rules %j', (rules, problem) => expect(() => adaptCustomChecker(rules, 'rules.ts')).toThrow(problem));
 
 describe('a module with a default export', () => {
-  const [always, eventually] = [{ a() {} }, { b() {} }];
+  const always = { a() {} };
+  const eventually = { b() {} };
   const checker = {
     name: 'c',
     says: 'x',

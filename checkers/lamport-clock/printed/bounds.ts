@@ -45,7 +45,8 @@ export function findClockProblems(lines: readonly ClockLine[], style: ClockStyle
   }
 
   function onSend(line: ClockLine): void {
-    const [now, stamped] = [boundBefore(line), boundBefore(line, line.lateness)];
+    const now = boundBefore(line);
+    const stamped = boundBefore(line, line.lateness);
     if (style.send === 'current') {
       expect(line, now);
       expect(line, stamped, stamped?.tick);
@@ -76,7 +77,8 @@ export function findClockProblems(lines: readonly ClockLine[], style: ClockStyle
     if (line.kind === 'send') onSend(line);
     else if (line.kind === 'recv') onReceipt(line);
     else {
-      const [bound, mustTick] = [boundBefore(line), ticks.includes(line.kind)];
+      const bound = boundBefore(line);
+      const mustTick = ticks.includes(line.kind);
       const unshown = Number(mustTick && line.isPrinted && style.hasEarlyEvents === true);
       if (mustTick) expect(line, bound, (bound?.tick ?? 0) - unshown);
       // A line such as "entering with <3, 1>" quotes the timestamp of a request.

@@ -41,7 +41,8 @@ export function readClockLines(history: History): ClockLine[] {
   const lines = new Map<number, ClockLine>();
   for (const event of events.values()) {
     const { row, member, life, body } = event;
-    const [kind, clock] = [String(body!.kind), Number.isSafeInteger(body!.clock) ? Number(body!.clock) : Number.NaN];
+    const kind = String(body!.kind);
+    const clock = Number.isSafeInteger(body!.clock) ? Number(body!.clock) : Number.NaN;
     if (Number.isNaN(clock) && kind !== 'recv') continue;
     lines.set(row, {
       ...event,

@@ -57,7 +57,8 @@ function findWrongJointTotal({ initial, entries }: BankLedger): BoundsViolation 
   const transfers = entries.filter(({ is }) => is === 'transfer');
   const balances = new Map<number, number>();
   let base: ObservationEntry | undefined;
-  let [invoked, lastEnd] = [0, -Infinity];
+  let invoked = 0;
+  let lastEnd = -Infinity;
   for (const entry of entries) {
     if (entry.is === 'transfer') {
       [invoked, lastEnd] = [invoked + 1, Math.max(lastEnd, entry.end)];
@@ -85,7 +86,8 @@ function findBalanceOutOfReach(ledger: BankLedger, account: number, activity: Ac
   if (activity.observations.length === 0) return undefined;
   const initial = ledger.initial[account];
   const floor = ledger.allowsOverdraft ? -Infinity : Math.min(0, minBalance(initial));
-  const [credits, debits] = [createTransferSums(activity.credits), createTransferSums(activity.debits)];
+  const credits = createTransferSums(activity.credits);
+  const debits = createTransferSums(activity.debits);
   const reads = activity.observations.filter(({ min }) => min > -Infinity).sort((a, b) => a.entry.end - b.entry.end);
   let base: (typeof reads)[number] | undefined;
   let completed = 0;
@@ -114,7 +116,8 @@ function createTransferSums(transfers: readonly TransferEntry[]) {
   const invokes = transfers.map(({ invoke }) => invoke);
   const completed = transfers.filter(({ end }) => end < Infinity).sort((a, b) => a.end - b.end);
   const ends = completed.map(({ end }) => end);
-  const [invokedSums, completedSums] = [prefixSums(transfers), prefixSums(completed)];
+  const invokedSums = prefixSums(transfers);
+  const completedSums = prefixSums(completed);
   return {
     possible: (first: Span, second: Span) =>
       invokedSums[firstAbove(invokes, second.end)] - completedSums[firstAbove(ends, first.invoke)],

@@ -50,7 +50,8 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
   const response = operations.result(operation);
   const isAccount = (name: string) => accounts === undefined || Object.hasOwn(accounts, name);
   if (from !== undefined && to !== undefined && typeof amount === 'number') {
-    const [source, destination] = [String(from), String(to)];
+    const source = String(from);
+    const destination = String(to);
     if (!isAccount(source) || !isAccount(destination)) return undefined;
     const isApplied =
       ending !== ENDED_OK || response.result === 'applied' || response.from !== undefined || accounts === undefined;

@@ -182,7 +182,8 @@ export function explainBankFailure(
 function describeWrongTotal(read: readonly (readonly [string, number])[], state: BalanceVector): string | undefined {
   const exact = state.filter(isExactBalance);
   if (read.length < 2 || read.length !== state.length || exact.length < state.length) return undefined;
-  const [observed, expected] = [sum(read.map(([, balance]) => balance)), sum(exact)];
+  const observed = sum(read.map(([, balance]) => balance));
+  const expected = sum(exact);
   return observed === expected ? undefined : `The balances in that read add up to ${observed} instead of ${expected}.`;
 }
 

@@ -62,7 +62,8 @@ export function toBankLedger({ accounts, initial, allowsOverdraft, tasks }: Acco
     const { amount, result } = op;
     if (amount < 0) return undefined;
     quantities.push(amount);
-    const [from, to] = [numbers.get(op.from)!, numbers.get(op.to)!];
+    const from = numbers.get(op.from)!;
+    const to = numbers.get(op.to)!;
     if (result === 'applied') entries.push({ is: 'transfer', task, invoke, end, from, to, amount, timeout });
     else if (result === 'unknown')
       entries.push({ is: 'transfer', task, invoke, end, from, to, amount, timeout, isOptional: true });

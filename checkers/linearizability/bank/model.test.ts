@@ -1,9 +1,7 @@
 import { createBankModel, type TransferOp } from './model.js';
 
-const [UNCHANGED, ALL_TRANSFERRED] = [
-  [3, 1],
-  [0, 4],
-];
+const UNCHANGED = [3, 1];
+const ALL_TRANSFERRED = [0, 4];
 
 test.each<[Pick<TransferOp, 'amount' | 'result' | 'mayFail'>, next: number[][]]>([
   [{ amount: 3, result: 'applied' }, [ALL_TRANSFERRED]],

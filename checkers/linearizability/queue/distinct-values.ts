@@ -81,7 +81,8 @@ function findOvertakingInDrain(stays: readonly Stay[], tasks: readonly TimedOp<Q
 function findOccupiedPeriods(acknowledged: readonly Stay[]) {
   const periods: { from: number; to: number; stays: Stay[] }[] = [];
   for (const stay of acknowledged) {
-    const [from, to] = [stay.enqueue.end, stay.dequeue.invoke];
+    const from = stay.enqueue.end;
+    const to = stay.dequeue.invoke;
     const last = periods.at(-1);
     if (last !== undefined && from < last.to) {
       if (to > last.to) last.stays.push(stay);

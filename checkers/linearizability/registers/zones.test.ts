@@ -159,7 +159,8 @@ function tasksOf(
 ): TimedOp<RegisterOp>[] {
   const indexes = Array.from({ length: count }, (_, index) => index).filter((index) => object[index] === objectId);
   return indexes.map((operation) => {
-    const [expected, written] = [String(value[operation]), String(newValue[operation])];
+    const expected = String(value[operation]);
+    const written = String(newValue[operation]);
     const action = actions[operation];
     const op: RegisterOp =
       action === OBJECT_OP.write

@@ -170,7 +170,8 @@ export function indexListLog(transactions: Transactions): VersionIndex {
    * precedence.
    */
   function reportDivergence(op: number, longestRead: number, at: number): void {
-    const [from, end] = [list[op]!, lengthOf(op)];
+    const from = list[op]!;
+    const end = lengthOf(op);
     const repeatedVersion = findRepeated(lists, from, end);
     if (repeatedVersion >= 0) {
       anomalies.push(duplicateAnomaly(op, repeatedVersion));

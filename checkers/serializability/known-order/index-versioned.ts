@@ -187,7 +187,8 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
         committed[owner[write]!] = 1;
       }
       if (candidates.length > 1 && versions.some((v) => writer[v]! < 0)) {
-        const [name, value] = [transactions.keyName(k), transactions.valueName(versions[0]!)];
+        const name = transactions.keyName(k);
+        const value = transactions.valueName(versions[0]!);
         writerAmbiguity ||= `several indeterminate writes of ${name} may have created version ${value}`;
       }
     }

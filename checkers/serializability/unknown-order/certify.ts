@@ -37,7 +37,8 @@ function certifyLostUpdate(
   level: IsolationLevel,
   [read, write, otherRead, otherWrite]: readonly number[],
 ): Certificate {
-  const [one, other] = [owner[read!]!, owner[otherRead!]!];
+  const one = owner[read!]!;
+  const other = owner[otherRead!]!;
   const source = log.version.findIndex((v, op) => v === log.version[read!] && log.micro[op] === MICRO_OP.write);
   const edges = (because: (to: number, op: number) => { because?: DependencyEdge[] }): DependencyEdge[] => [
     { from: one, to: other, type: 'rw', by: [read!, otherWrite!], ...because(other, otherRead!) },

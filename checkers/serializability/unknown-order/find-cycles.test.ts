@@ -23,7 +23,8 @@ function randomGraph(seed: number): ConstraintGraph {
   const graph = createConstraintGraph(COUNT + HELPERS);
   const kinds = [CONSTRAINT_KIND.wr, CONSTRAINT_KIND.rw, CONSTRAINT_KIND.ww, CONSTRAINT_KIND.rt];
   for (let e = 0; e < 6 + (seed % 6); e++) {
-    const [from, to] = [random(COUNT), random(COUNT)];
+    const from = random(COUNT);
+    const to = random(COUNT);
     if (from !== to) addConstraint(graph, from, to, kinds[random(4)]!, e);
   }
   for (let h = COUNT; h < COUNT + HELPERS; h++) {

@@ -139,7 +139,8 @@ function chooseShares(flags: BenchFlags, preset: Preset, unsharded: string | und
 }
 
 function chooseKeys(flags: BenchFlags): object {
-  const [distribution, { zipfExponent }] = [distributionOf(flags), flags];
+  const distribution = distributionOf(flags);
+  const { zipfExponent } = flags;
   if (zipfExponent === undefined) return distribution === 'uniform' ? {} : { keys: distribution };
   if (distribution !== 'zipf')
     throw new UsageError(

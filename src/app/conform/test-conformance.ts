@@ -93,7 +93,8 @@ export async function testConformance(
   const { runs, summary } = results;
   if (summary.comparison !== undefined && request.saveFailures !== undefined)
     summary.comparison.findings = summary.comparison.findings.map((one) => keepFinding(one, request.saveFailures!));
-  let [code, conclusion] = [worstExitCode(codes), ''];
+  let code = worstExitCode(codes);
+  let conclusion = '';
   // Without rules, nothing could check a generated scenario.
   const hasRules = suite.plan.derived?.comparison !== 'alone';
   const canSearch =

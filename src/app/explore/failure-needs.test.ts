@@ -32,7 +32,8 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   }
   print({ src: dest, dest: src, body: { type: body.type + '_ok', in_reply_to: body.msg_id, echo: body.echo } });
 });`;
-const [program, system] = [join(out, 'node.mjs'), join(out, 'system.yaml')];
+const program = join(out, 'node.mjs');
+const system = join(out, 'system.yaml');
 writeFileSync(program, NODE);
 writeFileSync(system, 'name: counter\nextends: echo\ntolerates: {reordering: false, crashes: false}');
 

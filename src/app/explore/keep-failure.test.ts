@@ -17,8 +17,10 @@ import { run } from '../../api/run.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../support/package-root.js';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'touchstone-kept-')));
-const [project, out] = [join(root, 'moved'), join(root, 'runs')];
-const [failures, script] = [join(project, 'failures'), join(project, 'jobs.cjs')];
+const project = join(root, 'moved');
+const out = join(root, 'runs');
+const failures = join(project, 'failures');
+const script = join(project, 'jobs.cjs');
 const TESTDATA = join(PACKAGE_ROOT, 'src/app/explore/testdata/leased-jobs');
 let kept: string;
 

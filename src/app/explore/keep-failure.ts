@@ -54,7 +54,9 @@ async function measureAndKeep(
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
   const schedules = schedulesOf(failing);
-  let [tried, failures, events] = [0, 0, 0];
+  let tried = 0;
+  let failures = 0;
+  let events = 0;
   const candidates = listNearbySchedules(failing.source as ScenarioFields, schedules.max);
   for await (const nearby of tryNearbySchedules(failing, candidates, options)) {
     tried = nearby.index;

@@ -8,10 +8,8 @@ import { PACKAGE_ROOT } from '../../support/package-root.js';
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'touchstone-known-')));
 const [failures, original, node] = ['failures', 'original', 'node.mjs'].map((name) => join(root, name));
 const TESTDATA = join(PACKAGE_ROOT, 'src/app/explore/testdata/two-crashes');
-const [KEEP, KNOWN] = [
-  ['--save-failures', failures],
-  ['--known', failures],
-];
+const KEEP = ['--save-failures', failures];
+const KNOWN = ['--known', failures];
 
 const search = (target: string, ...flags: string[]) =>
   runCli([

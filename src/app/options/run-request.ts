@@ -85,7 +85,8 @@ export function formatOptions(
   names: readonly OptionName[] = [...PROGRAM_OPTIONS, ...VERDICT_OPTIONS],
 ): string[] {
   return names.flatMap((name) => {
-    const [flag, given] = [flagOfOption(name), (flags as OptionFlags)[flagKeyOf(name)] ?? false];
+    const flag = flagOfOption(name);
+    const given = (flags as OptionFlags)[flagKeyOf(name)] ?? false;
     if (typeof given === 'boolean') return given ? [flag] : [];
     const texts = [given].flat() as string[];
     return texts.flatMap((text) => [flag, optionSpecOf(name).value.mayHoldLogin ? redactUrls(text) : text]);

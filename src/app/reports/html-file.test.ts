@@ -15,7 +15,8 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('writes a report for a run, for its history, and for one violation', async () => {
-  const [htmlPath, runs] = [join(folder, 'run.html'), join(folder, 'runs')];
+  const htmlPath = join(folder, 'run.html');
+  const runs = join(folder, 'runs');
   expect((await runCli(['run', SCENARIO, '--sim', '--out', runs, '--html', htmlPath])).code).toBe(0);
   expect(readFileSync(htmlPath, 'utf8')).toContain('but account n1 held only 4');
   const run = join(runs, readdirSync(runs)[0]!);
@@ -34,7 +35,8 @@ test('writes a report for a run, for its history, and for one violation', async 
 });
 
 test('leads with an unmet expectation, even if every check passes', async () => {
-  const [scenario, htmlPath] = [join(folder, 'missed.yaml'), join(folder, 'missed.html')];
+  const scenario = join(folder, 'missed.yaml');
+  const htmlPath = join(folder, 'missed.html');
   const step = '{client: c1, at: n1, do: {transfer: {to: n2, amount: 5}}}';
   const last = 'finally: {balances: {n1: 6}}';
   writeFileSync(
@@ -58,7 +60,8 @@ test('shows where two histories first differ', async () => {
     return join(folder, out, readdirSync(join(folder, out))[0]!, 'history.jsonl');
   };
   const reference = 'scenarios/mutex-ledger/reference-contention.yaml';
-  const [one, same] = [await run(reference, 'one'), await run(reference, 'same')];
+  const one = await run(reference, 'one');
+  const same = await run(reference, 'same');
   expect((await runCli(['report', one, same])).out).toMatch(
     /^every participant has the same events in both histories\n/,
   );
@@ -72,14 +75,16 @@ test('shows where two histories first differ', async () => {
 });
 
 test('writes a report for an imported log', async () => {
-  const [log, htmlPath] = [join(folder, 'history.edn'), join(folder, 'log.html')];
+  const log = join(folder, 'history.edn');
+  const htmlPath = join(folder, 'log.html');
   writeFileSync(log, STALE_READ_LOG);
   expect((await runCli(['check', log, '--html', htmlPath])).code).toBe(1);
   expect(readFileSync(htmlPath, 'utf8')).toContain('p0 reads 1, but the register was 2');
 });
 
 test('writes one overview for several runs', async () => {
-  const [htmlPath, runs] = [join(folder, 'many.html'), join(folder, 'many')];
+  const htmlPath = join(folder, 'many.html');
+  const runs = join(folder, 'many');
   const reference = 'scenarios/mutex-ledger/reference-contention.yaml';
   expect((await runCli(['run', SCENARIO, reference, '--sim', '--out', runs, '--html', htmlPath])).code).toBe(0);
   const text = readFileSync(htmlPath, 'utf8');
@@ -89,7 +94,8 @@ test('writes one overview for several runs', async () => {
 });
 
 test('includes an unreadable submission in the overview', async () => {
-  const [input, htmlPath] = [join(folder, 'input.csv'), join(folder, 'marks.html')];
+  const input = join(folder, 'input.csv');
+  const htmlPath = join(folder, 'marks.html');
   const [right, wrong, empty] = ['right.txt', 'wrong.txt', 'empty.txt'].map((name) => join(folder, name));
   writeFileSync(input, '1,"(5, 6, 4)"\n,PrintBalance(5)\n');
   writeFileSync(right!, '✓ 5→6: 4\nPrintBalance(5)\nn1 : 6, n2 : 6, n3 : 6\n');

@@ -100,7 +100,9 @@ function createOverviewBuilder(file: string) {
   const entries: OverviewEntry[] = [];
   const entryOf = new WeakMap<Report, OverviewEntry>();
   const groupSizes = new Map<string, number>();
-  let [detailsSize, pagesSize, omittedPages] = [0, 0, 0];
+  let detailsSize = 0;
+  let pagesSize = 0;
+  let omittedPages = 0;
 
   function add(report: Report, history: History | undefined): void {
     const entry = createOverviewEntry(report);

@@ -177,7 +177,8 @@ test('explore lists a node that dies at its start only once', async () => {
 }, 30_000);
 
 test('does not take its pages for a submission', async () => {
-  const [input, submissions] = [join(folder, 'input.csv'), join(folder, 'class')];
+  const input = join(folder, 'input.csv');
+  const submissions = join(folder, 'class');
   mkdirSync(submissions);
   writeFileSync(input, '1,"(5, 6, 4)"\n,PrintBalance(5)\n');
   for (const [name, balance] of Object.entries({ ann: 6, bob: 10 }))

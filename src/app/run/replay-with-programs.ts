@@ -86,7 +86,8 @@ export async function replayWithPrograms(
       : undefined;
   const before = listFindingIds(recorded.checks);
   const isRecurring = listFindingIds(run.report.checks).some((rule) => before.includes(rule));
-  const [was, is] = [recorded.history.header.native, history?.header.native];
+  const was = recorded.history.header.native;
+  const is = history?.header.native;
   const hasSameConfig = isDeepStrictEqual(recorded.history.header.config, history?.header.config);
   const isSame = isSameProgram(was, is) || (hasSameConfig && mayDifferOnlyInGroups(planned.scenario, was?.sources));
   const hasDiverged = comparison?.difference !== undefined;

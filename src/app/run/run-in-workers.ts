@@ -93,7 +93,8 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
   }
   // An interrupt ends a worker at once while it starts or hosts a run. One that is blocked in a long step is killed.
   for (const index of unfinished) {
-    const [path, { seed }] = [histories.get(index), tasks[index]!.scenario];
+    const path = histories.get(index);
+    const { seed } = tasks[index]!.scenario;
     // The report does not get the path, because such a history may be unreadable.
     if (path !== undefined && existsSync(path))
       context.onNotice(`The interrupted run (seed ${seed}) did not stop in time. Its partial history is ${path}`);

@@ -84,7 +84,8 @@ async function recordHostedPass(
     return withHostedNodes(() => recordInSimulation(scenario, Infinity, {}));
   });
   const { log, serialize, isCut: _, ...outcome } = recording;
-  const [history, run] = [serialize(), checkRecording(scenario, recording, checkOverridesOf(request))];
+  const history = serialize();
+  const run = checkRecording(scenario, recording, checkOverridesOf(request));
   if (!isCleanPass(run, history)) return undefined;
   const { checks, unmet, verdict, asExpected } = run;
   const seconds = (performance.now() - startedAt) / 1000;

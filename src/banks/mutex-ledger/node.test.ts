@@ -113,7 +113,8 @@ test.each(Array.from({ length: 20 }, (_, i) => i + 1))(
   (seed) => {
     const deployment = createLedgerDeployment(program, { holdMs: seed % 2 }, { seed, copies: 1 + (seed % 3) });
     for (let i = 0; i < 12; i++) {
-      const [from, to] = [`n${(i % 3) + 1}`, `n${((i + 1 + (i % 2)) % 3) + 1}`];
+      const from = `n${(i % 3) + 1}`;
+      const to = `n${((i + 1 + (i % 2)) % 3) + 1}`;
       deployment.request(from, transfer(to, 1 + ((i * 7) % 6), `t${i}`));
     }
     deployment.run();

@@ -2,7 +2,8 @@ import { integerIn, keyedRandom, randomSequence } from '../../runtime/node-api/r
 import { contractHypergraph, createHypergraph } from './hypergraph.js';
 import { createPartition, moveVertex } from './partition.js';
 
-const [VERTICES, PARTS] = [12, 3];
+const VERTICES = 12;
+const PARTS = 3;
 const random = randomSequence(keyedRandom(1, 'partition', 'test'));
 const below = (bound: number) => integerIn(random(), 0, bound - 1);
 const randomParts = (count: number) => Int32Array.from({ length: count }, () => below(PARTS));

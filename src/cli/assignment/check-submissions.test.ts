@@ -57,7 +57,9 @@ test('exits with 2 if the assignment input cannot be read', async () => {
 });
 
 test('checks a directory of thirty submissions', async () => {
-  const [input, all, csv] = [write('thirty.json', THIRTY_INPUT), join(folder, 'thirty'), join(folder, 'thirty.csv')];
+  const input = write('thirty.json', THIRTY_INPUT);
+  const all = join(folder, 'thirty');
+  const csv = join(folder, 'thirty.csv');
   mkdirSync(all);
   for (const [name, [file]] of Object.entries(THIRTY_SUBMISSIONS)) writeFileSync(join(all, name), file);
   const { code, out } = await runCli(['check', '--system', 'branch-bank', '--input', input, all, '--csv', csv]);
@@ -114,7 +116,8 @@ async function grade(...paths: string[]): Promise<{ rows: string[]; err: string 
   return { rows: lines.map((row) => row.split(/ {2,}/, 2).join(' ')), err };
 }
 
-const [OK, CRASH] = [CORRECT_OUTPUT, 'Traceback (most recent call last):\nKeyError: 1\n'];
+const OK = CORRECT_OUTPUT;
+const CRASH = 'Traceback (most recent call last):\nKeyError: 1\n';
 
 test.each<[Record<string, string>, string]>([
   [{ 's1.json': OK, 's2.json': OK, 's3/out.txt': CRASH }, 's1.json pass, s2.json pass, s3 unreadable'],
@@ -160,11 +163,9 @@ test('links and oversized outputs affect only their own submission', async () =>
 });
 
 test('rejects two complete outputs given as parts of one', async () => {
-  const [input, one, two] = [
-    write('thirty.json', THIRTY_INPUT),
-    write('one.json', CORRECT_OUTPUT),
-    write('two.json', CORRECT_OUTPUT),
-  ];
+  const input = write('thirty.json', THIRTY_INPUT);
+  const one = write('one.json', CORRECT_OUTPUT);
+  const two = write('two.json', CORRECT_OUTPUT);
   const { code, err } = await runCli(['check', '--system', 'branch-bank', '--input', input, '--output', one, two]);
   expect([code, err]).toEqual([2, expect.stringContaining('they are separate outputs')]);
 });

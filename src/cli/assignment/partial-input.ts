@@ -77,7 +77,8 @@ export function findNewCommands(earlier: AssignmentInput, current: AssignmentInp
   const { length } = earlier.commands;
   if (length === 0) return current.commands;
   if (!isDeepStrictEqual(earlier.commands.slice(0, -1), current.commands.slice(0, length - 1))) return undefined;
-  const [before, now] = [earlier.commands[length - 1]!, current.commands[length - 1]];
+  const before = earlier.commands[length - 1]!;
+  const now = current.commands[length - 1];
   const following = current.commands.slice(length);
   if (isDeepStrictEqual(before, now)) return following;
   const done = 'do' in before ? [before.do] : 'together' in before ? before.together : undefined;

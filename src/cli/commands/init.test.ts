@@ -137,7 +137,8 @@ test.each([
 
 test('--compose writes a file that names its marked lines, and reads secrets when it is loaded', async () => {
   const to = mkdtempSync(join(folder, 'compose-'));
-  const [compose, system] = [join(to, 'compose.yaml'), join(to, 'system.yaml')];
+  const compose = join(to, 'compose.yaml');
+  const system = join(to, 'system.yaml');
   writeFileSync(
     compose,
     'services: {api: {build: ., command: go run . $WORD, ports: [80], env_file: .env}, db: {image: postgres, env_file: .env}}',

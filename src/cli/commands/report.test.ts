@@ -48,7 +48,8 @@ test.each(['-o', '--output', '--html'])('%s names the page', async (flag) => {
 });
 
 test('also writes JSON, tables and a certificate, but no GitHub annotations', async () => {
-  const [csv, proof] = [join(folder, 'a.csv'), join(folder, 'proof.json')];
+  const csv = join(folder, 'a.csv');
+  const proof = join(folder, 'proof.json');
   const log = write('a.edn', WRITE_SKEW_LOG);
   const args = ['report', log, '-o', page, '--json', '--csv', csv, '--certificate', proof];
   const { code, out, err } = await runCli(args, { env: { GITHUB_ACTIONS: 'true' } });
@@ -60,7 +61,8 @@ test('also writes JSON, tables and a certificate, but no GitHub annotations', as
 
 test('with --input, reads --output and does not overwrite it', async () => {
   const text = '✓ 5→6: 4\nPrintBalance(5)\nn1 : 6, n2 : 10, n3 : 6\n';
-  const [input, output] = [write('input.csv', '1,"(5, 6, 4)"\n,PrintBalance(5)\n'), write('out.txt', text)];
+  const input = write('input.csv', '1,"(5, 6, 4)"\n,PrintBalance(5)\n');
+  const output = write('out.txt', text);
   const { code, out } = await runCli(['report', '--system', 'paxos-bank', '--input', input, '--output', output]);
   page = `${output}.html`;
   expect([code, out, readFileSync(output, 'utf8')]).toEqual([0, `${page}\n`, text]);

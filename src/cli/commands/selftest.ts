@@ -95,7 +95,8 @@ function testHistory(
   options: Options,
   console: CliConsole,
 ): number {
-  const [seed, max] = [parseIntegerFlag('--seed', options.seed, 0), parseIntegerFlag('--max', options.max, 1)];
+  const seed = parseIntegerFlag('--seed', options.seed, 0);
+  const max = parseIntegerFlag('--max', options.max, 1);
   if (!existsSync(file)) throw unknownTargetError(file);
   const format = detectLogFormat(readLogHead(file));
   if (format !== 'touchstone')
@@ -183,9 +184,11 @@ function saveSurvivors({ tried }: MutationReport, out: string): Map<string, stri
 }
 
 function testMutants(names: readonly string[], options: Options, console: CliConsole): number {
-  const [first, seeds] = [parseIntegerFlag('--seed', options.seed, 0), parseIntegerFlag('--seeds', options.seeds, 1)];
+  const first = parseIntegerFlag('--seed', options.seed, 0);
+  const seeds = parseIntegerFlag('--seeds', options.seeds, 1);
   const isJson = options.json === true;
-  const [print, layout] = [isJson ? console.err : console.out, layoutFor(console, isJson ? 'err' : 'out')];
+  const print = isJson ? console.err : console.out;
+  const layout = layoutFor(console, isJson ? 'err' : 'out');
   const progress = createProgressLine(console);
   const catalogs: { system: string; bugs: MutantResult[] }[] = [];
   for (const system of names) {

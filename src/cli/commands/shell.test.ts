@@ -160,7 +160,8 @@ test('a saved scenario does not pass where the session was undecided', async () 
 });
 
 test.each(['save', 'report'])('%s replaces its own file, but no other', async (command) => {
-  const [own, other] = [join(folder, `own-${command}`), join(folder, `other-${command}`)];
+  const own = join(folder, `own-${command}`);
+  const other = join(folder, `other-${command}`);
   writeFileSync(other, '<!doctype html>\n');
   const { out, err } = await pipe(LEDGER, 'transfer 1 2 4', ...[own, own, other].map((file) => `${command} ${file}`));
   expect(out.match(/^(Saved|Wrote)/gm)).toHaveLength(2);

@@ -29,7 +29,8 @@ export async function runScenarios(
     else if (isBrief) print(formatBriefResult(report, layout));
     else {
       const assignmentOutput = history === undefined ? [] : finalAssignmentOutput(planned[index]!.scenario, history);
-      const [before, after] = [codes.length > 0 ? '\n' : '', planned.length > codes.length + 1 ? '\n' : ''];
+      const before = codes.length > 0 ? '\n' : '';
+      const after = planned.length > codes.length + 1 ? '\n' : '';
       print(`${before}${renderTerminalReport({ ...report, assignmentOutput }, history, layout)}${after}`);
     }
     reports.add(report, history, code);

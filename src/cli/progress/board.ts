@@ -38,7 +38,9 @@ export function readSharedClock(): number {
 /** With a line and a notice of this length, the state fits into its memory however they are encoded. */
 export const MAX_TEXT_LENGTH = 2000;
 const MEMORY_BYTES = 65_536;
-const [LOCK, LENGTH, HEADER_BYTES] = [0, 1, 8];
+const LOCK = 0;
+const LENGTH = 1;
+const HEADER_BYTES = 8;
 /** A thread that prints to a full pipe holds the lock for as long as that takes, and must not stop the other. */
 const LOCK_TIMEOUT_MS = 1000;
 

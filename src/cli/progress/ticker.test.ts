@@ -110,7 +110,8 @@ test('on a terminal, a line that stands still is redrawn, and erased before othe
 
 test('a line ends with the detail of this process, or else of the worker that has had one longest', () => {
   const { console, ticker, written, wait } = fakeConsole();
-  const [slow, fast] = [{}, {}];
+  const slow = {};
+  const fast = {};
   showActivity(console, PILOT);
   ticker.setDetail('seed 1 at 2 s', slow);
   ticker.setDetail('seed 2 at 1 s', fast);

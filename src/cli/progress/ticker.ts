@@ -62,7 +62,8 @@ export function createProgressTicker(
   }
 
   function publishStatus(): void {
-    const [status, detail] = [[...statuses.values()].at(-1), chooseDetail()];
+    const status = [...statuses.values()].at(-1);
+    const detail = chooseDetail();
     if (status !== undefined && now() - startedAt >= THREAD_DELAY_MS) ensureThread();
     board.update((state) => {
       state.status = status && {

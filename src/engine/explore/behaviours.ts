@@ -12,7 +12,8 @@ import type { SeedRange } from './seed-range.js';
  */
 export function hashBehaviours(history: History): number[] {
   const { kind, process, processes, ref, type } = history;
-  const [deliver, send] = [history.kindOf('relay', 'deliver'), history.kindOf('relay', 'send')];
+  const deliver = history.kindOf('relay', 'deliver');
+  const send = history.kindOf('relay', 'send');
   // A history numbers the names in the order of their first use, which differs between runs.
   const received = history.types.map((name) => hashText(`receive ${name}`));
   const sent = history.types.map((name) => hashText(`send ${name}`));
@@ -101,7 +102,8 @@ export interface BehaviourGrowth {
 
 export function measureBehaviourGrowth(sample: BehaviourSample, ran: readonly SeedRange[]): BehaviourGrowth {
   const recentSeeds = Math.ceil(ran.reduce((sum, { count }) => sum + count, 0) / 4);
-  let [firstRecent, left] = [Infinity, recentSeeds];
+  let firstRecent = Infinity;
+  let left = recentSeeds;
   for (const { first, count } of ran.toReversed()) {
     if (left <= 0) break;
     firstRecent = first + Math.max(0, count - left);

@@ -79,7 +79,9 @@ test('estimates the number of orders beyond the capacity, with the same result i
     addToOrderSample(sample, part, 0, 1000);
     return sample;
   };
-  const [whole, merged, rest] = [sampleOf(hashes), sampleOf(hashes.slice(19_500)), sampleOf(hashes.slice(0, 19_700))];
+  const whole = sampleOf(hashes);
+  const merged = sampleOf(hashes.slice(19_500));
+  const rest = sampleOf(hashes.slice(0, 19_700));
   addToOrderSample(merged, [...rest.hashes], rest.level, 1000);
   expect(countSampledOrders(merged)).toBe(countSampledOrders(whole));
   expect(whole.hashes.size).toBeLessThanOrEqual(1000);

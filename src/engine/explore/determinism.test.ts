@@ -92,7 +92,8 @@ test('only a long native run is repeated in part', () => {
 });
 
 test('reports a divergence if one history is shorter or has a different header', () => {
-  const [header, event] = ['{"touchstone":"history"}', '{"i":0,"t":5,"v":"run","k":"start","node":"n1"}'];
+  const header = '{"touchstone":"history"}';
+  const event = '{"i":0,"t":5,"v":"run","k":"start","node":"n1"}';
   const bytes = (...lines: string[]) => Buffer.from(lines.map((line) => `${line}\n`).join(''));
   expect(firstDivergence(bytes(header), bytes(header, event))).toEqual({ row: 0, node: 'n1', second: event });
   expect(firstDivergence(bytes(header), bytes(event))).toEqual({ row: 0, node: 'n1', first: header, second: event });

@@ -149,7 +149,8 @@ function repeatStart(scenario: Scenario, history: Uint8Array, events: number) {
 /** Returns the first line in which two histories differ, or undefined if they record the same run. */
 export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Divergence, 'seed'> | undefined {
   if (Buffer.from(first).equals(second)) return undefined;
-  const [a, b] = [splitHistoryLines(first), splitHistoryLines(second)];
+  const a = splitHistoryLines(first);
+  const b = splitHistoryLines(second);
   const line = a.findIndex((text, index) => !isSameLine(text, b[index]));
   if (line < 0 && a.length === b.length) return undefined;
   const index = line < 0 ? a.length : line;

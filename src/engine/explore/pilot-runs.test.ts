@@ -17,7 +17,8 @@ afterEach(() => observeActivities(undefined));
 test('simulates a run only once', () => {
   let simulations = 0;
   observeActivities(() => () => simulations++);
-  const [runs, pilot] = [createPilotRuns(), pilotOf(reference)];
+  const runs = createPilotRuns();
+  const pilot = pilotOf(reference);
   expect(runs.observe({ ...pilot })).toBe(runs.observe(pilot));
   expect(simulations).toBe(1);
 });

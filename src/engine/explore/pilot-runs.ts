@@ -101,7 +101,8 @@ function planRecording(scenario: Scenario, maxSteps: number | undefined) {
 /** Keeps the short timeouts of a measuring run from being held against the system. */
 function withPatienceOfPilot(scenario: Scenario, pilot: Scenario): Scenario {
   type Fields = { checks?: unknown; limits?: { patience?: string } };
-  const [own, { checks, limits }] = [scenario.source as Fields, pilot.source as Fields];
+  const own = scenario.source as Fields;
+  const { checks, limits } = pilot.source as Fields;
   return deriveScenario(pilot, scenario.nodes.length, {
     checks,
     ...own,

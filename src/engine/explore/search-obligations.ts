@@ -79,7 +79,8 @@ function requireNoSurprise(expected: ExpectedVerdict, tally: SeedTally): Obligat
   const expectedRules = typeof expected === 'string' ? [] : expected.fail;
   const unexpected = listViolated(tally).filter((rule) => !expectedRules.includes(rule));
   const suffix = expectedRules.length > 0 ? ', which the scenario does not expect' : '';
-  const [rules, steps] = [ofSearch('no run has an unexpected violation'), ofSearch('no run misses an expectation')];
+  const rules = ofSearch('no run has an unexpected violation');
+  const steps = ofSearch('no run misses an expectation');
   return [
     unexpected.length === 0 ? rules.met() : rules.violated(`violated: ${unexpected.join(', ')}${suffix}`),
     Object.keys(tally.unmet).length === 0

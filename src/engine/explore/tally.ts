@@ -138,7 +138,8 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   const finding = (summary: string): SeedFinding => ({ runs: 1, seeds: [seed], summary });
   for (const { checker, violation } of violationsInReportOrder(checks)) {
     const { summary, isConsequence } = violation;
-    const [id, earlier] = [findingIdOf(checker, violation), Object.keys(tally.rules)];
+    const id = findingIdOf(checker, violation);
+    const earlier = Object.keys(tally.rules);
     tally.rules[id] ??= {
       ...finding(summary),
       position: earlier.length,

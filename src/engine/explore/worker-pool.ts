@@ -198,7 +198,9 @@ export async function runWorkerPool<Task extends object, TaskResult, Interim = T
   const children = new Set<ChildProcess>();
   let isClosed = false;
   let acceptsLateResults = killSignal !== undefined;
-  let [started, retried, hasStoppedHosting] = [0, 0, false];
+  let started = 0;
+  let retried = 0;
+  let hasStoppedHosting = false;
   const isStopped = (): boolean => isClosed || signal?.aborted === true;
   const killAll = (exitSignal: NodeJS.Signals): void => {
     for (const child of children) child.kill(exitSignal);

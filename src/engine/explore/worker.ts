@@ -81,7 +81,8 @@ async function performTask(task: ExploreTask | PilotTask): Promise<ExploreTaskRe
 }
 
 function runPilots({ faults, hosting: { digest }, ...task }: PilotTask): PilotTaskResult {
-  const [pilot, runs] = [fromPortableScenario(task.pilot), createPilotRuns()];
+  const pilot = fromPortableScenario(task.pilot);
+  const runs = createPilotRuns();
   if (digestRun(observeCalmRun(pilot, runs).serialize()) !== digest) throw new HostingError('hosting changes the run');
   const profile = measureProfile(pilot, faults, runs);
   // Few searches need this, but sending the runs to the parent would cost more than checking them.

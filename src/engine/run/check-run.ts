@@ -152,7 +152,8 @@ export interface CheckOverrides {
 function checkMinOk(history: History, minOk: number | undefined, planned: number | undefined): UnmetExpectation[] {
   if (minOk === undefined) return [];
   const counts = measureExercise(history, planned).operations;
-  const [operations, ok] = [counts.due, counts.tookEffect + counts.declined];
+  const operations = counts.due;
+  const ok = counts.tookEffect + counts.declined;
   if (ok >= minOk * operations) return [];
   const neverStarted = counts.neverStarted > 0 ? `; ${counts.neverStarted} never started` : '';
   const percent = (share: number) => `${Math.floor(share * 1000) / 10}%`;

@@ -55,7 +55,8 @@ faults: [${faults}]
   const history = parseHistory(sink.bytes(), 'odd');
   const { verdict, checks } = checkRun(scenario, history, runner.silent());
   const rules = checks.flatMap(({ violations }) => violations.map(({ rule }) => rule));
-  const [invoke, silent] = [history.kindOf('client', 'invoke'), history.kindOf('run', 'silent')];
+  const invoke = history.kindOf('client', 'invoke');
+  const silent = history.kindOf('run', 'silent');
   const invocations = history.kind.subarray(0, history.length).filter((kind) => kind === invoke).length;
   return {
     why: runner.silent(),

@@ -19,7 +19,9 @@ function describeMiss({ name, limit }: ScenarioTarget, statistics: MaelstromStat
   const invoked = pluralize(operations.count, 'operation');
   if (name === 'availability') {
     if (availability >= limit) return undefined;
-    const [ok, fail, info] = [operations.ok + failedComparisons, operations.fail - failedComparisons, operations.info];
+    const ok = operations.ok + failedComparisons;
+    const fail = operations.fail - failedComparisons;
+    const info = operations.info;
     const share = Math.floor(availability * 10_000) / 100;
     return `availability was ${share}% (${formatThousands(ok)} of ${invoked} succeeded; ${fail} fail, ${info} info), but the target is at least ${Number((limit * 100).toPrecision(10))}%`;
   }

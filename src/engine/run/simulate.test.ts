@@ -18,10 +18,8 @@ test('produces identical bytes for the same seed, and a different run for anothe
 });
 
 test('a run of only the workload ends early, and does not pass', () => {
-  const [whole, workload] = [
-    checkInSimulation(contention),
-    checkInSimulation(contention, Infinity, undefined, { skipsSettling: true }),
-  ];
+  const whole = checkInSimulation(contention);
+  const workload = checkInSimulation(contention, Infinity, undefined, { skipsSettling: true });
   expect(workload.log!.length).toBeLessThan(whole.log!.length);
   expect([whole.verdict.verdict, workload.verdict.verdict]).toEqual(['pass', 'unknown']);
 });

@@ -56,7 +56,8 @@ export function writeTraffic(folder: string, traffic: CapturedTraffic, history: 
 
 /** Between the requests of trials, the adapter dumps and restores the stores. That traffic has whole rows, and explains nothing. */
 export function omitStateTraffic(traffic: CapturedTraffic, { kinds, kind, time, length }: History): CapturedTraffic {
-  let [row, openRequests] = [0, 0];
+  let row = 0;
+  let openRequests = 0;
   const exchanges = traffic.exchanges.filter(({ from, to, start }) => {
     for (; row < length && time[row] <= start; row++) {
       const { v, k } = kinds[kind[row]];

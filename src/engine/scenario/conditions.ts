@@ -28,7 +28,8 @@ export function conditionsOf({ network, faults, live }: Pick<Scenario, 'network'
 
 /** Datagrams are lost or reordered only if the system tolerates that, or if the scenario asks for it. */
 export function udpGuaranteesOf(scenario: Scenario) {
-  const [tolerated, caused] = [faultModelOf(scenario), conditionsOf(scenario)];
+  const tolerated = faultModelOf(scenario);
+  const caused = conditionsOf(scenario);
   return { isLossless: !tolerated.loss && !caused.loss, isOrdered: !tolerated.reordering && !caused.reordering };
 }
 

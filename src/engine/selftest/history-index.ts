@@ -179,7 +179,8 @@ function indexTransfers(
   for (const { id, v, k, node, tx, body, process, ref } of events) {
     if (v === 'client' && k === 'invoke' && node !== HARNESS && typeof body.amount === 'number' && tx !== undefined) {
       const transfer = transfers.get(tx);
-      const [at, amount] = [String(body.at), body.amount];
+      const at = String(body.at);
+      const amount = body.amount;
       if (transfer !== undefined) transfer.invokes.push(id);
       else transfers.set(tx, { tx, client: node!, at, amount, invokes: [id], requests: [], ends: [] });
     } else if (v === 'client' && k !== 'invoke' && node !== HARNESS)

@@ -88,12 +88,10 @@ function simulate(text: string): History {
 
 /** Builds a history in which clients append to a list and read it. */
 function listAppendHistory(): History {
-  const [first, second] = [
-    [['append', 'x', 1]],
-    [
-      ['append', 'x', 2],
-      ['r', 'x', [1, 2]],
-    ],
+  const first = [['append', 'x', 1]];
+  const second = [
+    ['append', 'x', 2],
+    ['r', 'x', [1, 2]],
   ];
   const third = [['r', 'x', [1, 2]]];
   const line = (k: string, node: string, ops: unknown): EventLine => {

@@ -113,7 +113,8 @@ test('counts elections and proposals across retransmissions, a crash and a chang
 
 test('counts two-phase commit for the old and the new coordinator', () => {
   const run = createRun('paxos-bank');
-  const [first, second] = [{ command: { tx: 'c1-1' } }, { command: { tx: 'c1-2' } }];
+  const first = { command: { tx: 'c1-1' } };
+  const second = { command: { tx: 'c1-2' } };
   for (const node of ['n3', 'n4']) run.send('n1', node, '2PC-PREPARE', first);
   for (let i = 0; i < 2; i++) run.report('n3', 'hold', { tx: 'c1-1', account: '2' });
   run.crash('n1');

@@ -56,7 +56,8 @@ test('reads plain and gzipped files of every format', () => {
   };
   expect(Object.keys(logs)).toEqual(Object.keys(LOG_FORMATS));
   for (const [format, text] of Object.entries(logs)) {
-    const [plain, compressed] = [join(folder, format), join(folder, `${format}.gz`)];
+    const plain = join(folder, format);
+    const compressed = join(folder, `${format}.gz`);
     writeFileSync(plain, text);
     writeFileSync(compressed, gzipSync(text));
     const { length } = readLog(plain);
@@ -104,7 +105,8 @@ test.each([
 });
 
 test('suggests the detected format if the requested one fails', () => {
-  const [log, none] = [join(folder, 'asked.log'), join(folder, 'none.log')];
+  const log = join(folder, 'asked.log');
+  const none = join(folder, 'none.log');
   writeFileSync(log, EDN);
   writeFileSync(none, 'hello');
   const hint = 'expected r(key,value,session,transaction) or w(...)';

@@ -29,12 +29,10 @@ r(3,4,7,2)`);
 });
 
 test('reads 64-bit keys, values, sessions and transaction IDs exactly', () => {
-  const [key, value, session, t] = [
-    '9223372036854775807',
-    '18446744073709551615',
-    '9007199254740993',
-    '9007199254740994',
-  ];
+  const key = '9223372036854775807';
+  const value = '18446744073709551615';
+  const session = '9007199254740993';
+  const t = '9007199254740994';
   const history = plume(
     `w(${key},${value},${session},${t})\nr(${key},18446744073709551614,0,0)\nr(1,0,${session},${t})`,
   );

@@ -143,7 +143,9 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
       if (isReported[part] || side.parser === undefined) return;
       isReported[part] = true;
       const [sender, receiver] = part === 0 ? [side, other] : [other, side];
-      const [from, to, offset] = [sender.machine, receiver.machine, offsetOf(sender)];
+      const from = sender.machine;
+      const to = receiver.machine;
+      const offset = offsetOf(sender);
       const isFromClient = sender === client;
       options.onMessage?.({ from, to, connection, offset, exchange, isReply: part === 1, isFromClient, nats, redis });
     }
@@ -153,7 +155,8 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
       if (role !== undefined) exchange.role = role;
       details[part] = clip(text ?? '', MAX_DETAILS_LENGTH);
       if (details.some(Boolean)) exchange.details = joinPresent(details, '\n\n');
-      const [sender, version] = [part === 0 ? side : other, ++versions[part]!];
+      const sender = part === 0 ? side : other;
+      const version = ++versions[part]!;
       sender.arrivals.watch(offsetOf(sender), (arrival) => versions[part] === version && onArrival(arrival));
     }
 

@@ -121,7 +121,8 @@ export function maskFields(
 }
 
 function findValueEnd(text: string, start: number): number {
-  let [at, depth] = [start, 0];
+  let at = start;
+  let depth = 0;
   do {
     const char = text[at] ?? '';
     FIELD_VALUE.lastIndex = at;
@@ -163,7 +164,8 @@ function maskLoginsAndFields(text: string, onSecret?: SecretListener): string {
 }
 
 // The HTML page's script includes this module, so it cannot use Buffer.
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder('utf-8', { ignoreBOM: true })];
+const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** A slice of a string keeps all of it in memory, but a copy does not. */
 const copyText = (text: string) => decoder.decode(encoder.encode(text));

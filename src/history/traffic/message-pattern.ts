@@ -18,7 +18,8 @@ function capitalizeVerb(request: string): string {
 
 /** `*` matches one token, and a final `>` one or more. */
 export function matchesSubject(pattern: string, subject: string): boolean {
-  const [wanted, tokens] = [pattern.split('.'), subject.split('.')];
+  const wanted = pattern.split('.');
+  const tokens = subject.split('.');
   const isOpen = wanted.at(-1) === '>';
   if (isOpen ? tokens.length < wanted.length : tokens.length !== wanted.length) return false;
   return (isOpen ? wanted.slice(0, -1) : wanted).every((token, i) => token === '*' || token === tokens[i]);

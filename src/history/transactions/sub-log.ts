@@ -37,7 +37,8 @@ export function extractSubLog(log: Transactions, members: readonly number[], fil
   for (const t of inOrder) {
     builder.begin(log.session[t]!, log.outcome[t]!, log.invoked[t]!, log.completed[t]!);
     for (let op = first[t]!; op < first[t + 1]!; op++) {
-      const [k, v] = [key[op]!, version[op]!];
+      const k = key[op]!;
+      const v = version[op]!;
       const keepsResult = filter?.keepsResult(op) !== false;
       if (micro[op] === MICRO_OP.write) {
         if (v >= 0) builder.write(k, v, keepsResult ? value(replaced?.[op] ?? UNKNOWN_VERSION) : undefined);

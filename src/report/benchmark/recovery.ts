@@ -86,7 +86,8 @@ function findFaults(history: History, period: MeasuredPeriod): RecordedFault[] {
   for (let row = 0; row < history.length && history.time[row]! <= period.end; row++) {
     const { v, k } = history.kinds[history.kind[row]!]!;
     if (v !== 'fault' || k === 'missed') continue;
-    const [time, number] = [history.time[row]!, history.seq[row]!];
+    const time = history.time[row]!;
+    const number = history.seq[row]!;
     if (k === 'end') {
       const fault = active.get(number);
       if (fault !== undefined && time < period.end) fault.end = time;

@@ -36,7 +36,8 @@ export function createReshardingTally(history: History, period: MeasuredPeriod) 
 
 function createPhaseTally(durationNs: number) {
   const tally = createOperationTally();
-  let [transfers, crossShard] = [0, 0];
+  let transfers = 0;
+  let crossShard = 0;
   return {
     add(operation: MeasuredOperation): void {
       tally.add(operation);

@@ -11,7 +11,11 @@ export interface OperationTally {
 /** The mean, minimum and maximum are exact. Percentiles are nearest-rank, with three significant digits. */
 export function createOperationTally(): OperationTally {
   const histogram = build({ numberOfSignificantValueDigits: 3 });
-  let [count, ok, sum, min, max] = [0, 0, 0, Infinity, 0];
+  let count = 0;
+  let ok = 0;
+  let sum = 0;
+  let min = Infinity;
+  let max = 0;
   const toMs = (ns: number): number | null => (count === 0 ? null : Math.round(ns) / 1e6);
   // The histogram returns the upper edge of a bucket, which can exceed every recorded value.
   const percentile = (rank: number) => toMs(Math.min(histogram.getValueAtPercentile(rank), max));

@@ -97,7 +97,8 @@ function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals
 }
 
 function renderSingleCaseSuite(name: string, testCase: TestCase, seconds: number): { text: string; totals: Totals } {
-  const [totals, time] = [countResults([testCase]), seconds.toFixed(3)];
+  const totals = countResults([testCase]);
+  const time = seconds.toFixed(3);
   const text = [
     `  <testsuite ${formatAttributes({ name, ...totals, time })}>`,
     renderTestCase(name, testCase, time),

@@ -129,7 +129,8 @@ test('the badge is not green if the steps of an operation are unknown', () => {
 });
 
 test('gives the reason why a derived scenario is undecided', () => {
-  const [idle, undecided] = [passingRun(1), passingRun(2)];
+  const idle = passingRun(1);
+  const undecided = passingRun(2);
   const pending = obligate('final-state', 'the work ends', 'system').open('a redelivery was due', { cause: 'defect' });
   Object.assign(idle.report, { file: 'a.yaml', obligations: [] });
   Object.assign(undecided.report, { file: 'b.yaml', verdict: 'unknown', obligations: [pending] });

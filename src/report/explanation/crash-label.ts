@@ -52,7 +52,8 @@ function collectDiskNotes(history: History, process: number): Map<number, string
   const notes = new Map<number, string>();
   const crash = eventsOfKind(history, 'run', 'crash').find((row) => history.process[row] === process) ?? -1;
   const unsynced = new Map<unknown, number>();
-  let [synced, allPending] = [0, 0];
+  let synced = 0;
+  let allPending = 0;
   for (let row = diskEventsByProcess(history)[process]![0]!; row < crash; row++) {
     if (history.process[row] !== process) continue;
     const { v, k } = history.kinds[history.kind[row]!]!;
@@ -89,7 +90,9 @@ function describeLoss(history: History, rows: readonly number[], truncation: num
   const count = (kind: string) => rowsOfKind(history, rows, kind).length;
   const sum = (kind: string, field: string) => sumField(history, rowsOfKind(history, rows, kind), field);
   const writes = WRITE_KINDS.reduce((total, kind) => total + count(kind), 0);
-  const [synced, lost, undone] = [sum('sync', 'writes'), sum('lost', 'writes'), sum('undone', 'changes')];
+  const synced = sum('sync', 'writes');
+  const lost = sum('lost', 'writes');
+  const undone = sum('undone', 'changes');
   return [
     writes > 0 && `had synced ${Math.min(synced, writes)} of ${pluralize(writes, 'write')}`,
     lost > 0 && `loses ${pluralize(lost, 'write')} (${pluralize(sum('lost', 'bytes'), 'byte')})`,

@@ -68,7 +68,8 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
       const { to: receiver, arrivals, lost, held } = findSendOutcome(history, send);
       const asked = askedMembersOf(history).get(send);
       const nameEnd = (name: string) => (asked !== undefined && history.header.nodes.includes(name) ? asked : name);
-      const [from, to] = [nameEnd(participantAt(history, send) ?? '?'), nameEnd(receiver)];
+      const from = nameEnd(participantAt(history, send) ?? '?');
+      const to = nameEnd(receiver);
       const arrivesAt = arrivals.length === 0 ? -1 : findConsumption(history, arrivals[0]!);
       const crossed = shown.filter(({ at }) => at > first && at < arrivesAt);
       const isAfterLast = arrivals[0]! > last;

@@ -198,7 +198,8 @@ function labelOperation(
         : [formatValue(value, focus)];
     return [...values, ...listFields(fields, focus)].join(', ');
   };
-  const [request, result] = [`${name} ${describe(call, false)}`.trim(), describe(body, READING_OPERATION.test(name))];
+  const request = `${name} ${describe(call, false)}`.trim();
+  const result = describe(body, READING_OPERATION.test(name));
   if (kind === 'invoke') return `invokes ${request}`;
   const isEcho = result === '' || request === `${name} ${result}`;
   if (kind === 'ok' && !isEcho) return `${name} returns ${result}`;

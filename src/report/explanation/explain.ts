@@ -138,7 +138,8 @@ function describeOvertaking(
 ): string[] {
   const { arrows } = lines[index]!;
   return arrows.flatMap(({ to, linesCrossed = 0 }) => {
-    const [start, end] = [index + 1, index + 1 + linesCrossed];
+    const start = index + 1;
+    const end = index + 1 + linesCrossed;
     const own = lines.slice(start, end).findLast(({ row }) => participantAt(history, row) === to);
     if (own === undefined || proofs.slice(start, end).flat().length > 0) return [];
     return [`${arrows.length > 1 ? `to ${to} ` : ''}arrives after #${Math.min(...own.events)}`];
@@ -162,7 +163,8 @@ function classifyLine(history: History, { kind, row }: DiagramRow): ExplanationS
 function withNemesis(history: History, steps: ExplanationStep[]): ExplanationStep[] {
   const cited = steps.flatMap(({ proves, events }) => (proves.length > 0 ? events : []));
   if (cited.length === 0) return steps;
-  const [first, last] = [Math.min(...steps[0]!.events), Math.max(...cited)];
+  const first = Math.min(...steps[0]!.events);
+  const last = Math.max(...cited);
   const earlier = findNemesisFaults(nemesisLogOf(history)).filter(({ begin }) => begin.row <= last);
   const active = earlier.filter(({ end }) => end === undefined || end.row > first);
   const distanceOf = ({ begin, end }: NemesisFault) =>

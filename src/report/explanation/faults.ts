@@ -19,7 +19,8 @@ export interface FaultSpan {
 
 /** Returns all spans in the order in which they began. */
 export const faultSpansOf = oncePerHistory((history: History): FaultSpan[] => {
-  const [begin, end] = [history.kindOf('fault', 'begin'), history.kindOf('fault', 'end')];
+  const begin = history.kindOf('fault', 'begin');
+  const end = history.kindOf('fault', 'end');
   const [crash, exit, start] = ['crash', 'exit', 'start'].map((k) => history.kindOf('run', k));
   const { recordsTestedProcesses } = traitsOf(history.header.spec);
   const spans: FaultSpan[] = [];

@@ -111,7 +111,8 @@ export function quoteLogLine(line: string): string {
 function quoteWindows(history: History, witness: readonly number[], logs: readonly NodeLog[]): ExplanationStep[] {
   const windows = [...findMoments(history, witness), ...findMemberMoments(history, witness, logs)];
   if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
-    const [from, to] = [history.time[witness[0]!]!, history.time[witness.at(-1)!]!];
+    const from = history.time[witness[0]!]!;
+    const to = history.time[witness.at(-1)!]!;
     windows.push(
       ...findTakeover(history, witness),
       ...logs.map(({ process }) => ({

@@ -88,7 +88,8 @@ function listStateChanges(history: History, violation: Violation): MemberFact[] 
   return cited.slice(-MAX_FACTS_OF_A_KIND).flatMap((citedRow) => {
     const { member, life, event: citedEvent } = history.body(citedRow);
     const time = history.time[citedRow]!;
-    const [before, after] = [new Map<string, string>(), new Map<string, string>()];
+    const before = new Map<string, string>();
+    const after = new Map<string, string>();
     for (const row of rows.filter((one) => history.time[one]! <= time + CHANGE_WINDOW_NS)) {
       const body = history.body(row);
       const { kind, key, value } = Object(body.event);
@@ -187,7 +188,8 @@ function listHeldData(history: History, end: number): MemberFact[] {
       if (!held || typeof from !== 'string' || typeof to !== 'string') return [];
       const { bytes, since, until } = held;
       if (![bytes, since, until].every(Number.isFinite)) return [];
-      const [size, length] = [pluralize(bytes, 'byte'), formatElapsed(until - since)];
+      const size = pluralize(bytes, 'byte');
+      const length = formatElapsed(until - since);
       // The `traffic` event comes up to a second later, so its number would be out of order.
       const route = { events: [], subject: `${from} → ${to}` };
       return until <= end

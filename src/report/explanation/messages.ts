@@ -23,7 +23,8 @@ export interface SendOutcome {
 
 /** The inverse of the `ref` column, as linked lists in ascending order. */
 const referrerIndex = oncePerHistory(({ length, ref }: History) => {
-  const [first, next] = [new Int32Array(length).fill(-1), new Int32Array(length).fill(-1)];
+  const first = new Int32Array(length).fill(-1);
+  const next = new Int32Array(length).fill(-1);
   for (let row = length - 1; row >= 0; row--) {
     if (ref[row]! < 0) continue;
     next[row] = first[ref[row]!]!;

@@ -77,7 +77,8 @@ function subjectOf(f: string): string[] {
 }
 
 function endsFault(ending: string, beginning: string): boolean {
-  const [ended, begun] = [subjectOf(ending), subjectOf(beginning)];
+  const ended = subjectOf(ending);
+  const begun = subjectOf(beginning);
   if (Object.hasOwn(ENDED_BY_WORD, ending)) return begun.some((word) => ENDED_BY_WORD[ending]!.includes(word));
   if (ending === 'stop') return splitWords(beginning).includes('start');
   // A bare `heal` does not bring back killed or paused nodes.

@@ -77,7 +77,8 @@ export function scoreCandidates(
   // The `msg_id` of a nested message stays, because it tells forwarded requests apart.
   const withoutCounters = (name: string, value: unknown) => (counters.has(name) || noise.has(name) ? undefined : value);
   const candidates = new Map<string, Candidate>();
-  const [covered, epochs] = [new Set<number>(), new Set<string>()];
+  const covered = new Set<number>();
+  const epochs = new Set<string>();
   const mentions = new Map<string, number>();
   let isRoutineElection = !hasFaults && !focus.fields.includes('ballot');
   for (const row of rows) {
@@ -207,7 +208,8 @@ function scannedRows(history: History, witness: readonly number[]): number[] {
 
 /** Leaves out the harness's traffic, bookkeeping, and events that another line already shows. */
 export function deservesLine(history: History, row: number): boolean {
-  const [kind, harness] = [kindNameAt(history, row), harnessOf(history.header)];
+  const kind = kindNameAt(history, row);
+  const harness = harnessOf(history.header);
   if (participantAt(history, row) === harness || history.participants[history.to[row]!] === harness) return false;
   if (kind.startsWith('client ') || DISK_DAMAGE.has(kind)) return findCarrier(history, row) === row;
   return kind === 'relay send' || (kind.startsWith('node ') && !INTERNAL_KINDS.has(kind));

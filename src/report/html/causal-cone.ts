@@ -10,7 +10,8 @@ export interface CausalGraph {
   isDelivery(position: number): boolean;
 }
 
-export const [CAUSAL_PAST, CAUSAL_FUTURE] = [1, 2];
+export const CAUSAL_PAST = 1;
+export const CAUSAL_FUTURE = 2;
 
 /**
  * Marks each event that may have influenced the one at `position` with CAUSAL_PAST, each event that it may have
@@ -37,7 +38,8 @@ function mark(
     const delivered = isDelivery(i);
     // A delivery is not in the receiver's program order. It affects the receiver only from the event that consumes it.
     const isNext = !delivered && reached.has(participant[i]!);
-    const [cause, effect] = [ref[i]!, delivered ? consumedAt[i]! : -1];
+    const cause = ref[i]!;
+    const effect = delivered ? consumedAt[i]! : -1;
     if (side === CAUSAL_PAST) {
       if (delivered && effect >= 0 && cone[effect] === side) cone[i] = side;
       if (isNext) cone[i] = side;

@@ -232,7 +232,8 @@ describe('a diagram', () => {
       writeFileSync(join(folder, 'log'), text);
       return renderSequenceDiagram(readLog(join(folder, 'log'), format), [0], new Set());
     };
-    const [withNemesis, without] = [render(client + nemesis), render(client)];
+    const withNemesis = render(client + nemesis);
+    const without = render(client);
     rmSync(folder, { recursive: true });
     expect(withNemesis).toContain('Nemesis operations are not shown');
     expect(without).not.toContain('Nemesis');

@@ -73,9 +73,11 @@ function renderHeader(verdict: string, summary: string): string {
 
 /** Renders `text` with a mark on the words between the beginning and the end that it shares with `other`. */
 function markDifference(text: string, other: string): string {
-  const [words, otherWords] = [splitWords(text), splitWords(other)];
+  const words = splitWords(text);
+  const otherWords = splitWords(other);
   const shortest = Math.min(words.length, otherWords.length);
-  let [before, after] = [0, 0];
+  let before = 0;
+  let after = 0;
   while (before < shortest && words[before] === otherWords[before]) before++;
   while (before + after < shortest && words.at(-1 - after) === otherWords.at(-1 - after)) after++;
   const part = (from: number, to?: number) => escapeXml(words.slice(from, to).join(''));

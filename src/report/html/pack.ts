@@ -97,7 +97,8 @@ export function findConsumingEvents(history: History): Int32Array {
   for (let i = 0; i < count; i++) consumedAt[delivery[i]!] = at[i]!;
   const { kind, process, seen } = history;
   const [exit, crash, stop] = ['exit', 'crash', 'stop'].map((k) => history.kindOf('run', k));
-  const [deliver, recv] = [history.kindOf('relay', 'deliver'), history.kindOf('node', NODE_KINDS.recv)];
+  const deliver = history.kindOf('relay', 'deliver');
+  const recv = history.kindOf('node', NODE_KINDS.recv);
   const reportsReads = new Uint8Array(history.processes.length);
   const ends = new Int32Array(history.processes.length).fill(-1);
   for (let row = 0; row < history.length; row++) {

@@ -80,4 +80,5 @@ export const PACKED_COLUMNS = ['row', 'kind', 'process', 'type', 'to', 'seq', 't
 export const EVENTS_PER_BLOCK = 4096;
 
 /** Separators between the events of a block, and between a body and its `why`. Neither can occur in JSON text. */
-export const [EVENT_SEPARATOR, REASON_SEPARATOR] = ['\u0002', '\u0001'];
+export const EVENT_SEPARATOR = '\u0002';
+export const REASON_SEPARATOR = '\u0001';

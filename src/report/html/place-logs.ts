@@ -28,7 +28,8 @@ export function placeLogs(history: History, logs: readonly NodeLog[], focusRow: 
     const start = Math.max(0, Math.min(middle - Math.ceil(maxLines / 2), lines.length - maxLines));
     let current = 0;
     const placed = lines.slice(start, start + maxLines).map((line, i) => {
-      const [text, time] = [cleanLogLine(line), times[start + i]];
+      const text = cleanLogLine(line);
+      const time = times[start + i];
       if (time === undefined) return { text };
       if (process < 0 || rows.length === 0) return { text, time };
       while (current + 1 < rows.length && history.time[rows[current + 1]!]! <= time + LOG_ROUNDING_NS) current++;

@@ -12,9 +12,12 @@ import { type ChartBand, type ChartPoints, createTimeAxis, renderTimeChart } fro
 /** With more rows than this, neighbours share one. */
 const MAX_ROWS = 12;
 /** Sizes in pixels. The rows divide the height of the plot among them, within these limits. */
-const [PLOT_HEIGHT, MIN_ROW_HEIGHT, MAX_ROW_HEIGHT] = [160, 24, 90];
+const PLOT_HEIGHT = 160;
+const MIN_ROW_HEIGHT = 24;
+const MAX_ROW_HEIGHT = 90;
 /** So few operations show no distribution, and so get low rows that leave room for the rest of the page. */
-const [FEW_OPERATIONS, LOW_ROW_HEIGHT] = [30, 28];
+const FEW_OPERATIONS = 30;
+const LOW_ROW_HEIGHT = 28;
 
 /** Rare outcomes come last, so that they are drawn on top. */
 const OUTCOME_LABELS = { ok: 'ok', fail: 'failed', info: 'indeterminate' };
@@ -87,7 +90,8 @@ export function renderRunChart(
     ...landmarks.map(({ label, event }) => ({ label, style: 'failure', start: clock.at(event), event })),
     ...faults.map(({ label, from, to, nodes, fromTime, toTime }) => {
       const rows = [...new Set(nodes.flatMap((node) => rowOf.get(node) ?? []))];
-      const [start, end] = [clock.at(from, fromTime), clock.at(to, toTime)];
+      const start = clock.at(from, fromTime);
+      const end = clock.at(to, toTime);
       const event = Math.min(from, history.length - 1);
       return { label, style: 'fault', start, end, rows: rows.length === 0 ? undefined : rows, event };
     }),

@@ -138,7 +138,8 @@ function renderLegendItem(label: string, sample: string): string {
 function binPoints({ points }: ChartPoints, geometry: Geometry) {
   const cells = new Map<number, { x: number; y: number; event: number }>();
   for (const { row, at, value, event } of points) {
-    const [x, y] = [geometry.x(at), geometry.y(row, value)];
+    const x = geometry.x(at);
+    const y = geometry.y(row, value);
     const cell = Math.floor(y / CELL_SIZE) * WIDTH + Math.floor(x / CELL_SIZE);
     if (y < (cells.get(cell)?.y ?? Infinity)) cells.set(cell, { x, y, event });
   }
@@ -184,7 +185,8 @@ function renderLine({ style, steps }: ChartLine, { x, y }: Geometry): string {
 function renderBands(bands: readonly ChartBand[], { x, rowHeight, height }: Geometry): string[] {
   const shapes = new Map<string, string>();
   for (const { label, style, start, end = start, rows } of bands) {
-    const [left, right] = [Math.round(x(start)), Math.round(x(end))];
+    const left = Math.round(x(start));
+    const right = Math.round(x(end));
     const areas = rows?.map((row) => [row * rowHeight, rowHeight]) ?? [[0, height]];
     const shape = areas.map(
       ([top, size]) =>
@@ -220,7 +222,8 @@ function placeLabels(bands: readonly ChartBand[], { x }: Geometry): PlacedLabel[
   for (const band of bands.toSorted((a, b) => isInstant(a) - isInstant(b))) {
     const text = truncateText(band.label, MAX_LABEL_LENGTH);
     const width = text.length * CHARACTER_WIDTH + 8;
-    const [start, end] = [Math.round(x(band.start)), Math.round(x(band.end ?? band.start))];
+    const start = Math.round(x(band.start));
+    const end = Math.round(x(band.end ?? band.start));
     const sides = [
       { from: start, to: Math.max(start + width, end) },
       { from: start - width, to: end },

@@ -17,7 +17,8 @@ export function packTraffic(
   const distanceOf = (index: number) => (explained.has(index) ? -1 : Math.abs(exchanges[index]!.start - focusTime));
   const rankOf = (index: number) => Number(routine.has(index) && !explained.has(index));
   const nearest = [...exchanges.keys()].sort((a, b) => rankOf(a) - rankOf(b) || distanceOf(a) - distanceOf(b));
-  let [textLength, detailsLength] = [0, 0];
+  let textLength = 0;
+  let detailsLength = 0;
   const kept = nearest.slice(0, MAX_EXCHANGES).flatMap((index) => {
     const { details, ...exchange } = exchanges[index]!;
     textLength += exchange.request.length + (exchange.reply?.length ?? 0);

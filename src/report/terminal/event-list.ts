@@ -67,7 +67,8 @@ export function* formatViolationDetails(
     lines: wrapText(`${i + 1}. `, 3, hasTraffic ? clipWireText(why, Infinity) : why, layout),
     events,
   }));
-  const [comparison, tail] = [formatComparison(violation, layout), formatWaiverChoices(violation)];
+  const comparison = formatComparison(violation, layout);
+  const tail = formatWaiverChoices(violation);
   if (hasTraffic && !layout.isVerbose) {
     head.push(...(comparison.length > 0 ? comparison : evidence.flatMap(({ lines }) => lines)));
     yield* formatFailureScreen({ head, steps: explanation, tail }, layout).trimEnd().split('\n');

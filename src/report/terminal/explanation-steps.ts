@@ -69,7 +69,9 @@ function formatStepTable(
     subject: escapeTerminal(subject),
   }));
   const widthOf = (name: keyof (typeof columns)[number]) => Math.max(...columns.map((one) => displayWidth(one[name])));
-  const [markWidth, indexWidth, timeWidth] = [widthOf('mark'), widthOf('index'), widthOf('time')];
+  const markWidth = widthOf('mark');
+  const indexWidth = widthOf('index');
+  const timeWidth = widthOf('time');
   const subjectWidth = Math.min(widthOf('subject'), MAX_SUBJECT_WIDTH);
   return steps.flatMap((step, i) => {
     const { mark, index, time, subject } = columns[i]!;

@@ -26,7 +26,8 @@ export interface RunListing extends Pick<EventFilter, 'events' | 'node'> {
 
 /** Formats log lines, exchanges and the faults among them in the order of time. A verbose layout includes routine exchanges. */
 export function* formatRunListing(history: History, { logs, traffic, events, node }: RunListing, layout: TextLayout) {
-  const [from, to] = [history.time[events?.[0] ?? -1] ?? -Infinity, history.time[events?.[1] ?? -1] ?? Infinity];
+  const from = history.time[events?.[0] ?? -1] ?? -Infinity;
+  const to = history.time[events?.[1] ?? -1] ?? Infinity;
   const isInRange = ({ time }: ListedLine) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
   const { exchanges = [], omitted = 0 } = traffic ?? {};
   const routine = layout.isVerbose ? new Set() : findRoutineExchanges(exchanges);

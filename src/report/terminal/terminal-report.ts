@@ -92,7 +92,8 @@ export function isCutToScreen(report: Report, { isVerbose }: TextLayout): boolea
 }
 
 function buildFailureScreen(report: Report, history: History | undefined, layout: TextLayout): FailureScreen {
-  const [violations, unmet] = [firstViolationPerRule(report.checks), [...report.unmet]];
+  const violations = firstViolationPerRule(report.checks);
+  const unmet = [...report.unmet];
   const first = deriveReportOutcome(report).kind === 'fail' ? violations.shift() : undefined;
   const steps = (first && report.explanations?.[0]?.steps) ?? [];
   const evidence =

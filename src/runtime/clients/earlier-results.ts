@@ -84,7 +84,8 @@ function explainMissing(
   latest: OperationCompletion | undefined,
 ): MissingValue {
   const from = references.find((one) => latest === undefined || !followPath(latest, one).isWhole)!;
-  const [lead, source] = [`"${name}" was not sent, because it needs {from: ${from}}`, sourceOfReference(from)];
+  const lead = `"${name}" was not sent, because it needs {from: ${from}}`;
+  const source = sourceOfReference(from);
   if (latest === undefined) return { from, lacksPath: false, why: `${lead} and no "${source}" had succeeded` };
   const found = describeReachedPaths(followPath(latest, from));
   return { from, lacksPath: true, why: `${lead} and no result of "${source}" had that path. The latest had ${found}` };

@@ -47,7 +47,8 @@ export function createRunPlacement(initial: AccountHolders, nodes: readonly stri
 
   function createMap(own: Updates): PlacementMap {
     function ownerOf(account: string): string | undefined {
-      const [mine, shared] = [own.get(account), announced.get(account)];
+      const mine = own.get(account);
+      const shared = announced.get(account);
       const newest = (mine?.version ?? 0) > (shared?.version ?? 0) ? mine : shared;
       return newest?.cluster ?? initialOwner(account);
     }

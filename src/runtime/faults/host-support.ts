@@ -43,7 +43,8 @@ function faultHostsOf({ traits = traitsOf(undefined) }: SystemKind) {
 function findRefusals(kind: FaultKind, system: SystemKind): UnsupportedHosts {
   const { hosts } = FAULT_KINDS[kind];
   const columns = faultHostsOf(system);
-  const [sim, nats] = [hosts[columns.sim], hosts[columns.nats]];
+  const sim = hosts[columns.sim];
+  const nats = hosts[columns.nats];
   return {
     ...(typeof sim === 'object' && { sim: sim.refusal }),
     ...(typeof nats === 'object' && { nats: nats.refusal }),

@@ -55,7 +55,8 @@ export const groupFailover: Fault<{ name: string; nodes: readonly string[] }> = 
   schema: { title: 'name', type: 'string', pattern: '\\S', examples: ['cache'] },
   lasting: true,
   resolve(value, _siblings, { groups = {}, undeclared }) {
-    const [name, known] = [value as string, Object.keys(groups)];
+    const name = value as string;
+    const known = Object.keys(groups);
     if (!known.includes(name)) {
       const hint = known.length > 0 ? `groups are ${known.join(', ')}` : 'the system has no members.groups';
       throw new FaultError(`unknown group "${name}"; ${hint}`, ['failover'], { name, known });

@@ -32,7 +32,8 @@ export function createOutsideFault(kind: OutsideAction['kind'], says: string): F
     schema: { title: 'name', type: 'string', examples: [kind === 'command' ? 'db-crash' : 'db'] },
     lasting: true,
     resolve(value, siblings, targets) {
-      const [name, known] = [value as string, definedNames(targets)];
+      const name = value as string;
+      const known = definedNames(targets);
       if (known.includes(name)) return { kind, name, ...siblings };
       const message = `outside.${section} has no "${name}"; expected one of ${known.join(', ')}`;
       throw new FaultError(message, [kind], { name, known });

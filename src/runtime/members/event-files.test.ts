@@ -25,7 +25,8 @@ test.each([
 ])(
   'an empty file may hide events unless the program is known to flush: another member %s',
   (_, command, bytes, expected) => {
-    const [empty, other] = [createEventFileUse('n1', 'peer'), createEventFileUse('n2', command)];
+    const empty = createEventFileUse('n1', 'peer');
+    const other = createEventFileUse('n2', command);
     empty.note('TOUCHSTONE_EVENTS', 0);
     other.note('TOUCHSTONE_EVENTS', bytes);
     expect(findEmptyEventFiles([...empty.listOpened(), ...other.listOpened()]).map(({ member }) => member)).toEqual(

@@ -78,11 +78,9 @@ describe.each(KINDS)('%s', (kind) => {
   });
 
   test('gives each incarnation its own stable credentials', async () => {
-    const [first, again, second] = [
-      await broker.credentialsFor('n1', 1),
-      await broker.credentialsFor('n1', 1),
-      await broker.credentialsFor('n1', 2),
-    ];
+    const first = await broker.credentialsFor('n1', 1);
+    const again = await broker.credentialsFor('n1', 1);
+    const second = await broker.credentialsFor('n1', 2);
     expect(again).toEqual(first);
     expect([first!.user, second!.user].map(parseIncarnationUser)).toEqual([
       { node: 'n1', life: 1 },

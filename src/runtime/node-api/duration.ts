@@ -89,11 +89,9 @@ function parseConstant(value: unknown): DurationDistribution | undefined {
 
 /** Formats nanoseconds as a duration in scenario syntax. */
 export function formatScenarioDuration(ns: number): string {
-  const [whole, fraction] = [
-    Math.floor(ns / 1e6),
-    String(ns % 1e6)
-      .padStart(6, '0')
-      .replace(/0+$/, ''),
-  ];
+  const whole = Math.floor(ns / 1e6);
+  const fraction = String(ns % 1e6)
+    .padStart(6, '0')
+    .replace(/0+$/, '');
   return fraction === '' ? `${whole}ms` : `${whole}.${fraction}ms`;
 }

@@ -48,7 +48,8 @@ test('skipping the passes before the end of a quiet time changes no stall', () =
     const stalls: string[] = [];
     let skipped = 0;
     for (let pass = 0; pass < 4000; pass++) {
-      const [site, now] = [sites[pass % sites.length]!, pass * 70_001];
+      const site = sites[pass % sites.length]!;
+      const now = pass * 70_001;
       if (skips && now < site.findQuietEnd()) {
         site.passes++;
         skipped++;

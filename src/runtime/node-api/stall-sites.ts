@@ -61,7 +61,8 @@ export function createStallSites(
     const ofLine = keyedRandom(seed, 'stall site', at);
     if (ofLine(0) >= share * (isLibrary ? libraryFactor : 1)) return undefined;
     if (long !== undefined) return (_nth, now) => long.pass(at, now);
-    const [chance, limit] = [pick(SHARES_OF_PASSES, ofLine(1)), longest * pick(SHARES_OF_LENGTH, ofLine(2))];
+    const chance = pick(SHARES_OF_PASSES, ofLine(1));
+    const limit = longest * pick(SHARES_OF_LENGTH, ofLine(2));
     const ofPass = keyedRandom(seed, 'stall', at);
     return (nth, now) => {
       const sample = ofPass(nth) / chance;
@@ -138,7 +139,9 @@ function createLongStalls(seed: number, { length, gap }: LongStalls) {
 
 function createBudget(longest: number) {
   const burst = BURST_STALLS * longest;
-  let [budget, refilledAt, stalledUntil] = [burst, 0, 0];
+  let budget = burst;
+  let refilledAt = 0;
+  let stalledUntil = 0;
 
   /** Returns the length of a stall if the budget has room for it, and 0 otherwise. */
   function admit(length: number, now: number): number {

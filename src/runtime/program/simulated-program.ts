@@ -6,7 +6,9 @@ import { createSimulator, type Simulator, type SimulatorOptions } from '../hosts
 import type { WholeProgram } from '../node-api/whole-program.js';
 import { createOutputCollector, placeInput } from './program-io.js';
 
-const [INPUT_TEXT, OUTPUT_COPY, STDERR] = ['/run/program.in', '/run/program.out', '/run/program.err'];
+const INPUT_TEXT = '/run/program.in';
+const OUTPUT_COPY = '/run/program.out';
+const STDERR = '/run/program.err';
 
 /**
  * Takes the input's path, the file for stdin, the output file or '', and the command. Stdout is the machine's terminal. Stderr is not, because

@@ -79,7 +79,8 @@ export function replayableMultiRegister({ calls, start }: CallLog): ReplayableLo
   const held = new Map<string, string>();
   const initial = start.is === 'known' ? JSON.stringify(start.value) : undefined;
   const access = ([action, key, value]: RegisterAccess): boolean => {
-    const [register, text] = [JSON.stringify(key), JSON.stringify(value)];
+    const register = JSON.stringify(key);
+    const text = JSON.stringify(value);
     const before = held.get(register) ?? initial ?? text;
     held.set(register, text);
     return action === 'w' || before === text;

@@ -5,7 +5,8 @@ import { runCli } from '../../../test/support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'linearization-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-const [LOG, PROOF] = [join(folder, 'log.edn'), join(folder, 'proof.json')];
+const LOG = join(folder, 'log.edn');
+const PROOF = join(folder, 'proof.json');
 
 /** Writes a log in which all operations, given as `F VALUE`, are concurrent. Operation i is invoked at event i. */
 function writeConcurrentLog(operations: readonly string[]): void {

@@ -86,7 +86,8 @@ async function runCase(name: string, first: number, count: number, folder: strin
 /** Compares the text of two documents, except for the elapsed time. */
 function findDifference(actual: string, expected: string): string | undefined {
   const toLines = (text: string) => text.replace(/^ {2}"seconds": .*$/m, '').split('\n');
-  const [ours, theirs] = [toLines(actual), toLines(expected)];
+  const ours = toLines(actual);
+  const theirs = toLines(expected);
   for (let i = 0; i < Math.max(ours.length, theirs.length); i++)
     if (ours[i] !== theirs[i]) return `line ${i + 1} of --json is "${ours[i]}", but "${theirs[i]}" in one process`;
   return undefined;

@@ -21,7 +21,8 @@ export async function watchQueue(servers: JetStreamServers, onAcknowledgement: (
     const tokens = subject.split('.');
     const at = tokens.indexOf(TASK_CONSUMER);
     if (at < 0 || body !== '+ACK') return;
-    const [deliveries, position] = [Number(tokens[at + 1]), Number(tokens[at + 2])];
+    const deliveries = Number(tokens[at + 1]);
+    const position = Number(tokens[at + 2]);
     activity.jobId ??= jobIdOfStream(tokens[at - 1]!);
     activity.position = Math.max(activity.position, position);
     if (deliveries > 1) activity.redelivered.add(position);

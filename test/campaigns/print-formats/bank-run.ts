@@ -53,7 +53,8 @@ export function generateBankRun(seed: number): BankRun {
   const nodes = Array.from({ length: size * clusters.length }, (_, i) => i + 1);
   const clusterOf = (node: number) => Math.ceil(node / size);
   const holds = (node: number, account: string) => clusters[clusterOf(node) - 1].includes(account);
-  const [arePrintsRequested, doDownNodesRespond] = [upTo(2) > 0, upTo(1) === 0];
+  const arePrintsRequested = upTo(2) > 0;
+  const doDownNodesRespond = upTo(1) === 0;
   const steps: BankRunStep[] = [];
   const rows: string[] = [];
   const balances = new Map<string, number>();
@@ -63,7 +64,8 @@ export function generateBankRun(seed: number): BankRun {
 
   function addTransfer(): string {
     const from = oneOf(accounts);
-    const [to, amount] = [oneOf(accounts.filter((account) => account !== from)), 2 * (1 + upTo(5))];
+    const to = oneOf(accounts.filter((account) => account !== from));
+    const amount = 2 * (1 + upTo(5));
     const isApplied = (balances.get(from) ?? 10) >= amount;
     if (isApplied) balances.set(from, (balances.get(from) ?? 10) - amount).set(to, (balances.get(to) ?? 10) + amount);
     steps.push({ kind: 'transfer', from, to, amount, isApplied });

@@ -61,9 +61,12 @@ export function renderBankRun({ steps }: BankRun, format: PrintFormat, seed: num
   const choices = createRandomChoices(seed, 'style');
   const { oneOf, upTo } = choices;
   const style = drawStyle(choices);
-  const [prefix, heading, footer] = [oneOf(PREFIXES), oneOf(SET_HEADINGS), oneOf(FOOTERS)];
+  const prefix = oneOf(PREFIXES);
+  const heading = oneOf(SET_HEADINGS);
+  const footer = oneOf(FOOTERS);
   const prompt = oneOf([undefined, undefined, '', '> ', 'bank> ', 'Enter command: ']);
-  const [isReversed, isColored] = [upTo(3) === 0, upTo(3) === 0];
+  const isReversed = upTo(3) === 0;
+  const isColored = upTo(3) === 0;
   const ordered = <T>(list: readonly T[]) => (isReversed ? list.toReversed() : list);
   const echo = (command: string) => (prompt === undefined ? '' : `${prompt}${command}\n`);
   let ordinal = 0;

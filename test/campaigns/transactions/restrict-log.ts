@@ -50,7 +50,8 @@ export function restrictLog(
     const completed = neverEnds(t) ? -1 : keepsTime ? whole.completed[t]! : 1;
     builder.begin(keepsTime ? whole.session[t]! : i, status, keepsTime ? whole.invoked[t]! : 0, completed);
     for (const op of integerRange(first[t]!, first[t + 1]!)) {
-      const [k, v] = [key[op]!, value(version[op]!)];
+      const k = key[op]!;
+      const v = value(version[op]!);
       const before = named.has(op) ? value(replaced?.[op] ?? UNKNOWN_VERSION) : undefined;
       if (micro[op] === MICRO_OP.write) builder.write(k, v ?? undefined, before);
       else if (!named.has(op)) continue;

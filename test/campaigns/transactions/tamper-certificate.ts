@@ -191,7 +191,8 @@ function tamperWithValue(
   const op = candidates[randomBelow(candidates.length, random)]!;
   // Written values must be unique, so the write gets a new version.
   if (log.micro[op] === MICRO_OP.write) {
-    const [version, keyOf] = [log.version.with(op, log.versions), Int32Array.of(...log.keyOf, log.key[op]!)];
+    const version = log.version.with(op, log.versions);
+    const keyOf = Int32Array.of(...log.keyOf, log.key[op]!);
     return [{ method: 'a value changed', certificate, log: { ...log, version, keyOf, versions: log.versions + 1 } }];
   }
   const others = integerRange(0, log.versions).filter((v) => log.keyOf[v] === log.key[op] && v !== log.version[op]);
@@ -211,7 +212,8 @@ function swapAndReplace(
   random: RandomFraction,
 ): { method: TamperMethod; list: number[] }[] {
   if (list.length === 0) return [];
-  const [a, b] = [randomBelow(list.length, random), randomBelow(list.length, random)];
+  const a = randomBelow(list.length, random);
+  const b = randomBelow(list.length, random);
   const changed = { method: 'one changed' as const, list: list.with(a, other()) };
   if (list[a] === list[b]) return [changed];
   return [{ method: 'two swapped', list: list.with(a, list[b]!).with(b, list[a]!) }, changed];

@@ -22,7 +22,8 @@ export function withListElement(log: Transactions, op: number, at: number, eleme
 }
 
 function withList(log: Transactions, op: number, elements: number[]): Transactions {
-  const [begin, end] = [log.list![op]!, log.list![op + 1]!];
+  const begin = log.list![op]!;
+  const end = log.list![op + 1]!;
   const lists = Int32Array.from([...log.lists!.subarray(0, begin), ...elements, ...log.lists!.subarray(end)]);
   const list = log.list!.map((offset, i) => (i > op ? offset - (end - begin) + elements.length : offset));
   return { ...log, version: log.version.with(op, elements.at(-1) ?? INITIAL_VERSION), lists, list };

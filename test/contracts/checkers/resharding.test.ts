@@ -16,7 +16,8 @@ function checkActions(actions: readonly ReshardingAction[], options: ReshardingO
   return { summaries, verdicts: verdicts.map(({ verdict }) => verdict) };
 }
 
-const [account, group] = [fc.constantFrom(...RESHARDING_ACCOUNTS), fc.nat(2)];
+const account = fc.constantFrom(...RESHARDING_ACCOUNTS);
+const group = fc.nat(2);
 const transfer = (getsReply: fc.Arbitrary<boolean>, maxAmount: number) =>
   fc
     .record({

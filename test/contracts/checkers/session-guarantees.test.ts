@@ -33,7 +33,8 @@ function checkRun(run: SessionModelRun, observation: SystemSpec['observation']) 
   const history = historyFromEvents({ spec, accounts, nodes: ['n1', 'n2', 'n3'], clients: CLIENTS }, run.lines);
   const found = (checker: Checker) => checker.check(history, {});
   const rules = (checker: Checker) => new Set(found(checker).violations.map(({ rule }) => rule));
-  const [mw, wfr] = [rules(monotonicWrites), rules(writesFollowReads)];
+  const mw = rules(monotonicWrites);
+  const wfr = rules(writesFollowReads);
   return {
     broken: {
       ryw: rules(readYourWrites).size > 0,

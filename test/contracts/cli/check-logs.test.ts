@@ -190,7 +190,8 @@ describe('certifies and verifies a verdict for every log format', () => {
   ];
 
   test.each(logs)('%s, in %s', async (format, name, text) => {
-    const [log, proof] = [writeLog(`proved-${name}`, text), join(folder, `proof-${name}`)];
+    const log = writeLog(`proved-${name}`, text);
+    const proof = join(folder, `proof-${name}`);
     for (const level of ['causal', 'snapshot-isolation', 'serializable']) {
       const { code } = await runCli(['check', log, '--level', level, '--certificate', proof]);
       const isFail = name.startsWith('f') && !(format === 'json' && level === 'causal');

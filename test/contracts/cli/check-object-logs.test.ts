@@ -8,7 +8,10 @@ import { runCli } from '../../support/cli/run-cli.js';
 const folder = mkdtempSync(join(tmpdir(), 'check-object-logs-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const [PASS, FAIL, REFUSED, UNKNOWN] = [0, 1, 2, 3];
+const PASS = 0;
+const FAIL = 1;
+const REFUSED = 2;
+const UNKNOWN = 3;
 
 function writeLog(name: string, text: string): string {
   const path = join(folder, name);

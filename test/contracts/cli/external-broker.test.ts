@@ -63,7 +63,8 @@ const testWithServer = findNatsServer() === undefined && process.env.CI !== 'tru
 /** Runs the scenario on a TLS server at 127.0.0.1 whose trusted certificate is for `name`. */
 async function runWithCertificate(name: string, scheme: string, ...args: string[]): Promise<string> {
   const keys = mkdtempSync(join(folder, 'tls-'));
-  const [cert, key] = [join(keys, 'cert.pem'), join(keys, 'key.pem')];
+  const cert = join(keys, 'cert.pem');
+  const key = join(keys, 'key.pem');
   const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=broker'.split(' ');
   execFileSync('openssl', [...request, '-keyout', key, '-out', cert, '-addext', `subjectAltName=${name}`], {
     stdio: 'ignore',

@@ -126,7 +126,8 @@ for (const [broker, testOnBroker] of [
     async () => {
       const reports = ['--json', '--junit', join(folder, 'junit.xml'), '--html', join(folder, 'report.html')];
       const run = startRun(SHORT_RUN, ['--external', 'n1,n2', '--nats', broker, '--listen', '127.0.0.1', ...reports]);
-      const [first, second] = [await waitForTicket(run, 'n1'), await waitForTicket(run, 'n2')];
+      const first = await waitForTicket(run, 'n1');
+      const second = await waitForTicket(run, 'n2');
       const fields = parseTicket(second, VERSION);
       const refusal = (text: string) => ({ code: 2, out: '', err: expect.stringContaining(text) });
       expect(await tryJoin(formatTicket({ ...fields, secret: '0'.repeat(32) }))).toEqual(refusal('ticket is wrong'));
@@ -154,7 +155,8 @@ for (const [broker, testOnBroker] of [
 testWithServer(
   "on the user's broker with TLS, the joining side supplies the login",
   async () => {
-    const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
+    const cert = join(folder, 'cert.pem');
+    const key = join(folder, 'key.pem');
     const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=broker'.split(' ');
     const files = ['-keyout', key, '-out', cert, '-addext', 'subjectAltName=IP:127.0.0.1'];
     execFileSync('openssl', [...request, ...files], { stdio: 'ignore' });

@@ -161,7 +161,8 @@ describe.each(Object.entries(KINDS))('%s', (name, [model, result, ...variations]
   });
 });
 
-const [INFO, FAIL] = [{ type: 'info' }, { type: 'fail' }];
+const INFO = { type: 'info' };
+const FAIL = { type: 'fail' };
 const KEY_A = { extra: ', :key "a"' };
 
 async function expectResult(model: string, log: string, expected: unknown): Promise<void> {

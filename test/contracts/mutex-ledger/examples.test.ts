@@ -77,7 +77,8 @@ test('the Python snippet in docs/nodes.md and link.py define every method that t
   const blocks = parseCodeBlocks(read('docs/nodes.md'));
   const [snippet, ...others] = blocks.filter(({ info, text }) => info === 'python' && text.includes('self.'));
   expect(others).toEqual([]);
-  const [link, node] = [read('examples/link.py'), snippet!.text];
+  const link = read('examples/link.py');
+  const node = snippet!.text;
   const defined = [...namesIn(link, /def (\w+)\(self/g), ...namesIn(node, /def (\w+)\(self/g)];
   const called = [...namesIn(link, /self\.(\w+)\(/g), ...namesIn(node, /self\.(\w+)\(/g)];
   expect(called).toEqual(expect.arrayContaining(['hear', 'reply']));

@@ -77,7 +77,9 @@ test('rejects an output without any balance or result', () => {
 });
 
 describe('lines that resemble an answer', () => {
-  const [FIRST, SECOND, OVERDRAFT] = ['transfer 1 2 3\n', 'transfer 2 3 1\n', 'transfer 1 2 30\n'];
+  const FIRST = 'transfer 1 2 3\n';
+  const SECOND = 'transfer 2 3 1\n';
+  const OVERDRAFT = 'transfer 1 2 30\n';
   const CHAIN = `${FIRST}${SECOND}print blockchain`;
   const around = (before: number, after: number) => `Balance before: $${before}\nSUCCESS\nBalance after: $${after}\n`;
 

@@ -23,7 +23,8 @@ const WRITES_FILE = `fs.writeFileSync('note', '')`;
 /** The adapter runs `statement` before each request. */
 function writeProject(statement: string, { members = {}, fields = {}, adapter = 'adapter.mjs' } = {}) {
   const folder = mkdtempSync(join(parent, 'project-'));
-  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const scenario = join(folder, 'scenario.yaml');
   writeFileSync(
     join(folder, adapter),
     `import fs from 'node:fs'; import base from '${TESTDATA}/adapter.mjs';

@@ -11,7 +11,8 @@ const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata');
 const folder = mkdtempSync(join(tmpdir(), 'inspection-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+const system = join(folder, 'system.yaml');
+const scenario = join(folder, 'scenario.yaml');
 const definition = {
   name: 'store',
   extends: 'g-set',

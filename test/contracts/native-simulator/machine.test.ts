@@ -26,7 +26,8 @@ const SERVE = `exec ${withHabit('none').command}`;
 /** The member crashes once. */
 function writeProject(members: object, fields: object = {}) {
   const folder = mkdtempSync(join(parent, 'project-'));
-  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const scenario = join(folder, 'scenario.yaml');
   const definition = { name: 'store', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs` };
   writeFileSync(system, JSON.stringify({ ...definition, members: { ports: ['client'], command: SERVE, ...members } }));
   const workload = { clients: 1, think: '50ms', duration: '300ms', calm: 'all' };

@@ -23,7 +23,8 @@ const withFault = (fault: object) => ({ faults: [{ at: '100ms', for: '100ms', ..
 
 function writeProject(fields: object, members: object = {}) {
   const folder = mkdtempSync(join(parent, 'project-'));
-  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const scenario = join(folder, 'scenario.yaml');
   const command = `python3 -S ${TESTDATA}/member.py {host} {port.client} {config.flags}`;
   const definition = {
     name: 'store',

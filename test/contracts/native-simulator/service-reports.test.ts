@@ -20,10 +20,8 @@ afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(name: string, changes = {}): Promise<string> {
-  const [scenario, file] = [
-    load(readFileSync(join(JOBS, name), 'utf8')) as { system: string },
-    join(folder, basename(name)),
-  ];
+  const scenario = load(readFileSync(join(JOBS, name), 'utf8')) as { system: string };
+  const file = join(folder, basename(name));
   writeFileSync(file, JSON.stringify({ ...scenario, system: join(JOBS, dirname(name), scenario.system), ...changes }));
   const { out } = await runCli(['run', file, '--sim', '--out', folder]);
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(35);

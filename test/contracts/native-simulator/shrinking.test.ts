@@ -19,7 +19,8 @@ afterAll(discardPooledProcesses);
 /** Shrinks a run whose final read is too low. That read is all that the violation cites. */
 function shrinkCounter(threshold: number, fields: object) {
   const folder = mkdtempSync(join(parent, 'project-'));
-  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const scenario = join(folder, 'scenario.yaml');
   const definition = {
     name: 'counter',
     adapter: join(TESTDATA, 'adapter.mjs'),

@@ -61,7 +61,8 @@ for (const [name, members] of Object.entries({
   testNatively(`a member in ${name} runs the same from a snapshot that another seed has taken`, async () => {
     for (const scenario of openRestarts(members, [1, 2, 3])) {
       const use = allowSnapshots(scenario, 'all')!;
-      const [restored, plain] = [simulate(scenario, use), simulate(scenario)];
+      const restored = simulate(scenario, use);
+      const plain = simulate(scenario);
       expect([isRestored(use), restored.broken]).toEqual([true, undefined]);
       expect(digestRun(restored.serialize())).toBe(digestRun(plain.serialize()));
       expect(restored.output).toEqual(plain.output);

@@ -12,7 +12,8 @@ import { probeNativeLink } from '../../support/native-link.js';
 const missing = probeNativeLink();
 const testNatively = testUnlessMissing(missing);
 const folder = mkdtempSync(join(tmpdir(), 'simulated-sockets-'));
-const [server, scenario] = [join(folder, 'habits'), join(folder, 'scenario.yaml')];
+const server = join(folder, 'habits');
+const scenario = join(folder, 'scenario.yaml');
 
 beforeAll(() => {
   const source = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/habits.c');

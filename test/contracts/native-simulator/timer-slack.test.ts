@@ -18,7 +18,8 @@ afterAll(discardPooledProcesses);
 
 /** Returns the virtual ms that the member's two sleeps and its yield took. */
 function measureSleeps(timerSlack: string): number[] {
-  const [system, file] = [join(folder, 'system.yaml'), join(folder, 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const file = join(folder, 'scenario.yaml');
   const members = { ports: ['client'], command: `${folder}/sleeper {listen.client}` };
   writeFileSync(system, JSON.stringify({ name: 'a', extends: 'g-set', adapter: `${TESTDATA}/adapter.mjs`, members }));
   const steps = [{ client: 'c1', at: 'n0', do: 'read' }];

@@ -19,7 +19,8 @@ import { probeNativeLink } from '../../support/native-link.js';
 import { createScriptedNetwork } from '../../support/run/scripted-network.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/traffic');
-const [system, scenario] = [join(TESTDATA, 'system.yaml'), join(TESTDATA, 'scenario.yaml')];
+const system = join(TESTDATA, 'system.yaml');
+const scenario = join(TESTDATA, 'scenario.yaml');
 const folder = mkdtempSync(join(tmpdir(), 'traffic-'));
 const pcap = join(folder, 'run.pcapng');
 const notes = join(folder, 'notes.txt');

@@ -151,7 +151,8 @@ describe('the cost of a loop', () => {
   });
 
   testNatively('a run with dozes repeats', async () => {
-    const [first, second] = [await measure('py', 'wait_server'), await measure('py', 'wait_server')];
+    const first = await measure('py', 'wait_server');
+    const second = await measure('py', 'wait_server');
     // Only a doze leaves this loop without a call for so long.
     const times = [...first.trace.matchAll(/^\S+ (\d+\.\d+) /gm)].map((match) => Number(match[1]));
     const pauses = times.filter((time, i) => i > 0 && time - times[i - 1]! > 0.015);

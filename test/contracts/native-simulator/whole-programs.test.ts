@@ -30,7 +30,8 @@ testNatively('every style of polling ends, and its run repeats', async () => {
   const input = join(folder, 'refusal.txt');
   writeFileSync(input, 'StartMaster\nCreateNode 1 5\nCreateNode 2 5\nSend 1 2 9\n');
   const args = ['run', '--system', 'snapshot-bank', ...flagsOf(`python3 -S ${TESTDATA}/polling.py`, input), '--sim'];
-  const [first, second] = [await call(args), await call(args)];
+  const first = await call(args);
+  const second = await call(args);
   expect(first.text).toMatch(/^PASS /);
   expect(readFileSync(second.history, 'utf8')).toBe(readFileSync(first.history, 'utf8'));
 });

@@ -108,7 +108,8 @@ testOnNats('a trigger that matches nothing leaves the run undecided, and says wh
 
 testOnNats('the page opens on the earliest violation, and shows the revisions of a lost update', async () => {
   cpSync(join(folder, 'ledger'), join(folder, 'blind'), { recursive: true });
-  const [source, page] = [join(folder, 'blind/ledger.mjs'), join(folder, 'page.html')];
+  const source = join(folder, 'blind/ledger.mjs');
+  const page = join(folder, 'page.html');
   // The broker picks a member at random. With the pause, any two members' transfers overlap.
   const blindPut = "new Promise((done) => setTimeout(done, 50)).then(() => kv.put('book', next))";
   writeFileSync(

@@ -114,7 +114,8 @@ describe.each(BROKERS)('%s', (_, start) => {
     });
 
     test('delivers a message once to each matching wildcard subscription', async () => {
-      const [publisher, subscriber] = [await openClient(), await openClient()];
+      const publisher = await openClient();
+      const subscriber = await openClient();
       const received: string[] = [];
       for (const pattern of ['a.b', 'a.*', '*.b', 'a.>', '>', 'a.b.*', 'a', 'x.>'])
         subscriber.subscribe(pattern, ({ subject }) => received.push(`${pattern} ${subject}`));
@@ -272,7 +273,8 @@ PING
     });
 
     test('delivers permitted publications and drops the others', async () => {
-      const [all, some] = [await openClient(USERS[0]), await openClient(USERS[1])];
+      const all = await openClient(USERS[0]);
+      const some = await openClient(USERS[1]);
       const received: string[] = [];
       const errors: string[] = [];
       some.onServerError((error) => errors.push(error));
@@ -288,7 +290,8 @@ PING
     });
 
     test('filters denied subjects out of a wildcard subscription', async () => {
-      const [all, some] = [await openClient(USERS[0]), await openClient(USERS[1])];
+      const all = await openClient(USERS[0]);
+      const some = await openClient(USERS[1]);
       const received: string[] = [];
       some.subscribe('news.>', ({ subject }) => received.push(subject));
       await some.flush();
@@ -327,7 +330,8 @@ PING
     slow.send(`${QUIET_CONNECT}SUB flood 1\r\nPING\r\n`);
     await slow.received('PONG\r\n');
     slow.pause();
-    const [publisher, subscriber] = [await openClient(), await openClient()];
+    const publisher = await openClient();
+    const subscriber = await openClient();
     let received = 0;
     subscriber.subscribe('flood', () => received++);
     await subscriber.flush();

@@ -71,7 +71,8 @@ test('an example passes with crashes, and a reused process repeats the history b
     openScenario(`${PACKAGE_ROOT}/scenarios/paxos-bank/reference-vote-then-restart.yaml`),
     [LINKED_NODE, `${PACKAGE_ROOT}/examples/paxos-bank/javascript/node.mjs`],
   );
-  const [first, second] = [runInSimulation(scenario), runInSimulation(scenario)];
+  const first = runInSimulation(scenario);
+  const second = runInSimulation(scenario);
   expect(first.verdict.verdict).toBe('pass');
   expect(Buffer.from(second.bytes!).equals(first.bytes!)).toBe(true);
 });

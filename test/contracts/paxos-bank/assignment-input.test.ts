@@ -134,7 +134,8 @@ describe('--config', () => {
     const flags = config('clusterSize=2', 'items=20', 'initialBalance=50');
     const { out } = await run(`1,"(1, 20, 30)",${live(4)}\n,PrintDB`, flags);
     expect(out).toContain('Node 4: 20=80');
-    const [input, output] = [join(folder, 'input.csv'), save('output.txt', out)];
+    const input = join(folder, 'input.csv');
+    const output = save('output.txt', out);
     const check = (...args: string[]) => runCli(['check', '--system', 'paxos-bank', '--input', input, ...args]);
     expect(await check(...flags, '--output', output)).toMatchObject({ code: 0 });
     expect(await check(output, ...flags)).toMatchObject({ code: 0 });

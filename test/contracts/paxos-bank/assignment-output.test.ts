@@ -104,10 +104,8 @@ test.each<[string, (output: string) => string, string]>([
 ])('fails with the reason for %s', (_, change, why) => expect(failureReason(change)).toContain(why));
 
 const ALL_NODES = '"[n1, n2, n3, n4, n5, n6, n7, n8, n9]"';
-const [PRINT_DB_INPUT, PRINT_BALANCE_INPUT] = [
-  `1,"(5, 6, 4)",${ALL_NODES}\n,PrintDB,\n`,
-  `1,"(5, 6, 4)",${ALL_NODES}\n,PrintBalance(5),\n,PrintBalance(6),\n`,
-];
+const PRINT_DB_INPUT = `1,"(5, 6, 4)",${ALL_NODES}\n,PrintDB,\n`;
+const PRINT_BALANCE_INPUT = `1,"(5, 6, 4)",${ALL_NODES}\n,PrintBalance(5),\n,PrintBalance(6),\n`;
 const READ_INPUT = `1,"(5, 6, 4)",${ALL_NODES}\n,(5),\n`;
 const appliedBalances = 'PrintBalance(5)\nn1 : 6, n2 : 6, n3 : 6\nPrintBalance(6)\nn1 : 14, n2 : 14, n3 : 14\n';
 const initialBalances = appliedBalances.replaceAll('14', '10').replaceAll(': 6', ': 10');
@@ -202,7 +200,8 @@ function generateEventualRead(seed: number): { input: string; output: string } {
   const upTo = (max: number) => integerIn(random(), 0, max);
   const balances = [10, 10, 10];
   const nextTransfer = () => {
-    const [from, amount] = [upTo(2), 1 + upTo(2)];
+    const from = upTo(2);
+    const amount = 1 + upTo(2);
     const to = (from + 1 + upTo(1)) % 3;
     balances[from]! -= amount;
     balances[to]! += amount;

@@ -14,7 +14,12 @@ afterAll(() => {
 const sized = (bytes: number[]) => [bytes.length, ...bytes];
 const name = (text: string) => sized([...Buffer.from(text)]);
 const section = (id: number, ...entries: number[][]) => [id, ...sized([entries.length, ...entries.flat()])];
-const [I32, I32_CONST, CALL, DROP, UNREACHABLE, END] = [0x7f, 0x41, 0x10, 0x1a, 0x00, 0x0b];
+const I32 = 0x7f;
+const I32_CONST = 0x41;
+const CALL = 0x10;
+const DROP = 0x1a;
+const UNREACHABLE = 0x00;
+const END = 0x0b;
 
 /** Returns a module that calls a function of `from` with the arguments of `fd_write(2, "hello\n")`, and then traps. */
 function assembleModule(from: string, call: string): Uint8Array {

@@ -35,7 +35,10 @@ export function* generateObjectLog(plan: ObjectLogPlan, seed: number): Generator
   /** Each client's open operation. It has a completion once it has taken effect. */
   const pending: ({ invoke: ObjectLogLine; completion?: ObjectLogLine } | undefined)[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
-  let [state, begun, ended, nextProcess] = [object.initial, 0, 0, clients];
+  let state = object.initial;
+  let begun = 0;
+  let ended = 0;
+  let nextProcess = clients;
 
   function execute(invoke: ObjectLogLine, timesOut: boolean): ObjectLogLine {
     const response = object.apply(state, invoke);

@@ -53,11 +53,9 @@ export function generateLogEvents(plan: GeneratorPlan, emit: GeneratedEventSink)
   const { model, seed } = plan;
   const profile: DatabaseProfile = DATABASE_PROFILES[plan.profile];
   const randomStream = (purpose: string) => randomSequence(keyedRandom(seed, purpose, plan.profile));
-  const [scheduleRandom, outcomeRandom, workloadRandom] = [
-    randomStream('turn'),
-    randomStream('fate'),
-    randomStream('work'),
-  ];
+  const scheduleRandom = randomStream('turn');
+  const outcomeRandom = randomStream('fate');
+  const workloadRandom = randomStream('work');
   const database = profile.create({ model, clients: plan.clients, random: randomStream('database') });
   const chains = Array.from({ length: plan.keys }, (_, at) => createVersionChain(at + 1));
   const clients = Array.from({ length: plan.clients }, createClient);

@@ -108,7 +108,8 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
       for (let i = 1; i <= MILLION; i++) {
         recordTransaction(record, i % CLIENTS, '["w",1]', `["w",1,${i},${i === 1 ? 'null' : i - 1}]`);
         if (i % 10 !== 0) continue;
-        const [version, before] = [i / 10, i === 10 ? 'null' : i / 10 - 1];
+        const version = i / 10;
+        const before = i === 10 ? 'null' : i / 10 - 1;
         recordTransaction(record, i % CLIENTS, '["r",1,null],["w",2]', `["r",1,${i}],["w",2,${version},${before}]`);
         recordTransaction(record, CLIENTS, '["r",1,null],["r",2,null]', `["r",1,1],["r",2,${version}]`);
       }
@@ -169,7 +170,8 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     write(record) {
       for (let i = 0; i < 10_000; i++) record(CLIENTS + i, 'invoke', `["w",${i % 10},${i}],["r",${(i * 7) % 10},null]`);
       for (let i = 0; i < 2000; i++) {
-        const [a, b] = [(i * 337) % 10_000, (i * 7919) % 10_000];
+        const a = (i * 337) % 10_000;
+        const b = (i * 7919) % 10_000;
         recordTransaction(
           record,
           i % CLIENTS,

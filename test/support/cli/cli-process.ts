@@ -25,7 +25,8 @@ export function startCliProcess(
   const [program, ...rest] = [...prefix, process.execPath, compiledEntry('src/cli/main.ts'), ...args];
   const child = spawn(program!, rest, { cwd, env: { ...process.env, TOUCHSTONE_NATS_URL: '', ...env } });
   running.add(child);
-  let [out, err] = ['', ''];
+  let out = '';
+  let err = '';
   child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
   child.stderr.setEncoding('utf8').on('data', (text) => (err += text));
   const ended: CliProcess['ended'] = new Promise((resolve) =>

@@ -16,7 +16,9 @@ interface ModelEntry {
 type Names = Map<string, ModelEntry>;
 
 const PATHS = ['a', 'b', 'c', 'a/x', 'a/y', 'b/x', 'a/x/z'];
-const [STEPS, HANDLES, SECTOR] = [60, 3, 512];
+const STEPS = 60;
+const HANDLES = 3;
+const SECTOR = 512;
 
 /** Makes random calls, valid or not, and crashes. Returns the first difference from the model, or undefined. */
 export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): string | undefined {
@@ -53,7 +55,8 @@ export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): str
     ],
     rename(from) {
       const to = PATHS[below(PATHS.length)]!;
-      const [source, target] = [textOf(names().get(from)), textOf(names().get(to))];
+      const source = textOf(names().get(from));
+      const target = textOf(names().get(to));
       const canReplace = target === undefined || ((source === null) === (target === null) && isEmpty(to));
       const moved = (path: string) => (`${path}/`.startsWith(`${from}/`) ? to + path.slice(from.length) : path);
       const isValid =
@@ -76,7 +79,8 @@ export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): str
       return [() => files.write(handle, at, Buffer.from(data)), typeof text === 'string' && write];
     },
     truncate(_, handle) {
-      const [text, length] = [textOf(handles[handle]), below(10)];
+      const text = textOf(handles[handle]);
+      const length = below(10);
       const truncate = () => handles[handle]!.states.push(text!.slice(0, length).padEnd(length, '\0'));
       return [() => files.truncate(handle, length), typeof text === 'string' && truncate];
     },

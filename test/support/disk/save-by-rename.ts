@@ -5,7 +5,8 @@ import { createTestDisk } from './test-disk.js';
 export type SaveStyle = 'renames' | 'renames-without-file-sync' | 'renames-without-folder-sync';
 
 const INCARNATIONS = 3;
-const [FILE, FOLDER] = [3, 4];
+const FILE = 3;
+const FOLDER = 4;
 
 /**
  * Saves a counter again and again, and crashes at random calls. Some syncs fail, and that save is then not acknowledged.
@@ -14,7 +15,8 @@ const [FILE, FOLDER] = [3, 4];
 export function findLostSave(style: SaveStyle, seed: number): string | undefined {
   const { disk, mount, syncNow, read } = createTestDisk(seed);
   disk.faults.fail = 0.1;
-  let [attempted, acknowledged] = [0, 0];
+  let attempted = 0;
+  let acknowledged = 0;
   for (let incarnation = 1; incarnation <= INCARNATIONS; incarnation++) {
     const files = mount(integerIn(keyedRandom(seed, 'calls', 'test')(incarnation), 0, 20));
     files.open(FOLDER, '.');

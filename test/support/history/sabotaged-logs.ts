@@ -19,7 +19,8 @@ const LAG = 4;
 /** Faults of a server that know nothing about its workload. */
 export const LOG_SABOTEURS: Readonly<Record<string, LogSaboteur>> = {
   'loses all state': ({ init, execute }) => {
-    let [state, count] = [init(), 0];
+    let state = init();
+    let count = 0;
     return (request) => {
       if (++count % PERIOD === 0) state = init();
       return execute(state, request);

@@ -16,7 +16,8 @@ function runClients<Op>(
 ): TimedOp<Op>[] {
   const clients: ({ invoke: number; task?: TimedOp<Op> | undefined; isCompleted?: boolean } | undefined)[] = [];
   const tasks: TimedOp<Op>[] = [];
-  const [clientCount, timeoutOdds] = [1 + below(5), [3, 6, 1000][below(3)]!];
+  const clientCount = 1 + below(5);
+  const timeoutOdds = [3, 6, 1000][below(3)]!;
   for (let time = 0, started = 0, ended = 0; ended < count; time++) {
     const client = below(clientCount);
     const call = clients[client];
@@ -50,7 +51,9 @@ export function generateBankGroup(below: RandomBelow, count: number, isFaulty: b
       const some = all.filter(() => !hasPartialReads || below(2) === 0);
       return fate === 'completed' && some.length > 0 ? { is: 'read', balances: some } : undefined;
     }
-    const [from, to, amount] = [below(accounts.length), below(accounts.length), 1 + below(3)];
+    const from = below(accounts.length);
+    const to = below(accounts.length);
+    const amount = 1 + below(3);
     const isApplied = (allowsOverdraft || balances[from]! >= amount) !== errs();
     if (isApplied && fate !== 'lost' && !errs())
       states.push(balances.map((balance, i) => balance + amount * (Number(i === to) - Number(i === from))));

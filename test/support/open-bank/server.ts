@@ -121,7 +121,8 @@ export function createTransferExecutor(
       });
     }
     if (bug === 'lost-update') {
-      const [source, destination] = [balances[from]!, balances[to]!];
+      const source = balances[from]!;
+      const destination = balances[to]!;
       return void node.after(1, () => {
         move(balances[from]! - (source - amount), destination + amount - balances[to]!);
         acknowledge();

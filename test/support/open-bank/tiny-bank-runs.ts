@@ -44,8 +44,10 @@ export function createTinyBankRun(seed: number, evidence: TinyBankEvidence) {
   const counters: Counts = { position: 1, a: 1, b: 1, c: 1 };
   const calls = Array.from({ length: pick(2, 7) }, (_, index) => {
     const first = pick(0, 2);
-    const [from, to] = [ACCOUNTS[first]!, ACCOUNTS[(first + pick(1, 2)) % 3]!];
-    const [kind, amount] = [pick(0, 3), pick(1, 3)];
+    const from = ACCOUNTS[first]!;
+    const to = ACCOUNTS[(first + pick(1, 2)) % 3]!;
+    const kind = pick(0, 3);
+    const amount = pick(1, 3);
     const isApplied = kind < 2 && balances[from]! >= amount;
     const isInDoubt = kind < 2 && pick(0, 4) === 0;
     if (isApplied && !(isInDoubt && pick(0, 1) === 0)) {

@@ -69,7 +69,8 @@ export function sampleServiceRun(summary: string, play: (script: ServiceScript) 
     operate: operate(false),
     cite: operate(true),
     fault(from, to, name, member) {
-      const [fault, body] = [events.length + 1, JSON.stringify({ name, options: { nodes: [member] } })];
+      const fault = events.length + 1;
+      const body = JSON.stringify({ name, options: { nodes: [member] } });
       events.push(
         { at: from, event: { v: 'fault', k: 'begin', fault, body } },
         { at: to, event: { v: 'fault', k: 'end', fault } },

@@ -64,7 +64,8 @@ export function runProject(project: Project): Promise<CommandResult> {
 
 function writeProject(folder: string, project: Project) {
   const { rules = {}, checkers = [], flags = [], env = {} } = project;
-  const [system, scenario] = [join(folder, 'system.yaml'), join(folder, 'scenarios', 'scenario.yaml')];
+  const system = join(folder, 'system.yaml');
+  const scenario = join(folder, 'scenarios', 'scenario.yaml');
   mkdirSync(join(folder, 'scenarios'));
   const places = new Map([
     ...(project.system ? writeDocument(system, project.system) : []),

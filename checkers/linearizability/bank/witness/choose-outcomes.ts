@@ -169,7 +169,9 @@ function updateBeliefs({ target, terms }: Equation, table: Float64Array): boolea
   const chances = terms.map((term) => probabilityOf(term.choice, term));
   table.fill(0, 0, (terms.length + 1) * width)[zero] = 1;
   for (const [i, { change }] of terms.entries()) {
-    const [row, next, chance] = [i * width, (i + 1) * width, chances[i]];
+    const row = i * width;
+    const next = (i + 1) * width;
+    const chance = chances[i];
     for (let sum = 0; sum < width; sum++) {
       const mass = table[row + sum];
       if (mass < Number.EPSILON ** 8) continue;
@@ -179,11 +181,14 @@ function updateBeliefs({ target, terms }: Equation, table: Float64Array): boolea
   }
   if (table[terms.length * width + zero + target] === 0) return false;
   // The chance that the later terms lead from each sum to the target.
-  let [reach, earlier] = [new Float64Array(width), new Float64Array(width)];
+  let reach = new Float64Array(width);
+  let earlier = new Float64Array(width);
   reach[zero + target] = 1;
   for (let i = terms.length - 1; i >= 0; i--) {
-    const [term, chance] = [terms[i], chances[i]];
-    let [withTerm, withoutTerm] = [0, 0];
+    const term = terms[i];
+    const chance = chances[i];
+    let withTerm = 0;
+    let withoutTerm = 0;
     for (let sum = 0; sum < width; sum++) {
       const mass = table[i * width + sum];
       if (mass < Number.EPSILON ** 8) {

@@ -72,7 +72,9 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
 
   /** Returns a function that takes back everything that is offered after this call. */
   function mark(): () => void {
-    const [placed, logged, waited] = [order.length, undoLog.length, [...waiting]];
+    const placed = order.length;
+    const logged = undoLog.length;
+    const waited = [...waiting];
     counter.steps += waited.length;
     return () => {
       for (const task of order.splice(placed)) applied.delete(task);

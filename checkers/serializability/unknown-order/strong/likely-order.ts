@@ -14,7 +14,8 @@ export function estimateCommitOrder(problem: OrderingProblem, out: OutgoingEdges
   const { log, bySession, sessionFirst, writeFirst } = index;
   const times = new Float64Array(graph.nodes).fill(Infinity);
   for (let s = 0; s < log.sessions; s++) {
-    const [begin, end] = [sessionFirst[s]!, sessionFirst[s + 1]!];
+    const begin = sessionFirst[s]!;
+    const end = sessionFirst[s + 1]!;
     for (let i = begin; i < end; i++) {
       const t = bySession[i]!;
       const hasCompleted = log.outcome[t] === TX_OUTCOME.ok && log.completed[t]! >= 0;

@@ -109,7 +109,8 @@ export function compareWithBaseline(
   runs: readonly ConformanceRun[],
   print: (text: string) => void,
 ): number {
-  const [gaps, newGaps] = [listGaps(runs, baseline), findNewGaps(runs, baseline)];
+  const gaps = listGaps(runs, baseline);
+  const newGaps = findNewGaps(runs, baseline);
   for (const gap of gaps.filter((one) => !isCovered(one, baseline.listed))) {
     const label = newGaps.includes(gap) ? 'not in the baseline' : 'known problem in a scenario newer than the baseline';
     print(`${label}: ${escapeTerminal(gap)}\n`);

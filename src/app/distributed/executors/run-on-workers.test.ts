@@ -18,7 +18,8 @@ import { discardPooledProcesses } from '../../../runtime/hosts/sim/lockstep/pool
 
 const testOnServer = testUnlessMissing(MISSING_NATS_SERVER);
 const root = mkdtempSync(join(tmpdir(), 'touchstone-conform-workers-'));
-const [here, there] = [join(root, 'coordinator'), join(root, 'a-worker')];
+const here = join(root, 'coordinator');
+const there = join(root, 'a-worker');
 
 /** These nodes import the correct one. `MACHINE` is set only on the worker. */
 const NODES = {
@@ -95,7 +96,8 @@ async function conform(...flags: string[]) {
       .replaceAll(there, here)
       .replace(/(seconds": |time=")[\d.e-]+/g, '$10')
       .replace(/ +[\d.]+ m?s$/gm, '');
-  const [junit, baseline] = [clean(read('junit.xml')), read('baseline.txt')];
+  const junit = clean(read('junit.xml'));
+  const baseline = read('baseline.txt');
   return {
     code,
     json: JSON.parse(clean(json)),

@@ -57,9 +57,11 @@ describe('an admitted job', () => {
   });
 
   test("gives the coordinator's history from another path, without the scenario file", () => {
-    const [here, there] = [install('maelstrom'), install('maelstrom')];
+    const here = install('maelstrom');
+    const there = install('maelstrom');
     const scenario = writeScenario({ ...ECHO, nodes: { run: { command: ['node', `${here}/echo.mjs`] } } }, here);
-    const [job, local] = [publish(scenario), runInSimulation(scenario)];
+    const job = publish(scenario);
+    const local = runInSimulation(scenario);
     rmSync(here, { recursive: true });
     const admitted = admit(job, { node: [echoNode(there)] });
     expect(admitted.nodes[0]!.run).toEqual({ command: ['node', `${there}/echo.mjs`], transport: 'stdio' });
@@ -73,7 +75,8 @@ describe('an admitted job', () => {
   });
 
   test('keeps --mix, --client and the requirements', () => {
-    const [here, there] = [install('maelstrom'), install('maelstrom')];
+    const here = install('maelstrom');
+    const there = install('maelstrom');
     const override = createScenarioOverride({ node: echoNode(here), mix: true, client: `node ${here}/txn.mjs` });
     const job = describeJob(override(writeScenario(LEDGER)), { blackBox: true, minOk: 0.5 });
     expect(
@@ -97,7 +100,8 @@ describe('an admitted job', () => {
   });
 
   test("takes the system and its node from the worker's system file", () => {
-    const [here, there] = [install('key-value'), install('key-value')];
+    const here = install('key-value');
+    const there = install('key-value');
     const job = publish(openScenario(`${here}/stale-reads.yaml`));
     const { definition, nodes } = admit(job, { system: `${there}/store.yaml` });
     expect(definition.file).toBe(`${there}/store.yaml`);
@@ -115,7 +119,8 @@ describe('a mismatch is refused by name', () => {
   });
 
   test('a helper module, until it is restored', () => {
-    const [here, there] = [install('maelstrom'), install('maelstrom')];
+    const here = install('maelstrom');
+    const there = install('maelstrom');
     const job = publishWith(ECHO, { node: echoNode(here) });
     appendFileSync(`${there}/node.mjs`, '// changed\n');
     expect(() => admit(job, { node: [echoNode(there)] })).toThrow(
@@ -139,7 +144,8 @@ describe('a mismatch is refused by name', () => {
   });
 
   test("a system's checker, even if it was restored after the worker loaded it", () => {
-    const [here, there] = [install('key-value'), install('key-value')];
+    const here = install('key-value');
+    const there = install('key-value');
     const job = publish(openScenario(`${here}/stale-reads.yaml`));
     appendFileSync(`${there}/small-values.cjs`, '// changed\n');
     const programs = { system: `${there}/store.yaml` };
@@ -180,7 +186,8 @@ describe('a hand-made job never runs its own code', () => {
 
   test("the marker does appear if the worker's own flags name that code", () => {
     // Each attempt has its own marker, because the other nodes' processes may still be starting when a run has ended.
-    const [byNode, bySystem] = [`${marker}-node`, `${marker}-system`];
+    const byNode = `${marker}-node`;
+    const bySystem = `${marker}-system`;
     const node = `touch ${byNode}`;
     const admitted = admit(publishWith(ECHO, { node }), { node: [node] });
     writeMarkingScript(`${bySystem}.cjs`, bySystem);
@@ -231,7 +238,9 @@ describe('a hand-made job never runs its own code', () => {
 });
 
 test('two descriptions are of one job exactly if only paths and seeds differ', () => {
-  const [here, there, changed] = [install('maelstrom'), install('maelstrom'), install('maelstrom')];
+  const here = install('maelstrom');
+  const there = install('maelstrom');
+  const changed = install('maelstrom');
   mkdirSync(`${there}/runs`);
   appendFileSync(`${changed}/echo.mjs`, '\n');
   const node = echoNode(here);

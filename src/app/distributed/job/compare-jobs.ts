@@ -115,7 +115,8 @@ export function findProgramDifference(
 }
 
 function findFileDifference(owner: string, a: FileDigests, b: FileDigests, [first, second]: SideNames) {
-  const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  const left = new Map(Object.entries(a));
+  const right = new Map(Object.entries(b));
   // A changed file comes first, because a changed import also explains a missing one.
   for (const [name, digest] of left) {
     const other = right.get(name) ?? digest;

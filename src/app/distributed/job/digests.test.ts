@@ -30,7 +30,8 @@ test('a Python program consists of the local modules that it imports', () => {
     'pkg/e.py': '',
     'pkg/h.py': '',
   };
-  const [clean, used] = [createFolder(sources), createFolder({ ...sources, ...CLUTTER, 'plot.py': 'import node' })];
+  const clean = createFolder(sources);
+  const used = createFolder({ ...sources, ...CLUTTER, 'plot.py': 'import node' });
   expect(filesOf('python3', `${clean}/node.py`)).toEqual(Object.keys(sources).sort());
   expect(digestProgram(['/usr/bin/python3.11', `${used}/node.py`])).toEqual(
     digestProgram(['python3', `${clean}/node.py`]),

@@ -66,7 +66,8 @@ test('the merge decides whether an expected violation occurred', async () => {
   const rules = 'mutual-exclusion/outside, replica-agreement/fork, exactly-once/everywhere';
   const file = write('expected.yaml', `${BUGGY}expect: {fail: [${rules}]}\n`);
   const flags = ['--seeds', '2', '--first-seed', '7'];
-  const [lucky, unlucky] = [await runShard(file, '1/2', flags), await runShard(file, '2/2', flags)];
+  const lucky = await runShard(file, '1/2', flags);
+  const unlucky = await runShard(file, '2/2', flags);
   expect([lucky.code, lucky.report.outcome, unlucky.code, unlucky.report.outcome]).toEqual([
     0,
     'as expected',

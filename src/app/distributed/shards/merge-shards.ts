@@ -81,7 +81,8 @@ function listShard(path: string, own: Pick<ShardFile, 'job' | 'host'>): ListedSh
 }
 
 function ensureSamePlan(a: ListedShard, b: ListedShard): void {
-  const [first, second] = [describePlan(a), describePlan(b)];
+  const first = describePlan(a);
+  const second = describePlan(b);
   if (first === second) return;
   throw new UsageError(
     `cannot merge: ${a.path} is ${first}, but ${b.path} is ${second}. Give every shard the same N, --seeds, --first-seed and --for, and remove the files of earlier explorations.`,
@@ -96,7 +97,8 @@ function describePlan({ shard, whole, durationMs }: ListedShard): string {
 /** Equal results count once. A simulated shard that ran again and got further includes what it found the first time. */
 function chooseBetweenAttempts(a: ListedShard, b: ListedShard): ListedShard {
   const [shorter, longer] = a.runs < b.runs || (a.runs === b.runs && a.interrupted) ? [a, b] : [b, a];
-  const [early, late] = [readShardFile(shorter.path).result, readShardFile(longer.path).result];
+  const early = readShardFile(shorter.path).result;
+  const late = readShardFile(longer.path).result;
   const firstUnseen = late.notRun?.[0]?.first ?? late.first + late.tally.runs;
   const isIncluded = early.stop === undefined && listFindingSeeds(early.tally).every((seed) => seed < firstUnseen);
   const isSuperseded = a.host === 'sim' && shorter.runs < longer.runs && isIncluded;

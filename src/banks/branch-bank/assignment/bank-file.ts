@@ -177,7 +177,8 @@ function parseBranches(branches: readonly RawEntry[], { decimals, inputError }: 
   const [first] = parsed;
   for (const { id, balance, written } of parsed) {
     if (balance === first!.balance) continue;
-    const [expected, actual] = [describeTolerantValue(first!.written.value), describeTolerantValue(written.value)];
+    const expected = describeTolerantValue(first!.written.value);
+    const actual = describeTolerantValue(written.value);
     throw inputError(
       written.line,
       `branch ${id} starts with ${actual}, but branch ${first!.id} starts with ${expected}: all branches replicate the same account, so their initial balances must be equal`,

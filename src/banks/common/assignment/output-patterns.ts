@@ -50,7 +50,8 @@ function parsePattern(line: string, where: string, kinds: Record<string, Pattern
   if (hasRest) matches.pop();
   const fields: string[] = [];
   for (const { 0: part, index } of matches.filter(([part]) => isField(part))) {
-    const [field, offset] = [part.slice(1, -1), head.length + index];
+    const field = part.slice(1, -1);
+    const offset = head.length + index;
     if (field === 'rest') throw error(offset, '{rest} must be at the end of the pattern.');
     if (!allowed.includes(field)) {
       const choices = [...allowed, '*', 'rest'].map((one) => `{${one}}`);

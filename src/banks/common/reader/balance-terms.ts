@@ -77,7 +77,8 @@ function roleOfNumber(tokens: readonly OutputToken[], at: number): BalanceTerm['
   const label = tokens[before]?.text;
   if (OUTPUT_WORDS.account.has(label) || tokens[before]?.kind === 'command') return 'A';
   if (tokens[at - 2]?.text === 'id' && tokens[at - 3]?.kind !== 'word') return 'A';
-  const [previous, next] = [tokens[at - 1], tokens[at + 1]];
+  const previous = tokens[at - 1];
+  const next = tokens[at + 1];
   const isKey = isMarkToken(next, ':=') && (tokens[at + 2]?.kind === 'number' || !isMarkToken(previous, ':='));
   const isPairStart = isMarkToken(previous, '(<') && isMarkToken(next, ',') && isMarkToken(tokens[at + 3], ')>');
   // `Read(41) => Balance(6)`

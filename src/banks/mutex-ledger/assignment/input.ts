@@ -69,7 +69,8 @@ export function readLedgerInput(text: string, file: string, settings: InputSetti
   }
   if (commands.length === 0)
     throw new AssignmentInputError(file, 1, `the script has no commands: expected lines such as "transfer 1 2 4"`);
-  const [given, count] = [countLedgerNodes(settings), cluster.nodes.length];
+  const given = countLedgerNodes(settings);
+  const count = cluster.nodes.length;
   if (isPerClient(settings.initialBalance) && given !== count)
     throw new AssignmentInputError(file, 1, `the script has ${count} clients, but initialBalance has ${given} entries`);
   return { nodes: cluster.nodes, config: { ...cluster.config, ...settings }, commands: settleBeforeQueries(commands) };

@@ -94,7 +94,8 @@ export function matchStatements(choice: StatementChoice, output: LedgerOutput): 
   const answers: LedgerResponse[] = [];
   const used = new Set<LedgerValue>();
   /** The number of results so far, and the index of the first value after the last answer. */
-  let [gap, cursor] = [0, 0];
+  let gap = 0;
+  let cursor = 0;
 
   /** Returns the values from `first` on that have the form of an answer, whatever their amounts. */
   function readAnswer(request: LedgerRequest, first: LedgerValue): LedgerValue[] | undefined {

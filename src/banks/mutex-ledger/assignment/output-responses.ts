@@ -65,7 +65,9 @@ export function listLedgerRequests(commands: readonly AssignmentCommand[], initi
       return [{ kind: 'chain', client, entries: [...chain], ...state }];
     if (!('do' in command)) return [];
     const { at, operation, arguments: args } = command.do;
-    const [from, to, amount] = [at.slice(1), String(args.to).slice(1), args.amount as number];
+    const from = at.slice(1);
+    const to = String(args.to).slice(1);
+    const amount = args.amount as number;
     if (operation === 'balance') return [{ kind: 'balance', account: from, ...state }];
     const whyInvalid = explainInvalidTransfer({ from, to, amount }, cents.has(to));
     const succeeds = whyInvalid === undefined && cents.get(from)! >= amount;

@@ -245,7 +245,8 @@ function toEvents(request: LedgerRequest, response: LedgerResponse, toUnits: (do
   if (request.kind !== 'chain' || response.kind !== 'chain') return [];
   const format = (all: readonly TransferTuple[]) =>
     all.map(({ from, to, amount }) => `${from} → ${to} ($${amount})`).join(', ');
-  const [printed, expected] = [format(response.entries), format(request.entries)];
+  const printed = format(response.entries);
+  const expected = format(request.entries);
   const whose = request.client === undefined ? '' : ` of client ${request.client}`;
   return [expected, format(request.entries.toReversed())].includes(printed)
     ? []

@@ -22,7 +22,8 @@ function runStrictly(text: string, choose: (channels: string[]) => string): stri
   function deliver(waiting: string[]): void {
     if (waiting.length === 0) throw new Error(`a Receive finds nothing in:\n${text}`);
     const key = choose(waiting);
-    const [to, amount] = [Number(key.split(' ')[1]), channels.get(key)!.shift()!];
+    const to = Number(key.split(' ')[1]);
+    const amount = channels.get(key)!.shift()!;
     if (amount === MARKER) record(to);
     balances.set(to, balances.get(to)! + amount);
   }

@@ -276,7 +276,8 @@ function findUnbalancedSnapshot(
     const parts = members.map((node) => partOf(printed, node, members));
     const amounts = parts.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]);
     if (amounts.includes(undefined)) continue;
-    const [total, expected] = [sum(amounts as number[]), sum(created.map(({ balance }) => balance))];
+    const total = sum(amounts as number[]);
+    const expected = sum(created.map(({ balance }) => balance));
     if (total === expected) continue;
     const last = lines[lines.length - rest.length - 1];
     const wrongTotal = { total, expected, lines: [heading.line, last.line] as const };

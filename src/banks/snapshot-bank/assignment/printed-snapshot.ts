@@ -59,7 +59,8 @@ export function parsePrintedSnapshot(
     'channel (N -> N) = AMOUNT',
     () => false,
     (match, line) => {
-      const [from, to] = [Number(match[1]), Number(match[2])];
+      const from = Number(match[1]);
+      const to = Number(match[2]);
       const name = `channel (${from} -> ${to})`;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) {
         reportError(`${name} is listed, but there is no such channel`, line);

@@ -88,7 +88,8 @@ function readDockerfile(repository: Repository, build: NonNullable<ComposeServic
   const stages = new Map<string, Container>();
   const args = new Map<string, string | undefined>();
   let stage = createContainer('', context);
-  let [count, hasOwnCommand] = [0, false];
+  let count = 0;
+  let hasOwnCommand = false;
   const expand = (word: string) =>
     unquoteShellWord(
       /^(\w+=)?'/.test(word) ? word : interpolateVariables(word, (name) => stage.env[name] ?? args.get(name)),

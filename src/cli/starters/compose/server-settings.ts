@@ -50,7 +50,8 @@ export function convertServerSettings(repository: Repository, { store, container
   const configured = container.layers.flatMap(({ to }) => {
     const path = CONFIGURATION_PATH.test(to) && locateContainerPath(repository, container, to);
     if (!path || !format) return [];
-    const [text, shown] = [repository.read(path), formatRepositoryPath(repository, path)];
+    const text = repository.read(path);
+    const shown = formatRepositoryPath(repository, path);
     if (text === undefined)
       todos.push(`copy the settings of ${shown} that your code relies on to ${format.file} under "files"`);
     else comments.push(`Left out: the settings of ${shown} that are not under "files".`);

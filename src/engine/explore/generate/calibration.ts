@@ -100,7 +100,8 @@ export function fitProfileToOperations(
 ): SystemProfile | undefined {
   const succeeded = operations.filter(({ error }) => error === undefined);
   const maxOf = (measure: (operation: LoneOperation) => number) => roundUp(Math.max(...succeeded.map(measure)));
-  const [lengthMs, tailMs] = [maxOf((one) => one.latencyMs + one.tailMs), maxOf((one) => one.tailMs)];
+  const lengthMs = maxOf((one) => one.latencyMs + one.tailMs);
+  const tailMs = maxOf((one) => one.tailMs);
   const affordable = Math.min(RUN_BUDGET.steps / maxOf(({ steps }) => steps), RUN_BUDGET.ms / lengthMs);
   if (affordable >= CONTENTION_OPERATIONS) return undefined;
   const { shape } = profile;

@@ -87,7 +87,9 @@ export const EXCLUSIVE_OUTAGES: readonly Ingredient[] = [
     create(context) {
       const { draw, scale, nodes, allows } = context;
       return drawTimes(context, 1.4).flatMap((time) => {
-        const [at, node, length] = [toDuration(time), draw.pick(nodes), scale * draw.between(2, 5)];
+        const at = toDuration(time);
+        const node = draw.pick(nodes);
+        const length = scale * draw.between(2, 5);
         const others = nodes.filter((other) => other !== node);
         if (allows('crash') && draw.chance(0.5))
           return [
@@ -154,7 +156,9 @@ export const EXCLUSIVE_OUTAGES: readonly Ingredient[] = [
     create(context) {
       const { draw, scale, leaders } = context;
       return drawTimes(context, 1.4).flatMap((time) => {
-        const [at, leader, length] = [toDuration(time), draw.pick(leaders), scale * draw.between(1.5, 3)];
+        const at = toDuration(time);
+        const leader = draw.pick(leaders);
+        const length = scale * draw.between(1.5, 3);
         const pause = { at, for: toDuration(length * draw.between(0.8, 1)), pause: leader };
         return [{ at, ...cutOff(context, leader, length) }, ...(draw.chance(0.4) ? [pause] : [])];
       });
@@ -184,7 +188,9 @@ export const EXCLUSIVE_OUTAGES: readonly Ingredient[] = [
       const faults: FaultEntry[] = [];
       // The outage must outlast a failover, even if the run's time scale is shorter.
       for (let time = start + profile.scaleMs * draw.between(1, 2); time < end; ) {
-        const [at, leader, length] = [toDuration(time), draw.pick(leaders), profile.scaleMs * draw.between(2.5, 5)];
+        const at = toDuration(time);
+        const leader = draw.pick(leaders);
+        const length = profile.scaleMs * draw.between(2.5, 5);
         faults.push({ at, ...cutOff(context, leader, length) });
         // A leader that would step down in time must first sleep through the election.
         if (draw.chance(0.3)) faults.push({ at, for: toDuration(0.7 * length), pause: leader });

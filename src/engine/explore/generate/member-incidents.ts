@@ -38,17 +38,20 @@ export function favoursIncidents(context: FaultContext, isLeaderCluster: boolean
 
 /** Returns the nth incident of a search, counted from 0. */
 export function drawMemberIncident({ context: base, pilot, seed }: RunBasis, nth: number): Incident | undefined {
-  const [draw, { scale }] = [createDraws(seed, 'incident'), base];
+  const draw = createDraws(seed, 'incident');
+  const { scale } = base;
   const groups = [listServingNodes(base), ...Object.values(nameMembersByGroup(pilot.definition.cluster?.members))];
   const context = { ...base, draw, groups, start: base.start + scale * draw.between(1.5, 2.5) };
   const possible = ROTATION.filter((create) => create({ ...context, round: 0 }) !== undefined);
-  const [create, cycles] = [possible[nth % possible.length], Math.floor(nth / possible.length)];
+  const create = possible[nth % possible.length];
+  const cycles = Math.floor(nth / possible.length);
   const countIn = (incidents: IncidentKind[]) => incidents.filter((other) => other === create).length;
   const round = cycles * countIn(possible) + countIn(possible.slice(0, nth % possible.length));
   const incident = create?.({ ...context, round });
   if (incident === undefined) return undefined;
   // The first requests may only make a member notice that its connection is gone. Later ones show whether it works again.
-  const [tailStart, tail] = [incident.end + scale, Math.min(MAX_TAIL_MS, 2 * scale + (incident.backoffMs ?? 0) / 8)];
+  const tailStart = incident.end + scale;
+  const tail = Math.min(MAX_TAIL_MS, 2 * scale + (incident.backoffMs ?? 0) / 8);
   const periods = [...incident.periods, spreadOperations(context, tailStart, tail, TAIL_OPERATIONS)];
   return { ...incident, periods, end: tailStart + tail, isAlone: true, mayBlockUpdates: true };
 }
@@ -76,7 +79,8 @@ const silenceServerForLong: IncidentKind = (turn) =>
     'a long silence of a server',
     (length) => {
       const servers = listServers(turn);
-      const [cutOff, paused] = [listTargets(turn, 'partition', servers), listTargets(turn, 'pause', servers)];
+      const cutOff = listTargets(turn, 'partition', servers);
+      const paused = listTargets(turn, 'pause', servers);
       if (cutOff.length > 0 && turn.nodes.length > 1 && (paused.length === 0 || turn.draw.chance(0.7)))
         return cut(turn, { isolate: takeTurns(turn, cutOff) }, length);
       return paused.length > 0 ? { for: toDuration(length), pause: takeTurns(turn, paused) } : undefined;
@@ -113,7 +117,8 @@ function createLongOutage(turn: Turn, name: string, createFault: (length: number
   if (fault === undefined) return undefined;
   const edge = Math.min(scale, length / 10);
   const operations = draw.pick([0, SPARSE_OPERATIONS, SPARSE_OPERATIONS, BACKLOG_OPERATIONS]);
-  const [from, rest] = [start + edge, length - 2 * edge];
+  const from = start + edge;
+  const rest = length - 2 * edge;
   return {
     name,
     end: start + length,
@@ -133,7 +138,9 @@ const interruptServer: IncidentKind = (turn) => {
   const servers = takeTurns(turn, groupMembers(turn, listTargets(turn, 'crash', listServers(turn))));
   if (servers === undefined || servers.length === turn.nodes.length || !mayLoseConnections(turn)) return undefined;
   const incident = repeatUnderLoad(turn, 'short outages of one group', draw.integer(2, 4), (time) => {
-    const [at, server, length] = [toDuration(time), draw.pick(servers), scale * draw.magnitude(0.1, 4)];
+    const at = toDuration(time);
+    const server = draw.pick(servers);
+    const length = scale * draw.magnitude(0.1, 4);
     const canReset = listTargets(turn, 'reset-connections', [server]).length > 0;
     if (canReset && draw.chance(0.3)) return { length: 0, faults: [{ at, ...resetConnectionsOf(server) }] };
     const faults: FaultEntry[] = [{ at, for: toDuration(length), [drawStop(turn, [server])]: server }];
@@ -156,7 +163,8 @@ const restartSingly: IncidentKind = (turn) => {
   const order = draw.sample(listDependencies(turn).length > 0 ? callers : all, Infinity);
   if (order.length === 0) return undefined;
   return repeatUnderLoad(turn, 'graceful restarts', draw.integer(5, 7), (at, index) => {
-    const [member, length] = [order[index % order.length]!, scale * draw.magnitude(0.05, 1.5)];
+    const member = order[index % order.length]!;
+    const length = scale * draw.magnitude(0.05, 1.5);
     return { length, faults: [{ ...drawBusyMoment(turn, member, at), for: toDuration(length), restart: member }] };
   });
 };

@@ -36,7 +36,8 @@ function createLoadedOutage(context: FaultContext): Incident {
   const operations = draw.magnitude(100, 1600);
   const needed = (3 * (profile.latencyMs + 3 * hop) * operations) / clients.length;
   const wanted = Math.max(needed, 3 * scale);
-  const [at, length] = [start + scale, Math.min(wanted, 2 * affordableMs(profile, operations / 2))];
+  const at = start + scale;
+  const length = Math.min(wanted, 2 * affordableMs(profile, operations / 2));
   return {
     name: 'an outage under load',
     end: at + length + scale,

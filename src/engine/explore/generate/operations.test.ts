@@ -57,7 +57,8 @@ test('a wipe that must be alone overlaps no other fault', () => {
   const wipes = runs.flatMap((faults) => faults.filter((one) => 'wipe' in one).map((wipe) => ({ wipe, faults })));
   expect(wipes.length).toBeGreaterThan(3);
   for (const { wipe, faults } of wipes) {
-    const [from, length] = [parseDuration(wipe.at)!, parseDuration(wipe.for)!];
+    const from = parseDuration(wipe.at)!;
+    const length = parseDuration(wipe.for)!;
     const isInside = ({ at }: FaultEntry) => parseDuration(at)! >= from && parseDuration(at)! <= from + length;
     expect(faults.filter((one) => !('wipe' in one) && isInside(one))).toEqual([]);
   }

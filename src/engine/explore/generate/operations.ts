@@ -105,7 +105,8 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
     // `recovered` need not show that a member has caught up, so a run always wipes the same ones.
     const victims = drawVictims(run);
     return episodes.map((context) => {
-      const [subject, at] = [draw.pick(victims), drawStart(context)];
+      const subject = draw.pick(victims);
+      const at = drawStart(context);
       if (profile.operator!.wipesAmidFaults && listServingNodes(run).length > 2 && draw.chance(0.3))
         return wipeBesideLaggards(context, at, subject);
       if (profile.operator!.wipesAmidFaults)
@@ -117,7 +118,8 @@ const OPERATIONS: Partial<Record<FaultKind, Operations>> = {
   },
   upgrade(episodes, run) {
     const { draw, nodes, scale } = run;
-    const [{ start }, { end }] = [episodes[0]!, episodes.at(-1)!];
+    const { start } = episodes[0]!;
+    const { end } = episodes.at(-1)!;
     const order = draw.sample(nodes, draw.chance(0.6) ? nodes.length : draw.integer(1, nodes.length));
     // The first member must have written something, and versions stay mixed for a part of the run or for most of it.
     let at = draw.between(start + scale, (start + end) / 2);
@@ -159,7 +161,8 @@ function drawActions(context: FaultContext): FaultEntry[] {
 /** Performs an action on each member in turn, as in maintenance. */
 function drawRollingAction(context: FaultContext, action: string): FaultEntry[] {
   const { draw, end } = context;
-  const [at, order] = [drawStart(context), draw.sample(listServingNodes(context), Infinity)];
+  const at = drawStart(context);
+  const order = draw.sample(listServingNodes(context), Infinity);
   const gap = ((end - at) / order.length) * draw.between(0.3, 1);
   return order.map((on, i) => ({ at: toDuration(at + i * gap), action, on }));
 }
@@ -167,7 +170,9 @@ function drawRollingAction(context: FaultContext, action: string): FaultEntry[] 
 /** Retries an action on a member that is cut off, until the leader is cut off too and must abandon it. */
 function drawAbandonedAction(context: FaultContext, action: string): FaultEntry[] {
   const { draw, scale, leaders } = context;
-  const [from, on, gap] = [drawStart(context), draw.pick(listServingNodes(context)), scale * draw.between(0.2, 0.8)];
+  const from = drawStart(context);
+  const on = draw.pick(listServingNodes(context));
+  const gap = scale * draw.between(0.2, 0.8);
   const tries = Array.from({ length: draw.integer(1, 4) }, (_, i) => from + (i + 1) * gap);
   const failover = tries.at(-1)! + gap * draw.between(0, 1);
   return [

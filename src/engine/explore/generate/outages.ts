@@ -121,7 +121,8 @@ export const OUTAGES: readonly Ingredient[] = [
       const types = rare.length > 0 && draw.chance(0.8) ? rare : all;
       const restarts = allows('crash') && draw.chance(0.5);
       return drawTimes(context, 1.4).flatMap((time) => {
-        const [at, message] = [toDuration(time), draw.pick(types)];
+        const at = toDuration(time);
+        const message = draw.pick(types);
         const when = { message, since: at, nth: 1 };
         const held = { delay: toDuration(scale * draw.between(0.5, 2)), overtake: allows('reorder') };
         const length = scale * draw.between(0.5, 3);
@@ -148,7 +149,8 @@ export const OUTAGES: readonly Ingredient[] = [
     needs: ['skew'],
     create: repeat((context) => {
       const { draw, scale, nodes, leaders } = context;
-      const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 4)];
+      const leader = draw.pick(leaders);
+      const length = scale * draw.between(2, 4);
       const step = { for: toDuration(length), ...clockStep(context, draw.pick([leader, leader, draw.pick(nodes)])) };
       // A lease matters only while its holder cannot renew it.
       return hasPeers(context) && draw.chance(0.7) ? [step, cutOff(context, leader, length)] : [step];
@@ -172,7 +174,8 @@ export const OUTAGES: readonly Ingredient[] = [
     applies: hasPeers,
     create: repeat((context) => {
       const { draw, scale, leaders } = context;
-      const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 3.5)];
+      const leader = draw.pick(leaders);
+      const length = scale * draw.between(2, 3.5);
       return [
         cut(context, { isolate: leader }, length + scale * draw.between(0.1, 0.5)),
         { for: toDuration(length), pause: leader },

@@ -153,7 +153,8 @@ export function measureOperationCost(
   const { invoke, isHarness } = clientOperationsOf(calm);
   const rows = [...invoke].filter((_, i) => !isHarness(i));
   if (rows.length < 2) return undefined;
-  const [first, last] = [rows[0]!, rows.at(-1)!];
+  const first = rows[0]!;
+  const last = rows.at(-1)!;
   const idleSteps = (idleStepsPerSecond * (calm.time[last]! - calm.time[first]!)) / 1e9;
   const steps = Math.max(1, (stepsAt(last) - stepsAt(first) - idleSteps) / (rows.length - 1));
   return { steps: 2 ** Math.round(Math.log2(steps)), ms: Math.round(measureOperations(calm).latencyMs) };
@@ -240,7 +241,8 @@ export function measureRetryRate(history: History): number {
   const { count, invoke } = clientOperationsOf(history);
   if (count === 0) return 0;
   const { time } = history;
-  const [requested, end] = [time[invoke[0]!]!, time[history.length - 1]!];
+  const requested = time[invoke[0]!]!;
+  const end = time[history.length - 1]!;
   const window = Math.max(MS, (end - requested) / 2);
   const eventsBefore = (limit: number) => time.filter((at) => at >= limit - window && at < limit).length;
   return (Math.max(0, eventsBefore(end) - eventsBefore(requested)) * 1000 * MS) / window / count;
@@ -330,7 +332,8 @@ function listNodeMessages(
   const { nodes } = history.header;
   return [...rowsOfKind(history, 'relay', 'send')].flatMap((row) => {
     const from = history.processes[history.process[row]!]!.participant;
-    const [to, type] = [history.participants[history.to[row]!]!, history.types[history.type[row]!]];
+    const to = history.participants[history.to[row]!]!;
+    const type = history.types[history.type[row]!];
     const isListed = from !== to && nodes.includes(from) && receivers.includes(to);
     return isListed && type !== undefined ? [{ row, time: history.time[row]!, from, to, type }] : [];
   });

@@ -31,7 +31,8 @@ function drawLaterStorms(context: StormContext, firstEnd: number, seed: number):
   const storms: Storm[] = [];
   for (let episode = 2; episode <= count; episode++) {
     const drawsFor = (purpose: string) => createDraws(seed, `${purpose} in episode ${episode}`);
-    const [draw, start] = [drawsFor('plan'), storms.at(-1)?.end ?? firstEnd];
+    const draw = drawsFor('plan');
+    const start = storms.at(-1)?.end ?? firstEnd;
     const end = start + drawStormLength(draw, scale, profile);
     const storm = drawStorm({ ...context, draw, earliest: start, start, end, isLaterEpisode: true }, drawsFor);
     // A trigger belongs to the episode that includes its `since`.

@@ -44,7 +44,8 @@ export function replayRecordedRun(
 function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array): ReplayResult {
   const sink = memorySink();
   simulate(scenario, sink);
-  const [recorded, replayed] = [splitHistoryLines(bytes), splitHistoryLines(sink.bytes())];
+  const recorded = splitHistoryLines(bytes);
+  const replayed = splitHistoryLines(sink.bytes());
   // Another release, or an edited system file, may describe the same system in other words.
   if (recorded[0] !== replayed[0]) return compareEvents(history, bytes, sink.bytes());
   return compareLines(history, recorded, replayed);
@@ -69,7 +70,8 @@ function compareLines(history: History, recorded: readonly string[], replayed: r
     const row = rowOf(recorded[line]) ?? rowOf(replayed[line]) ?? history.length - 1;
     const process = history.process[row] ?? -1;
     const node = process < 0 ? 'the run' : history.processes[process]!.participant;
-    const [before, after] = [recorded[line] ?? 'end of history', replayed[line] ?? 'end of history'];
+    const before = recorded[line] ?? 'end of history';
+    const after = replayed[line] ?? 'end of history';
     return { method, compared: line, externalNodes: [], difference: { row, node, recorded: before, replayed: after } };
   }
   return { method, compared: recorded.length, externalNodes: [] };

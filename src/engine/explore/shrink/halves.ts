@@ -20,7 +20,8 @@ export function cutInHalves(evidence: FailureEvidence, { log }: FailingRun): Shr
   const { candidate, faults } = evidence;
   const all = evidence.operations.map(({ planned }) => planned);
   const middle = all[all.length >> 1]!.after;
-  const [first, second] = [all.filter(({ after }) => after < middle), all.filter(({ after }) => after >= middle)];
+  const first = all.filter(({ after }) => after < middle);
+  const second = all.filter(({ after }) => after >= middle);
   if (first.length === 0) return [];
   const middleTime = workloadStartTime(log) + middle;
   const middleRow = log.time.findIndex((time) => time >= middleTime);

@@ -32,7 +32,8 @@ export function guessSingleLosses(
   const start = workloadStartTime(log);
   const losses = Array.from(rowsOfKind(log, 'run', 'lost-reply'), (row) => {
     const reply = readLostReply(log, row);
-    const [since, time] = [reply.since - start, log.time[row]! - start];
+    const since = reply.since - start;
+    const time = log.time[row]! - start;
     const open = operations.filter(({ period }) => period !== undefined && period.from <= since && time <= period.to);
     const verb = reply.verb ?? reply.message ?? '';
     const rank =

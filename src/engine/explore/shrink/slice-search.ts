@@ -65,7 +65,8 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
 
   /** Yields the slices that follow that of slicer `current`, if none fails and each costs as much as its slicer's last. */
   function* predictSlices(timeline: FailureTimeline, known: number[], current: number): Generator<ShrinkCandidate> {
-    const [ahead, triedAhead] = [random.fork(), new Set(tried)];
+    const ahead = random.fork();
+    const triedAhead = new Set(tried);
     const estimate = (index: number): number => lastCosts.get(slicers[index]) ?? 1;
     let costs = chargeSlicer(known, current, estimate(current));
     for (let attempt = 0; attempt < 2 * slicers.length; attempt++) {

@@ -85,7 +85,8 @@ export function sampleSeed(random: Random): number {
 /** Returns one of the distinct values, or about half of them, or all. */
 function pickSome(values: readonly string[], random: Random): Set<string> {
   const distinct = [...new Set(values)];
-  const [certain, share] = [pick(distinct, random), pick([0, 0, 0.5, 0.5, 1], random)!];
+  const certain = pick(distinct, random);
+  const share = pick([0, 0, 0.5, 0.5, 1], random)!;
   return new Set(distinct.filter((value) => value === certain || random() < share));
 }
 

@@ -56,7 +56,8 @@ function* probeInRounds(
   // A node whose errors are all unclear may still be starting.
   const unproven = new Set(unanswered.size > 0 ? nodes : []);
   // One that only refuses is no follower if several others accept updates.
-  const [refusing, accepting] = [new Set(unproven), new Set<string>()];
+  const refusing = new Set(unproven);
+  const accepting = new Set<string>();
   // Nor is one that has stopped serving what it once did. Of two nodes, that is all the evidence there is.
   const lapsed = new Set<string>();
   // One answer suffices, because a system with occasional errors may never get through a whole round.

@@ -48,7 +48,8 @@ export function runEpisodes(
   let recovery: { since: number; unanswered: Set<string>; isServed: boolean; finish(): void } | undefined;
 
   function begin(): void {
-    const [from, to] = [ends[index - 1] ?? 0, ends[index]!];
+    const from = ends[index - 1] ?? 0;
+    const to = ends[index]!;
     origin = ports.now() - from;
     areFaultsOver = false;
     ports.beginEpisode({ from, to });

@@ -23,7 +23,8 @@ export function createEventTiming(
   const stalls = new Map<string, { from: number; until: number }>();
   /** How many locks each incarnation holds. */
   const held = new Map<string, number>();
-  let [previousPoll, currentPoll] = [0, 0];
+  let previousPoll = 0;
+  let currentPoll = 0;
   const recentStallOf = (member: string) => {
     const stall = stalls.get(member);
     return stall !== undefined && now() <= stall.until + SIMULATED_PRINT_DELAY ? stall : undefined;

@@ -61,7 +61,8 @@ export function createFailovers(
 
   function switchPrimary(group: string, members: readonly string[]): void {
     const state = groups.get(group)!;
-    const [task, next] = [state.tasks[0]!, (state.primary + 1) % members.length];
+    const task = state.tasks[0]!;
+    const next = (state.primary + 1) % members.length;
     const change = { group, from: members[state.primary]!, to: members[next]! };
     function moveName(): void {
       host.moveName(change);

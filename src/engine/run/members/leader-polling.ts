@@ -31,7 +31,9 @@ export function createLeaderPolling(run: RunContext, ports: LeaderPollingPorts) 
 
   function askWhenDue(leader: LeaderWatch): void {
     const clients = ports.clients();
-    const [since, completed, successes] = [run.host.now(), clients.completedCount(), clients.successCount()];
+    const since = run.host.now();
+    const completed = clients.completedCount();
+    const successes = clients.successCount();
     function check(intervals: number): void {
       const situation = {
         intervals,

@@ -33,7 +33,8 @@ const MAX_QUOTED_LENGTH = 80;
  * member's name is its adapter. checkers/analysis/member-view.ts turns them into local events.
  */
 export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterable<MemberLine>) => void {
-  let [lineCount, totalLength] = [0, 0];
+  let lineCount = 0;
+  let totalLength = 0;
   const localKinds = new Set([...MEMBER_MESSAGE_KINDS, ...(ports.ownKinds ?? [])]);
   const kinds = new Set([...INVARIANT_KINDS, 'lead', 'resign', ...localKinds]);
   const unordered: PendingEvent[] = [];

@@ -68,7 +68,8 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
   const callTimeout = Math.ceil(timeout / CALLS_PER_TIMEOUT);
   const upgraded = new Set<string>();
   /** By the name of a function. */
-  const [worked, suspects] = [new Set<string>(), new Map<string, string>()];
+  const worked = new Set<string>();
+  const suspects = new Map<string, string>();
   const kill = (node: string) => states.apply({ do: 'kill', node });
   const start = (node: string) => states.apply({ do: 'start', node });
   const { now } = run.host;
@@ -173,7 +174,8 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
     begin({ kind, members, options }, onBegun) {
       const isOneTask = FAULT_KINDS[kind].aims === 'group' || options?.rolling === true;
       const subjects = isOneTask ? members.slice(0, 1) : members;
-      const [beginning, unfinished] = [new Set(subjects), new Set(subjects)];
+      const beginning = new Set(subjects);
+      const unfinished = new Set(subjects);
       let waiters: (() => void)[] | undefined = [];
       let hits = 0;
       const name = options?.name as string | undefined;

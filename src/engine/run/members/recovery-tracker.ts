@@ -94,7 +94,8 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
 
   /** Like `beginFault`. An operation takes several steps, and may be ended before its first is over. */
   function beginOperation(fault: MemberFault, onBegun: () => void): (then: (countHits: CountHits) => void) => void {
-    let [hasBegun, finish] = [false, () => {}];
+    let hasBegun = false;
+    let finish = () => {};
     activate(fault);
     const operation = ports.operator.begin(fault, () =>
       changeFaults(fault, () => {

@@ -56,7 +56,8 @@ export function createReplacements(ports: ReplacementPorts): Replacements {
 
   /** Repeats a call until it succeeds, or `onError` returns false. The history has each new error. */
   function insist(hook: 'leave' | 'join', member: string, onError: () => boolean, then: () => void): void {
-    const [replacement, since] = [replacements.get(member)!, now()];
+    const replacement = replacements.get(member)!;
+    const since = now();
     const attempt = () =>
       call({ hook, member }, (error) => {
         if (error === undefined || error !== replacement.lastError) record({ member, step: hook }, error);

@@ -51,7 +51,8 @@ export function createRestartPolicy(ports: RestartPolicyPorts): RestartPolicy {
 
   return {
     restart(member, why) {
-      const [last, activity] = [exits.get(member), readActivity()];
+      const last = exits.get(member);
+      const activity = readActivity();
       const uptime = now() - (last?.restartAt ?? 0);
       // A worker may end after a fixed time, to free its memory.
       const isRecycled = uptime > STABLE_TIME && readExitStatus(why) === 'code 0';

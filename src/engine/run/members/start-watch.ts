@@ -60,7 +60,8 @@ export function createStartWatch(
   const activityOf = (member: string, changedAt = now()) =>
     getOrCreate(activities, member, (): Activity => ({ labels: new Set(), changedAt }));
   const countBursts = createBurstCounter(now);
-  const [subscribers, resubscribing] = [new Set<string>(), new Set<string>()];
+  const subscribers = new Set<string>();
+  const resubscribing = new Set<string>();
   let isFinished = false;
   let isFirstLook = true;
 

@@ -11,7 +11,8 @@ function readerOf(keys: number): RoundReader {
 
 /** Performs one round, and returns its requests as `key@node`. */
 function performRound(reader: RoundReader, reply: (node: string) => Partial<OperationCompletion>): string[] {
-  const [round, requests] = [reader.round(0), [] as string[]];
+  const round = reader.round(0);
+  const requests = [] as string[];
   for (let step = round.next(); !step.done; step = round.next(reply(step.value.node) as OperationCompletion))
     requests.push(`${step.value.arguments.key}@${step.value.node}`);
   return requests;

@@ -187,7 +187,8 @@ function expandHeals(steps: readonly YamlNode[], { system, faults }: StepVocabul
     const word = scalarValueOf(childOf(fault, 'restart'));
     const healed = expanded.flatMap((step) => scalarValueOf(childOf(step, 'heal')) ?? []);
     const endsKill = [...active].some((i) => {
-      const [earlier, name] = [childOf(expanded[i], 'fault')!, scalarValueOf(childOf(expanded[i], 'as'))];
+      const earlier = childOf(expanded[i], 'fault')!;
+      const name = scalarValueOf(childOf(expanded[i], 'as'));
       return isKill(earlier) && isHealedBy(earlier, word) && !healed.some((one) => one === name);
     });
     const isHeal = !traitsOf(system?.spec).hasOperator || (word !== undefined && (names.has(word) || endsKill));

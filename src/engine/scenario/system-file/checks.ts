@@ -112,7 +112,8 @@ export function compileChecks(
 
 /** A report leads with the earlier check, and a wrong total is plainer than a read that fits no order. */
 function withMoneyFirst(names: readonly string[]): string[] {
-  const [order, money] = [names.indexOf('linearizability'), names.indexOf('money-conservation')];
+  const order = names.indexOf('linearizability');
+  const money = names.indexOf('money-conservation');
   return order < 0 || money < order ? [...names] : names.toSpliced(money, 1).toSpliced(order, 0, names[money]!);
 }
 

@@ -46,7 +46,8 @@ const MAX_VALUES = 10_000;
 /** `stride` is the maximum number of unique values that any operation of the system uses. */
 export function startGeneration(context: GenerationContext, stride: number): Generation {
   const { ordinal, client, at, nodes, accounts, draw, drawDistinct = draw } = context;
-  let [draws, uniques] = [0, 0];
+  let draws = 0;
+  let uniques = 0;
   const random = () => drawDistinct(`argument ${draws++}`);
   const int = (low: number, high: number) =>
     integerIn(high - low > MAX_SHARED_RANGE ? random() : draw(`argument ${draws++}`), low, high);

@@ -127,7 +127,8 @@ test('unique values differ across operations and within lists', () => {
   const system = load(
     'name: mine\noperations: {one: {args: {a: unique}}, many: {args: {a: {list: {of: unique, length: 3}}}}}',
   );
-  const [ones, lists] = [drawMany(system, 'one', 40), drawMany(system, 'many', 40)];
+  const ones = drawMany(system, 'one', 40);
+  const lists = drawMany(system, 'many', 40);
   const values = ones.flatMap(({ a }, ordinal) => (ordinal % 2 === 0 ? a : lists[ordinal]!.a));
   expect(new Set(values).size).toBe(80);
 });

@@ -148,6 +148,7 @@ function describeLengthBounds(
 /** Names a value by the last key in its path. A list element is named after its list. */
 function nameOf(path: FieldPath): string {
   const names = path.filter((part) => typeof part === 'string');
-  const [map, name] = [names.at(-2), names.at(-1)];
+  const map = names.at(-2);
+  const name = names.at(-1);
   return map === 'balances' ? `the balance of account ${name}` : (name ?? 'the scenario');
 }

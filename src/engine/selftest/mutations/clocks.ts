@@ -38,7 +38,8 @@ export const CLOCK_MUTATIONS = {
       const before = all.slice(0, position).findLast(({ k }) => k === 'send');
       if (event.k !== 'send' || before === undefined) return [];
       const node = event.node!;
-      const [old, own] = [vectorOf(event)[node], vectorOf(before)[node]];
+      const old = vectorOf(event)[node];
+      const own = vectorOf(before)[node];
       return [
         mutationSiteAt(
           event.id,
@@ -55,7 +56,8 @@ export const CLOCK_MUTATIONS = {
 
   'vector-not-merged': (index) =>
     clockSteps(index, 'vclock').flatMap(({ event, before }) => {
-      const [current, previous] = [vectorOf(event), vectorOf(before)];
+      const current = vectorOf(event);
+      const previous = vectorOf(before);
       const other = Object.keys(current).find((node) => node !== event.node && current[node] > (previous[node] ?? 0));
       if (event.v !== 'node' || other === undefined) return [];
       const { [other]: _, ...rest } = current;

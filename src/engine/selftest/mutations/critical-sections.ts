@@ -114,11 +114,13 @@ interface Section {
 function sectionsOf(index: HistoryIndex): Section[] {
   const { mutualExclusion: spec } = index.spec;
   if (spec === undefined) return [];
-  const [requests, leaves] = [eventsOfKind(index, 'node', spec.request), eventsOfKind(index, 'node', spec.leave)];
+  const requests = eventsOfKind(index, 'node', spec.request);
+  const leaves = eventsOfKind(index, 'node', spec.leave);
   return eventsOfKind(index, 'node', spec.enter).flatMap((entered) => {
     const isSame = ({ process, body }: EditableEvent) =>
       process === entered.process && body.request === entered.body.request;
-    const [requested, left] = [requests.find(isSame), leaves.find(isSame)];
+    const requested = requests.find(isSame);
+    const left = leaves.find(isSame);
     return requested === undefined || left === undefined ? [] : [{ node: entered.node!, requested, entered, left }];
   });
 }

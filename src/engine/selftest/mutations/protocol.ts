@@ -199,7 +199,8 @@ function fifoReorderSites(index: HistoryIndex): MutationSite[] {
       ({ id, v, k, process: owner }) => id > first.id && owner === process && (v === 'node' || k === 'send'),
     );
     if (second === undefined || !credits.includes(second)) return [];
-    const [a, b] = [index.carriers.get(first.tx), index.carriers.get(second.tx)];
+    const a = index.carriers.get(first.tx);
+    const b = index.carriers.get(second.tx);
     const delivery = index.firstDeliveries.get(b?.id ?? -1);
     if (
       delivery === undefined ||

@@ -223,7 +223,8 @@ function addRetry(
 ): void {
   const { events, replies, firstDeliveries, spec } = index;
   const after = (like: number, change: Partial<EditableEvent>) => editor.add(events[like], change, end);
-  const [request, original] = [requests[0], replies.get(end)!];
+  const request = requests[0];
+  const original = replies.get(end)!;
   const { process, node } = events[request];
   const receiveEvent = events.find(
     ({ id, v, k, body }) =>

@@ -2,7 +2,8 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { findCausedExchanges } from './caused-exchanges.js';
 
 function poll(ms: number, reply?: string): TrafficExchange {
-  const [request, start] = ['UPDATE outbox', ms * 1e6];
+  const request = 'UPDATE outbox';
+  const start = ms * 1e6;
   const sent = {
     protocol: 'postgresql',
     connection: 1,

@@ -65,8 +65,10 @@ export function findCausedExchanges(
 
   function isCaused(one: TrafficExchange): boolean {
     if (hasNewText(one) && one.start >= trace.start && !waitsInVain(one)) return true;
-    const [series, time] = [seriesOf(one), one.start - trace.start];
-    const [rhythm, previous] = [rhythms.get(series), latestDue.get(series)];
+    const series = seriesOf(one);
+    const time = one.start - trace.start;
+    const rhythm = rhythms.get(series);
+    const previous = latestDue.get(series);
     const isDue =
       time < 0 ||
       (rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previous && previous.start - trace.start)));
@@ -190,7 +192,8 @@ function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedT
       const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);
       if (similar.length === 0) return false;
       // If pauses are random, the idle run has not seen the extremes.
-      const [least, most] = [similar[0]!, similar.at(-1)!];
+      const least = similar[0]!;
+      const most = similar.at(-1)!;
       return Math.abs(gap - (least + most) / 2) <= most - least + slack;
     },
   };

@@ -85,7 +85,8 @@ export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: Gr
       (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
     ),
   });
-  const [work, idleWork] = [keepWork(trace), keepWork(idle)];
+  const work = keepWork(trace);
+  const idleWork = keepWork(idle);
   const transactions = listTransactions(work.exchanges);
   // Redis only queues the commands after MULTI, so that EXEC is the one step.
   const isQueued = (one: TrafficExchange) =>
@@ -107,7 +108,9 @@ export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: Gr
       transactions,
       (one) => groupOf(one.to) !== undefined && idleKinds.has(kindOf(one)),
     );
-    const [countLabel, countName, countPlace] = [createCounter(), createCounter(), createCounter()];
+    const countLabel = createCounter();
+    const countName = createCounter();
+    const countPlace = createCounter();
     const named = own.map((one) => {
       const label = labelOf(one.exchange);
       const ordinal = countLabel(label);
@@ -118,13 +121,15 @@ export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: Gr
     const findNext = (member: string) => upcoming.get(member)?.at(-1)?.title;
     return named.flatMap((step): WireStep | [] => {
       const { exchange, label, ordinal, time } = step;
-      const [caller, server] = [sideOf(exchange.from), sideOf(exchange.to)];
+      const caller = sideOf(exchange.from);
+      const server = sideOf(exchange.to);
       const writes = (exchange.transaction === 'end' ? (transactions.get(exchange) ?? []) : []).filter(mayWrite);
       // Two paths of an operation may each end with a COMMIT, but of different writes.
       const kind = [exchange.label, exchange.message ?? exchange.request, ...writes.map(({ label }) => label)].join();
       const place = `${operation} ${caller} ${kind} ${server}`;
       const name = `${operation} ${kindOf(exchange)}`;
-      const [id, count] = [`${place} ${countPlace(place)}`, countName(name)];
+      const id = `${place} ${countPlace(place)}`;
+      const count = countName(name);
       upcoming.get(exchange.from)!.pop();
       const aim = () => (trace.isRealTime ? aimWithTrigger(step, trace, idle, groupOf) : aimAtRequest(exchange, trace));
       const breaks = listStepBreaks({ ...step, aim }, findNext, trace, groupOf(exchange.to) === undefined);

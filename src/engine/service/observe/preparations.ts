@@ -57,7 +57,8 @@ export type Tracer = (script: OperationScript) => Promise<ScriptTrace | undefine
 
 const DONE = REQUEST_EFFECTS.indexOf('done');
 /** Ranges that differ tend to begin alike, and `given` tends to create their first value. */
-const [LOWEST, HIGHEST] = [0, 0.999];
+const LOWEST = 0;
+const HIGHEST = 0.999;
 const MAX_REPLY_LENGTH = 120;
 const ID_OUTLINE = '<id>';
 

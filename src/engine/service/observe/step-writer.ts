@@ -37,7 +37,8 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
   const mayMove = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
 
   function drawArguments(name: string, at: string, client: string, changed?: ChangedDraw) {
-    const [ordinal, drawShared] = [count++, createSharedDraw()];
+    const ordinal = count++;
+    const drawShared = createSharedDraw();
     const purposes: string[] = [];
     const use = (purpose: string, number: number) => {
       purposes.push(purpose);

@@ -288,7 +288,8 @@ describe('generated services', () => {
       const idle = timers.flatMap(({ statement, periodMs }, i) =>
         every(periodMs, 900 + 10 * i, (ms) => send(ms, statement, ms)),
       );
-      const [truth, again] = [serve(0), serve(4000)];
+      const truth = serve(0);
+      const again = serve(4000);
       const sent = [...truth, ...again, ...idle];
       const found = findSteps(sent, idle, [0, 4000]);
       const { total, chosen, omissions } = chooseSteps(found, limit);

@@ -86,7 +86,8 @@ const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal
 
 export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
   const [slow, fast] = a.latencyMs >= b.latencyMs ? [a, b] : [b, a];
-  const [requests, lead] = [[slow.request, fast.request], (slow.latencyMs - fast.latencyMs) * 1e6];
+  const requests = [slow.request, fast.request];
+  const lead = (slow.latencyMs - fast.latencyMs) * 1e6;
   // Each attempt gets other delays from the network. The last two meet in the middle and at the end.
   const plans = [
     ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),

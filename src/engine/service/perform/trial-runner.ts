@@ -136,7 +136,8 @@ export function createTrialRunner(ports: TrialPorts, ledger: TrialLedger, pace: 
     const trial = yield* begin();
     const start = now();
     const requests: TrialRequest[] = [];
-    let [latencyMs, problem] = [0, order.length === 0 ? yield* settle(idleTime) : undefined];
+    let latencyMs = 0;
+    let problem = order.length === 0 ? yield* settle(idleTime) : undefined;
     for (const step of order) {
       requests.push(yield* send(step));
       latencyMs = (now() - start) / 1e6;

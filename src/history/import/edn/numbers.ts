@@ -47,7 +47,8 @@ function parseInRadix(radix: number, digits: string): bigint | undefined {
 
 function reduceRatio(numerator: bigint, denominator: bigint): bigint | string | undefined {
   if (denominator === 0n) return undefined;
-  let [a, b] = [numerator < 0n ? -numerator : numerator, denominator];
+  let a = numerator < 0n ? -numerator : numerator;
+  let b = denominator;
   while (b !== 0n) [a, b] = [b, a % b];
   return denominator === a ? numerator / a : `${numerator / a}/${denominator / a}`;
 }

@@ -156,10 +156,8 @@ const valuePair = fc.letrec<{ any: Pair }>((tie) => {
         (pairs): Pair => [`[${pairs.map(([a]) => a).join(' ')}]`, `(${pairs.map(([, b]) => `#_x ${b}`).join(',')} )`],
       ),
       many.map((pairs): Pair => {
-        const [a, b] = [
-          pairs.map(([one], k) => `:k${k} ${one}`),
-          pairs.map(([, one], k) => `^:m :k${k} ${one}`).reverse(),
-        ];
+        const a = pairs.map(([one], k) => `:k${k} ${one}`);
+        const b = pairs.map(([, one], k) => `^:m :k${k} ${one}`).reverse();
         return [`{${a.join(' ')}}`, `{${b.join('\n')}}`];
       }),
       tie('any').map(([a, b]): Pair => [`#t ${a}`, `#t\n${b}`]),

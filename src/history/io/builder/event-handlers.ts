@@ -116,7 +116,8 @@ function matchForwardedReply(
   process: number,
 ): void {
   const { columns, line, incarnations, nodeCount } = builder;
-  const [from, to] = [incarnations.participant[process]!, columns.to[row]!];
+  const from = incarnations.participant[process]!;
+  const to = columns.to[row]!;
   if (from >= nodeCount && hasEventKey(builder, K.MSG_ID)) requests.set(`${from}/${line.numbers[K.MSG_ID]}`, row);
   else if (to >= nodeCount && hasEventKey(builder, K.IN_REPLY_TO) && columns.ref[row]! < 0)
     columns.ref[row] = requests.get(`${to}/${line.numbers[K.IN_REPLY_TO]}`) ?? -1;

@@ -44,7 +44,8 @@ const OTHER_COMMANDS: Readonly<Record<number, [text: string, awaits: MysqlCall['
 };
 /** MariaDB's drivers execute a statement by this ID before they know its own. */
 const LAST_PREPARED = 0xffffffff;
-const [UNSIGNED, BULK_HAS_TYPES] = [0x80, 0x80];
+const UNSIGNED = 0x80;
+const BULK_HAS_TYPES = 0x80;
 
 export const decodeMysql: ProtocolDecoder = (client, server, clip) => {
   const session: MysqlSession = {

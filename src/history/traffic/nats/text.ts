@@ -71,7 +71,8 @@ function changesJetStream(call: string, message: NatsWireMessage): boolean {
 
 export function describeNatsDelivery(message: NatsWireMessage): DecodedMessage {
   const { subject, replyTo, status } = message;
-  const [delivery, entry] = [parseAckSubject(replyTo), parseKvSubject(subject)];
+  const delivery = parseAckSubject(replyTo);
+  const entry = parseKvSubject(subject);
   if (delivery && entry) {
     const text = `KV watch ${entry.key} rev ${delivery.sequence} ${formatKvValue(entry, message)}`;
     return { text, role: 'read', fields: nameKvCall(subject, 'watch', entry) };
@@ -98,7 +99,8 @@ export function describeNatsReply(reply: NatsWireMessage, readReply: NatsRequest
 }
 
 function describeContent(title: string, message: NatsWireMessage): DecodedMessage {
-  const [headers, payload] = [message.headers.map(maskHeaderLine), textOf(message)];
+  const headers = message.headers.map(maskHeaderLine);
+  const payload = textOf(message);
   // JetStream discards duplicates by the ID, and refuses a message whose expectation is wrong.
   const decisive = headers.filter((line) => /^(?:Nats-Msg-Id|Nats-Expected-[\w-]+|KV-Operation):/i.test(line));
   return {
@@ -164,7 +166,8 @@ function describeKvWrite(message: NatsWireMessage): NatsRequest | undefined {
     role: 'write',
     fields: nameKvCall(message.subject, verb, entry),
     readReply(reply) {
-      const [code, sequence] = [readJsonField(reply, 'err_code'), Number(readJsonField(reply, 'seq'))];
+      const code = readJsonField(reply, 'err_code');
+      const sequence = Number(readJsonField(reply, 'seq'));
       if (!WRONG_LAST_SEQUENCE.includes(code!)) return sequence > 0 ? { text: `rev ${sequence}` } : undefined;
       const latest = /\d+$/.exec(readJsonField(reply, 'description') ?? '')?.[0];
       const problem = verb === 'create' ? 'key exists' : 'wrong revision';
@@ -190,7 +193,8 @@ function describeGet(message: NatsWireMessage, call: string): NatsRequest | unde
       const sequence = isDirect ? readNatsHeader(reply, 'Nats-Sequence') : readJsonField(reply, 'seq');
       if (sequence === undefined) return undefined;
       const subject = isDirect ? readNatsHeader(reply, 'Nats-Subject') : readJsonField(reply, 'subject');
-      const [stored, key] = [isDirect ? reply : unwrapStoredMessage(reply), entry ?? parseKvSubject(subject)];
+      const stored = isDirect ? reply : unwrapStoredMessage(reply);
+      const key = entry ?? parseKvSubject(subject);
       const value = key ? formatKvValue(key, stored) : textOf(stored);
       return { text: joinPresent(key ? ['rev', sequence, value] : [`#${sequence}`, subject, value]), details: value };
     },

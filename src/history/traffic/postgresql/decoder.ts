@@ -61,7 +61,9 @@ interface Step {
   endsPreparation?: boolean;
 }
 
-const [CANCEL_REQUEST, SSL_REQUEST, GSS_REQUEST] = [80877102, 80877103, 80877104];
+const CANCEL_REQUEST = 80877102;
+const SSL_REQUEST = 80877103;
+const GSS_REQUEST = 80877104;
 /** Of statements and of portals, each. The oldest are forgotten. */
 const MAX_NAMES = 2000;
 const MAX_RESULTS = 20;
@@ -133,14 +135,16 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
       case 'Q':
         return execute(type, { statement: prepare(fields.string()), parameters: [] });
       case 'P': {
-        const [name, statement] = [fields.string(), prepare(fields.string())];
+        const name = fields.string();
+        const statement = prepare(fields.string());
         statement.parameterTypes = fields.list(() => fields.int(4));
         rememberLatest(statements, name, statement, MAX_NAMES);
         call.portal = { statement, parameters: [] };
         return addStep(type);
       }
       case 'B': {
-        const [name, statement] = [fields.string(), statementOf(fields.string())];
+        const name = fields.string();
+        const statement = statementOf(fields.string());
         const parameters = readParameters(fields, statement.parameterTypes);
         rememberLatest(portals, name, { statement, parameters, formats: fields.list(() => fields.int(2)) }, MAX_NAMES);
         return addStep(type);

@@ -35,7 +35,8 @@ export function* readMessageFields(stream: ByteStream): Parsing<MessageFields> {
   return {
     int,
     string() {
-      const [start, end] = [at, bytes.indexOf(0, at)];
+      const start = at;
+      const end = bytes.indexOf(0, at);
       at = end < 0 ? bytes.length : end + 1;
       return bytes.toString('utf8', start, end < 0 ? at : end);
     },

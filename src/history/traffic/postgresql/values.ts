@@ -63,14 +63,18 @@ function formatInstant(microseconds: bigint, zone = ''): string {
 }
 
 function formatInterval(bytes: Buffer): string {
-  const [months, days, seconds] = [bytes.readInt32BE(12), bytes.readInt32BE(8), Number(bytes.readBigInt64BE()) / 1e6];
+  const months = bytes.readInt32BE(12);
+  const days = bytes.readInt32BE(8);
+  const seconds = Number(bytes.readBigInt64BE()) / 1e6;
   return `${months === 0 ? '' : `${months} months `}${days === 0 ? '' : `${days} days `}${seconds} seconds`;
 }
 
 /** The digits have the base 10,000, and `weight` is the exponent of the first. */
 function formatNumeric(bytes: Buffer): string | undefined {
   if (bytes.length < 8 || bytes.length !== 8 + 2 * bytes.readUInt16BE()) return undefined;
-  const [weight, sign, scale] = [bytes.readInt16BE(2), bytes.readUInt16BE(4), bytes.readUInt16BE(6)];
+  const weight = bytes.readInt16BE(2);
+  const sign = bytes.readUInt16BE(4);
+  const scale = bytes.readUInt16BE(6);
   if (sign >= 0xc000) return sign === 0xc000 ? 'NaN' : sign === 0xd000 ? 'Infinity' : '-Infinity';
   if (weight > MAX_ELEMENTS || scale > 4 * MAX_ELEMENTS) return undefined;
   const digits = (first: number, count: number) =>

@@ -11,7 +11,8 @@ const BEFORE_GENERATED_NAME = ['SAVEPOINT', 'RELEASE', 'TO', 'DECLARE', 'FETCH',
 /** Names a statement, whatever its values. */
 export function describeSql(tokens: readonly SqlToken[]): RequestFields {
   if (tokens[0]?.kind !== 'name' && tokens[0]?.word !== '(') return {};
-  const [resources, transaction] = [[...new Set(listTables(tokens))], findTransactionChange(tokens)];
+  const resources = [...new Set(listTables(tokens))];
+  const transaction = findTransactionChange(tokens);
   return {
     message: formatStart(tokens),
     label: formatLabel(tokens),

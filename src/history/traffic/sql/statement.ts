@@ -89,7 +89,8 @@ function markComparedSecrets(tokens: readonly SqlToken[], dialect: SqlDialect): 
 function markInsertedSecrets(tokens: readonly SqlToken[], dialect: SqlDialect): void {
   let phase: 'none' | 'columns' | 'values' | 'query' = 'none';
   let columns: (string | undefined)[] = [];
-  let [base, position] = [0, 0];
+  let base = 0;
+  let position = 0;
   let anySecret: string | undefined;
   for (const token of tokens) {
     const { word } = token;
@@ -189,7 +190,8 @@ export function formatSql(
   }
   const texts = tokens.map((token, i) => (token.followsSpace && i > 0 ? ' ' : '') + formatToken(token));
   const findOutermost = (word: string) => tokens.findIndex((token) => token.depth === 0 && token.word === word);
-  const [comma, from] = [findOutermost(','), findOutermost('FROM')];
+  const comma = findOutermost(',');
+  const from = findOutermost('FROM');
   const hasLongList =
     tokens[0]?.word === 'SELECT' &&
     comma > 0 &&

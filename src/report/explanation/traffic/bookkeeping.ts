@@ -33,7 +33,8 @@ export function findBookkeeping(tasks: readonly WireTask[]): Set<WireCall> {
   const constants = new Set<string>();
   for (const call of calls) {
     const { exchange, shape } = call;
-    const [values, own] = [listArguments(call), listResources(exchange)];
+    const values = listArguments(call);
+    const own = listResources(exchange);
     const keyOf = (value: string) => `${exchange.label ?? shape} ${value}`;
     const hasValue = values.some((value) => data.has(value) && !constants.has(keyOf(value)));
     const hasResource = own.some((name) => resources.has(name));

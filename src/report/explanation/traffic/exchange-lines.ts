@@ -178,7 +178,8 @@ function foldDeliveries(drafts: readonly Draft[]): Draft[] {
 
 function foldRepeats(drafts: readonly Draft[]): Draft[] {
   const groups = new Map<string, Draft[]>();
-  const [numbers, texts] = [new Map<readonly WireCall[] | undefined, number>(), new Map<string, number>()];
+  const numbers = new Map<readonly WireCall[] | undefined, number>();
+  const texts = new Map<string, number>();
   const numberTransaction = (calls: readonly WireCall[] | undefined) =>
     getOrCreate(numbers, calls, () => {
       const text = calls
@@ -234,7 +235,8 @@ function foldTransactions(drafts: readonly Draft[]): Draft[] {
   for (const draft of drafts) {
     const { exchange, transaction } = draft.call;
     const isPlain = exchange.role === 'transaction' && exchange.outcome === 'ok' && transaction !== undefined;
-    const [begin, previous] = [begins.get(transaction), kept.at(-1)];
+    const begin = begins.get(transaction);
+    const previous = kept.at(-1);
     begins.delete(transaction);
     if (begin !== undefined) Object.assign(draft, { begin: begin.call, score: Math.max(draft.score, begin.score) });
     if (isPlain && exchange.transaction === 'begin') begins.set(transaction, draft);

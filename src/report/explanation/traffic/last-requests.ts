@@ -131,7 +131,8 @@ function kindOf({ to, label, request }: TrafficExchange): string {
 
 /** A burst of requests, as when a library starts, is one round. */
 function countRounds(sent: readonly TrafficExchange[]): number {
-  let [count, begin] = [0, -Infinity];
+  let count = 0;
+  let begin = -Infinity;
   for (const { start } of sent) if (start - begin >= MIN_ROUND_NS) [count, begin] = [count + 1, start];
   return count;
 }
@@ -143,7 +144,8 @@ function findStuckRequests(sent: readonly TrafficExchange[], begin: number, end:
   const work = sent.filter(({ role, to }, i) => role !== 'housekeeping' || i > (lastSuccesses.get(groupOf(to)) ?? -1));
   return [...groupByKey(work, kindOf).values()]
     .flatMap((alike) => {
-      const [last, failures] = [alike.at(-1)!, listFinalFailures(alike)];
+      const last = alike.at(-1)!;
+      const failures = listFinalFailures(alike);
       if (failures.length >= MIN_ROUTINE_COUNT) {
         const connection = failures[0]!.connection === last.connection ? ' on one connection' : '';
         const note = `${last.from} tries ${failures.length} times${connection} until ${formatMilliseconds(last.start)}, and never succeeds again`;

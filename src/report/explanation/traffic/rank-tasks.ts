@@ -83,7 +83,8 @@ export function rankActivities(tasks: readonly WireTask[], clues: TrafficClues):
   for (const activity of active) activity.calls = activity.calls.filter((call) => !polls.has(call));
   relateToEvidence(active, findRecurring(active), clues);
   const related = active.filter(({ relatedness }) => relatedness >= RELATEDNESS.floor);
-  const [repeats, races] = [findRepeatedWrites(related), findRaces(related)];
+  const repeats = findRepeatedWrites(related);
+  const races = findRaces(related);
   const signs = [
     findFailures(related, clues),
     ...[repeats, races].map((groups) => new Set(groups.flat().map(({ call }) => call))),

@@ -220,7 +220,8 @@ function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | unde
 function rateOperation({ operation, calls, end, deadline }: WireTask, { exchange }: WireCall): number {
   const [args, sent] = [operation!.args, exchange.request].map(listWireValues) as [string[], string[]];
   const share = args.length === 0 ? 0.75 : args.filter((value) => sent.includes(value)).length / args.length;
-  const [pause, rest] = [exchange.start - end, deadline! - (exchange.end ?? exchange.start)];
+  const pause = exchange.start - end;
+  const rest = deadline! - (exchange.end ?? exchange.start);
   const hasWritten = calls.some((call) => call.exchange.role === 'write');
   // A probe for the recovery from a fault may fall within any operation.
   const isUnrelated = exchange.role === 'read' && (args.length === 0 ? hasWritten : share === 0);

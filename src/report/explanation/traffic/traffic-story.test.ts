@@ -150,7 +150,9 @@ describe('among 100 orders, the one that a violation names is followed through i
 test('of many lost updates among many cited operations, one is shown whole, with its requests', () => {
   const steps = explain('mug was ordered 60 times, but the stock fell by 40', ({ cite, sendAll }) => {
     for (let i = 0; i < 60; i++) {
-      const [at, units, client] = [100 * Math.floor(i / 1.5), 900 - Math.floor(i / 1.5), (i % 2) + 1];
+      const at = 100 * Math.floor(i / 1.5);
+      const units = 900 - Math.floor(i / 1.5);
+      const client = (i % 2) + 1;
       cite(at, at + 12, `c${client} n${client}`, `POST /orders {"id":${100 + i},"item":"mug"} => 201`);
       sendAll(at + 1, `n${client} db`, [
         `SELECT units FROM stock WHERE item = 'mug' => 1 row: units=${units}`,
@@ -222,10 +224,8 @@ test('bytes from the wire stay text in every format', () => {
   });
   const verbose = renderTerminalReport(report, history, { ...PLAIN_LAYOUT, isVerbose: true });
   const listing = [...formatRunListing(history, { logs: [], traffic }, PLAIN_LAYOUT)].join('\n');
-  const [json, page] = [
-    renderJsonReport('0', [report]),
-    renderHtmlReport(report, history, '', undefined, [], '', traffic),
-  ];
+  const json = renderJsonReport('0', [report]);
+  const page = renderHtmlReport(report, history, '', undefined, [], '', traffic);
   const junit = renderJunit([report], [], () => verbose);
   for (const output of [verbose, listing, json, page, junit]) expect(output).toMatch(/x1b\[2J.*u202etxt/s);
   for (const output of [

@@ -139,7 +139,8 @@ function createRowTest({ table, row = '' }: StateDifference): CallTest {
     const condition = text.split(/ WHERE /i).at(-1)!;
     // A statement that finds its rows by another column may have hit this one.
     return parts.every((part) => {
-      const [column, value] = [part.slice(0, part.indexOf(' ')), part.slice(part.indexOf(' ') + 1)];
+      const column = part.slice(0, part.indexOf(' '));
+      const value = part.slice(part.indexOf(' ') + 1);
       return !/ WHERE /i.test(text) || !hasWord(condition, column) || hasWord(condition, value);
     });
   };

@@ -161,7 +161,8 @@ describe('the cause of a finding', () => {
 describe('the request of a statement', () => {
   const listOwners = (...args: Parameters<typeof explain>) =>
     explain(...args).lines.map((line) => /(?:for ([^;\]]+)|request unknown)/.exec(line)![1] ?? '?');
-  const [read, write] = ['SELECT total FROM users', 'UPDATE users SET total = 5'];
+  const read = 'SELECT total FROM users';
+  const write = 'UPDATE users SET total = 5';
   const both: Record<string, Sent[]> = { pay: [[10, read]], earn: [[10, read]] };
 
   test('is the only one in progress, although one connection serves both', () => {

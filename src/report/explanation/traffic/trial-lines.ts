@@ -34,7 +34,8 @@ export function describeComparedRun(
   { serial }: Pick<ComparisonDetails, 'serial'>,
 ): ExchangeLine[] {
   const [start, end] = run.events.map((row) => history.time[row]);
-  const [idle, empty] = [findIdlePolls(tasks), findEmptyPolls(tasks)];
+  const idle = findIdlePolls(tasks);
+  const empty = findEmptyPolls(tasks);
   const bookkeeping = findBookkeeping(tasks);
   const tables = [...new Set(serial.flatMap(({ differences }) => differences.map(({ table }) => table)))];
   const holds = listTrialFaults(history, run).filter(isHoldingFault);

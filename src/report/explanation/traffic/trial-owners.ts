@@ -64,7 +64,8 @@ export function findStatementOwners(
       return { call, run: one, name: sender?.name, isBackground: !sender || call.exchange.start > sender.end };
     });
   });
-  const [senders, calls] = [listSenders(history, tasks, run), listCalls(run)];
+  const senders = listSenders(history, tasks, run);
+  const calls = listCalls(run);
   const byContent = [textOf, formOf].map((keyOf) => createContentLookup(keyOf, usual, calls, serial));
   const background = new Set(usual.flatMap(({ call, isBackground }) => (isBackground ? formOf(call) : [])));
   const parallel = listParallelRequests(usual);
@@ -126,7 +127,8 @@ export function createObserverTest(
 
 function listSenders(history: History, tasks: readonly WireTask[], { requests }: ComparedRun): TrialSender[] {
   return requests.map(({ name, events: [invocation, completion] }) => {
-    const [client, start] = [participantAt(history, invocation)!, history.time[invocation]];
+    const client = participantAt(history, invocation)!;
+    const start = history.time[invocation];
     const sent = tasks
       .filter(
         ({ machine, operation }) =>
@@ -154,7 +156,8 @@ function createContentLookup(
   calls: readonly WireCall[],
   serial: readonly ComparedRun[],
 ): (call: WireCall) => string | undefined {
-  const [known, seen] = [groupByKey(usual, ({ call }) => keyOf(call)), groupByKey(calls, keyOf)];
+  const known = groupByKey(usual, ({ call }) => keyOf(call));
+  const seen = groupByKey(calls, keyOf);
   const hasTwoNames = new Set(serial.flatMap(({ requests }) => requests.map(({ name }) => name))).size > 1;
   return (call) => {
     const alike = known.get(keyOf(call)) ?? [];

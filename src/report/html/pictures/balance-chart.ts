@@ -31,7 +31,8 @@ const CHANGE_ROWS = [36, 50, 64].map((offset) => PLOT.bottom + offset);
 /** Draws the expected value as a stepped line and the reported values as points. `steps` are in event order. */
 export function renderBalanceChart(steps: readonly ExpectedStep[], points: readonly ReportedValue[]): string {
   const values = [...steps.flatMap(({ min, max }) => [min, max]), ...points.map(({ value }) => value)];
-  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const low = Math.min(...values);
+  const high = Math.max(...values);
   const y = (value: number) => PLOT.bottom - ((PLOT.bottom - PLOT.top) * (value - low)) / (high - low || 1);
   const left = 10 + GLYPH_WIDTH * Math.max(...values.map((value) => String(value).length));
   const labelled = points.filter(({ label }) => label !== undefined);

@@ -111,7 +111,8 @@ function traceExpectedBalance(history: History, account: string): ExpectedStep[]
     if (change === undefined) return undefined;
     const { row, applied, tx } = request;
     if (change === 0 || (rejectedAt(request) !== undefined && outcomes.get(tx) !== 'done')) continue;
-    const [debit, credit] = [Math.min(change, 0), Math.max(change, 0)];
+    const debit = Math.min(change, 0);
+    const credit = Math.max(change, 0);
     changes.push({ row, value: 0, min: debit, max: credit });
     const label = `${change > 0 ? '+' : ''}${change} (${tx})`;
     if (applied !== undefined) changes.push({ row: applied, value: change, min: credit, max: debit, label });

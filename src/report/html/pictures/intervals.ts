@@ -45,7 +45,8 @@ export function renderIntervals(
       /** For each row of the lane, where its last bar or label ends. An interval that would collide gets a new row. */
       const rowEnds: number[] = [];
       for (const one of intervals.filter((each) => each.lane === lane).sort((a, b) => a.start - b.start)) {
-        const [from, to] = [x(one.start), x(one.end ?? Infinity)];
+        const from = x(one.start);
+        const to = x(one.end ?? Infinity);
         const label = truncateText(one.label, Math.floor((width - left) / GLYPH_WIDTH));
         const labelX = Math.min(from, width - label.length * GLYPH_WIDTH);
         const free = rowEnds.findIndex((end) => end <= labelX);
@@ -63,7 +64,8 @@ export function renderIntervals(
       marks.push(svgElement('line', { class: 'grid', x1: 0, x2: width, y1: top, y2: top }));
     }
     if (shaded !== undefined) {
-      const [from, to] = [x(shaded[0]), x(shaded[1] ?? Infinity)];
+      const from = x(shaded[0]);
+      const to = x(shaded[1] ?? Infinity);
       marks.unshift(svgElement('rect', { class: 'shade', x: from, y: 0, width: to - from, height: top }));
     }
     points.sort((a, b) => a.place - b.place);

@@ -129,7 +129,8 @@ function readPaxosSlots({ history, spec, paxos, tallies }: PaxosTrace): LogSlot[
     }
   }
   for (const row of rowsOfKind(history, 'node', spec.events.execute)) {
-    const [node, body] = [nodeAt(history, row), history.body(row)];
+    const node = nodeAt(history, row);
+    const body = history.body(row);
     const instance = parseInstances([body])?.[0]?.[0];
     const value = parseVotedValue(txAt(history, row));
     if (instance === undefined) return [];

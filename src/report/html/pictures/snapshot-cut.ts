@@ -131,7 +131,8 @@ function renderCut(parts: readonly SnapshotPart[], crossings: readonly Crossing[
       labels.push(svgElement('text', { class: `name middle ${tone}`, ...at }, text));
     }
     for (const part of parts) {
-      const [cx, cy] = [x(part.record!.row), y(part)];
+      const cx = x(part.record!.row);
+      const cy = y(part);
       const tone = isWrongRecord(part.record!) ? 'bad' : 'plain';
       // The label goes on the side that the cut does not come from, if there is room.
       const comesFrom = cut[parts.indexOf(part) - 1]?.[0] ?? cx;

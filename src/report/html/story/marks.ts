@@ -73,7 +73,8 @@ function renderBands({ lines, lanes, spans }: DiagramLayout, index: number): str
     ({ name }) => name !== 'down' && name !== 'pause' && findFaultKind(name)?.stops !== 'kill',
   );
   return spans.flatMap((span) => {
-    const [begins, ends] = [events.includes(span.begin), events.includes(span.end)];
+    const begins = events.includes(span.begin);
+    const ends = events.includes(span.end);
     if (!begins && !ends && !(span.begin < at && at < span.end)) return [];
     const draw = (name: string, at: string | number) => renderBar(name, at, begins, ends);
     if (stripes.includes(span)) return [draw('active', (stripes.indexOf(span) % MAX_STRIPES) * 4 + 1.5)];
@@ -102,11 +103,13 @@ function renderBar(name: string, at: string | number, begins: boolean, ends: boo
 /** Draws the part of an arrow that lies `offset` lines below its start. A slanted arrow ends between two lines. */
 function renderArrowSlice(lanes: readonly string[], arrow: DiagramArrow, offset: number): string {
   const { from, to, outcome, linesCrossed = 0 } = arrow;
-  const [start, end] = [lanes.indexOf(from), lanes.indexOf(to)];
+  const start = lanes.indexOf(from);
+  const end = lanes.indexOf(to);
   const drop = linesCrossed === 0 ? 0 : linesCrossed + 0.5;
   const xAfter = (lines: number) => x(lanes, start + (end - start) * (drop === 0 ? 1 : lines / drop));
   const [x1, y1] = offset === 0 ? [x(lanes, start), MIDDLE] : [xAfter(offset - 0.5), 0];
-  const [x2, y2] = [xAfter(offset + 0.5), drop === 0 ? MIDDLE : '100%'];
+  const x2 = xAfter(offset + 0.5);
+  const y2 = drop === 0 ? MIDDLE : '100%';
   const angle = Math.round((Math.atan2(drop * 2 * MIDDLE, (end - start) * LANE_WIDTH) * 180) / Math.PI);
   const tip = `<svg x="${x2}" y="${y2}"><path d="${TIPS[outcome]}" transform="rotate(${angle})"/></svg>`;
   return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${offset === linesCrossed ? tip : ''}`;

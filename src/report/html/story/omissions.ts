@@ -43,7 +43,8 @@ export function findOmissions(history: History, lines: readonly DiagramRow[]): O
   const shown = [...new Set(lines.flatMap(({ events }) => events))];
   const downs = faultSpansOf(history).filter(({ name }) => name === 'down');
   return lines.map(({ at }, i) => {
-    const [start, end] = [Math.floor(lines[i - 1]?.at ?? -1) + 1, Math.ceil(at)];
+    const start = Math.floor(lines[i - 1]?.at ?? -1) + 1;
+    const end = Math.ceil(at);
     if (end <= start) return { events: 0, crashes: 0, restarts: 0 };
     const isInGap = (row: number) => row >= start && row < end;
     const drawn = shown.filter((row) => isInGap(row) && counts[row + 1]! > counts[row]!);

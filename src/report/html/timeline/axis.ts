@@ -20,7 +20,8 @@ export function buildAxis(time: Float64Array, isEvenlySpaced: boolean): Float64A
  * those events and returns an index into it.
  */
 export function lowerBoundOnAxis(axis: ArrayLike<number>, value: number, positions?: Int32Array): number {
-  let [low, high] = [0, positions?.length ?? axis.length];
+  let low = 0;
+  let high = positions?.length ?? axis.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (axis[positions === undefined ? middle : positions[middle]!]! < value) low = middle + 1;

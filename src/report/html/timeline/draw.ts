@@ -18,7 +18,8 @@ export function drawTimeline(canvas: HTMLCanvasElement, state: TimelineState, co
   context.translate(0, headerHeight(state.history) - view.top);
   const scale = (width - LABEL_WIDTH) / (span.to - span.from);
   const x = (position: number) => LABEL_WIDTH + (axis[position]! - span.from) * scale;
-  const [first, last] = [lowerBoundOnAxis(axis, span.from), lowerBoundOnAxis(axis, span.to)];
+  const first = lowerBoundOnAxis(axis, span.from);
+  const last = lowerBoundOnAxis(axis, span.to);
 
   const isCrowded = last - first > MAX_DRAWN_EVENTS;
   drawIntervals(context, isCrowded ? { ...state, intervals: [] } : state, colors, x, width);
@@ -127,7 +128,8 @@ function drawExchanges(
     return x(next - 1) + ((x(next) - x(next - 1)) * (moment - time[next - 1]!)) / (time[next]! - time[next - 1]! || 1);
   };
   const laneOf = new Map(lanes.map(({ name }, lane) => [name, lane]));
-  const [begin, end] = [time[first - 1] ?? -Infinity, time[last] ?? Infinity];
+  const begin = time[first - 1] ?? -Infinity;
+  const end = time[last] ?? Infinity;
   const visible = traffic?.exchanges.filter(({ start, isRoutine }) => !isRoutine && start >= begin && start <= end);
   context.lineWidth = 1;
   for (const { from, to, start, arrival = start, isExplained } of visible?.slice(0, MAX_DRAWN_EVENTS) ?? []) {

@@ -29,7 +29,8 @@ export function laneAt(y: number): number {
 
 /** Sizes a canvas for the screen's pixel density, and clears it. */
 export function prepareCanvas(canvas: HTMLCanvasElement, height: number): CanvasRenderingContext2D {
-  const [width, pixelRatio] = [canvas.clientWidth, devicePixelRatio || 1];
+  const width = canvas.clientWidth;
+  const pixelRatio = devicePixelRatio || 1;
   canvas.style.height = `${height}px`;
   if (canvas.width !== Math.round(width * pixelRatio)) canvas.width = Math.round(width * pixelRatio);
   if (canvas.height !== Math.round(height * pixelRatio)) canvas.height = Math.round(height * pixelRatio);

@@ -23,14 +23,14 @@ import { createViews } from './views.js';
  */
 const views = createViews();
 const canvas = byId<HTMLCanvasElement>('lanes');
-const [wholeRun, laneWindow] = [byId<HTMLCanvasElement>('whole-run'), byId('lane-window')];
+const wholeRun = byId<HTMLCanvasElement>('whole-run');
+const laneWindow = byId('lane-window');
 const list = byId<HTMLOListElement>('events');
-const [participantFilter, typeFilter] = [byId<HTMLSelectElement>('participant'), byId<HTMLSelectElement>('type')];
-const [searchInput, searchStatus, evenSpacing] = [
-  byId<HTMLInputElement>('text'),
-  byId('found'),
-  byId<HTMLInputElement>('even'),
-];
+const participantFilter = byId<HTMLSelectElement>('participant');
+const typeFilter = byId<HTMLSelectElement>('type');
+const searchInput = byId<HTMLInputElement>('text');
+const searchStatus = byId('found');
+const evenSpacing = byId<HTMLInputElement>('even');
 
 /** How many events the list shows before and after the selected one. */
 const CONTEXT_EVENTS = matchMedia('(max-width: 40rem)').matches ? 4 : 20;
@@ -96,7 +96,8 @@ document.body.dataset.ready = 'yes';
 async function showViolation(): Promise<void> {
   const selected = history.focus.at(-1)!;
   const near = history.focus.filter((position) => Math.abs(position - selected) <= MAX_FOCUS_ZOOM * eventsPerScreen());
-  const [first, last] = [Math.min(...near), Math.max(...near)];
+  const first = Math.min(...near);
+  const last = Math.max(...near);
   redraw(rangeAround(Math.round((first + last) / 2), Math.max(eventsPerScreen(), (last - first) * 1.25)));
   await selectEvent(selected);
 }
@@ -166,7 +167,8 @@ function redraw(span: AxisRange = state.span): void {
 
 /** Labels are made from the bodies of the events and of their causes. */
 async function loadVisibleBodies(): Promise<void> {
-  const [first, last] = [lowerBoundOnAxis(state.axis, state.span.from), lowerBoundOnAxis(state.axis, state.span.to)];
+  const first = lowerBoundOnAxis(state.axis, state.span.from);
+  const last = lowerBoundOnAxis(state.axis, state.span.to);
   if (last - first > MAX_DRAWN_EVENTS) return;
   for (let position = first; position < last; position++) await loadWithCause(position);
 }

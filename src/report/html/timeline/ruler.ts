@@ -31,7 +31,8 @@ export function drawRuler(
   context.fillStyle = colors.fault;
   for (const { label, from, to } of history.faults) {
     if (axis[to]! < span.from || axis[from]! > span.to) continue;
-    const [left, right] = [Math.max(x(axis[from]!), LABEL_WIDTH), Math.min(x(axis[to]!), width)];
+    const left = Math.max(x(axis[from]!), LABEL_WIDTH);
+    const right = Math.min(x(axis[to]!), width);
     const labelWidth = context.measureText(label).width;
     // Near the right edge, the name stands before the band if there is room.
     const labelLeft =
@@ -53,7 +54,8 @@ export function drawRuler(
 export function drawWholeRun(canvas: HTMLCanvasElement, state: TimelineState, colors: TimelineColors): void {
   const { axis, span, history, witness } = state;
   const context = prepareCanvas(canvas, WHOLE_RUN_HEIGHT);
-  const [width, end] = [canvas.clientWidth - LABEL_WIDTH, axis.at(-1) || 1];
+  const width = canvas.clientWidth - LABEL_WIDTH;
+  const end = axis.at(-1) || 1;
   const x = (value: number) => LABEL_WIDTH + (Math.min(Math.max(value, 0), end) / end) * (width - 3);
   context.fillStyle = colors.faint;
   context.fillText('whole run', 0, WHOLE_RUN_HEIGHT / 2);

@@ -10,7 +10,8 @@ export function connectRunChart(history: UnpackedHistory, open: (row: number) =>
   const plot = chart.querySelector<SVGSVGElement>('.plot > svg')!;
   plot.addEventListener('click', ({ clientX, clientY }) => {
     const { left, top, width } = plot.getBoundingClientRect();
-    let [nearest, least] = [Number.NaN, Infinity];
+    let nearest = Number.NaN;
+    let least = Infinity;
     for (const target of plot.dataset.targets!.split(',')) {
       const [thousandths, y, row] = target.split(' ').map(Number);
       const distance = Math.hypot(left + (thousandths! * width) / 1000 - clientX, top + y! - clientY);

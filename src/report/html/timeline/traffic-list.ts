@@ -16,9 +16,12 @@ export function createTrafficList(
   { exchanges, omitted }: PackedTraffic,
   onSelect: (exchange: PackedExchange) => void,
 ): void {
-  const [member, protocol] = [byId<HTMLSelectElement>('traffic-member'), byId<HTMLSelectElement>('traffic-protocol')];
-  const [text, routine] = [byId<HTMLInputElement>('traffic-text'), byId<HTMLInputElement>('traffic-routine')];
-  const [list, frame] = [byId('exchanges'), byId('traffic-window')];
+  const member = byId<HTMLSelectElement>('traffic-member');
+  const protocol = byId<HTMLSelectElement>('traffic-protocol');
+  const text = byId<HTMLInputElement>('traffic-text');
+  const routine = byId<HTMLInputElement>('traffic-routine');
+  const list = byId('exchanges');
+  const frame = byId('traffic-window');
   const machines = exchanges.flatMap(({ from, to }) => [from, to].map(nameMachine));
   const lanes = [...new Set([CLIENTS_LANE, ...history.nodes, ...machines])];
   const faults = history.faults.map((fault) => ({
@@ -54,7 +57,8 @@ export function createTrafficList(
     first = Math.max(0, Math.min(start, matches.length - PAGE_LENGTH));
     const page = matches.slice(first, first + PAGE_LENGTH);
     const lines = page.map((exchange) => ({ time: exchange.start, item: renderExchange(exchange) }));
-    const [from, to] = [matches[first - 1]?.start ?? -Infinity, matches[first + PAGE_LENGTH]?.start ?? Infinity];
+    const from = matches[first - 1]?.start ?? -Infinity;
+    const to = matches[first + PAGE_LENGTH]?.start ?? Infinity;
     const faultLines = faults
       .filter(({ start }) => start > from && start <= to)
       .map(({ label, start, from }) => ({

@@ -5,10 +5,12 @@ test('paged contents agree with two plain buffers', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));
   const size = () => 2048 * integerIn(random(), 0, 6) + integerIn(random(), 0, 1);
   const contents = createDiskContents();
-  let [cached, stored] = [Buffer.alloc(0), Buffer.alloc(0)];
+  let cached = Buffer.alloc(0);
+  let stored = Buffer.alloc(0);
   const actions = [
     () => {
-      const [at, bytes] = [size(), Buffer.alloc(size(), integerIn(random(), 0, 2))];
+      const at = size();
+      const bytes = Buffer.alloc(size(), integerIn(random(), 0, 2));
       contents.write(at, bytes);
       cached = Buffer.concat([cached], Math.max(cached.length, at + bytes.length));
       cached.set(bytes, at);

@@ -65,7 +65,8 @@ test('a sync of the whole disk covers an earlier incarnation, and only syncfs ca
   put(mount(), 'a', 'x');
   disk.end('none');
   disk.faults.fail = 1;
-  const [files, errors] = [mount(), [] as unknown[]];
+  const files = mount();
+  const errors = [] as unknown[];
   for (const target of ['sync', 'syncfs'] as const) {
     files.sync(target, (error) => errors.push(error));
     while (queue.step());

@@ -71,7 +71,8 @@ export function mountFileSystem(
   /** Returns whether a sync of the file has failed since the last call for this handle. */
   const takeFailure = (handle: number, inode: Inode): boolean => {
     if (!revision.sharedSyncErrors || handles.get(handle) !== inode) return false;
-    const [known, count] = [knownFailures.get(handle) ?? 0, failures.get(inode) ?? 0];
+    const known = knownFailures.get(handle) ?? 0;
+    const count = failures.get(inode) ?? 0;
     knownFailures.set(handle, count);
     return count > known;
   };

@@ -34,7 +34,8 @@ interface SyncedDisk {
 const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
 
 export function createDiskSyncs(queue: EventQueue, { faults, randomFor, beginSync }: SyncedDisk): DiskSyncs {
-  const [latencies, failures] = [randomFor('sync'), randomFor('fail')];
+  const latencies = randomFor('sync');
+  const failures = randomFor('fail');
   /** For each target that is being synced: the callers that wait for its next sync. */
   const waiting = new Map<SyncTarget, SyncCallback[]>();
   let count = 0;

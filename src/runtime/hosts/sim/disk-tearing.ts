@@ -28,7 +28,8 @@ export interface WriteLoss {
 
 /** Keeps the first `whole` writes, and `part` bytes of the next. */
 export function keepPrefix(writes: readonly UnsyncedWrite[], whole: number, part = 0): WriteLoss {
-  const [survivors, rest] = [writes.slice(0, whole), writes.slice(whole)];
+  const survivors = writes.slice(0, whole);
+  const rest = writes.slice(whole);
   const lost = { writes: countWriteCalls(rest), bytes: countWrittenBytes(rest) - part };
   const [next] = rest;
   if (part === 0 || next?.kind !== 'write') return { survivors, lost };

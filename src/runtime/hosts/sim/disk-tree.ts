@@ -143,7 +143,8 @@ export function createDiskTree(): DiskTree {
     },
     rename(from, to) {
       const action = `rename ${from} to ${to}`;
-      const [inode, replaced] = [requireEntry(from, action), cached.get(to)];
+      const inode = requireEntry(from, action);
+      const replaced = cached.get(to);
       requireParent(to, action);
       if (isInside(to, from)) throw new Error(`cannot ${action}: a folder cannot be moved into itself`);
       if (replaced !== undefined && replaced !== inode) {

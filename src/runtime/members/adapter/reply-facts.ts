@@ -15,7 +15,8 @@ const current = new AsyncLocalStorage<FetchOutcomes>();
 export function watchFetch(): void {
   const { fetch } = globalThis;
   globalThis.fetch = (...args) => {
-    const [outcomes, response] = [current.getStore(), fetch(...args)];
+    const outcomes = current.getStore();
+    const response = fetch(...args);
     response.then(
       ({ status }) => outcomes?.push({ status }),
       (error) => outcomes?.push({ error }),

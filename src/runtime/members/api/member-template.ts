@@ -50,7 +50,8 @@ const SEPARATORS: Readonly<Record<string, string>> = { comma: ',', space: ' ', l
 /** Replaces the placeholders of a member's command or file. Throws TemplateError. */
 export function expandMemberTemplate(template: string, scope: TemplateScope): string {
   const pattern = new RegExp(PLACEHOLDER);
-  let [expanded, position] = ['', 0];
+  let expanded = '';
+  let position = 0;
   for (let match = pattern.exec(template); match !== null; match = pattern.exec(template)) {
     const [opening, value, block, group, separator] = match;
     expanded += template.slice(position, match.index);

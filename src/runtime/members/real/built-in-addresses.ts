@@ -18,7 +18,9 @@ const NOT_RUN = [
   '**/{*compose*,openapi*,swagger*,*-lock,verdict}.{json,yaml,yml}',
   '**/*[._]{test,spec}.*',
 ];
-const [MAX_DEPTH, MAX_FILES, MAX_BYTES] = [10, 2000, 2 ** 18];
+const MAX_DEPTH = 10;
+const MAX_FILES = 2000;
+const MAX_BYTES = 2 ** 18;
 const COMMENT_LINE = /^[ \t]*(#|\/\/|\/?\*).*/gm;
 
 /** Reads `named` and the sources in `folder`, without their comment lines. */

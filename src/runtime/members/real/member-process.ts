@@ -65,7 +65,8 @@ export function startMemberProcess(command: string, options: MemberProcessOption
     ...(owner !== undefined && { uid: owner, gid: owner }),
     stdio: typeof stdin === 'string' ? [stdin, 'pipe', 'pipe'] : [stdin.fd, stdin.fd, 'pipe'],
   });
-  const [stdout, stderr] = [streams[1], streams[2]!];
+  const stdout = streams[1];
+  const stderr = streams[2]!;
   const root = child.pid;
   let isKilled = false;
   /** A stopped process cannot notice that its parent has died, and it may lead a group of its own. */

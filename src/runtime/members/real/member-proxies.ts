@@ -51,7 +51,8 @@ export async function startMemberProxies(
   }
 
   async function placeBehindProxies(caller: string, target: Member): Promise<Member> {
-    const [client, server] = [machines.get(caller)!, machines.get(target.name)!];
+    const client = machines.get(caller)!;
+    const server = machines.get(target.name)!;
     const isBlocked = () => client.blocks + server.blocks > 0;
     const ports = { ...target.ports };
     for (const [name, port] of isDirect(caller, target.name) ? [] : Object.entries(ports)) {

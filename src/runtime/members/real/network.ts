@@ -38,7 +38,8 @@ export interface MemberNetwork {
 const LOOPBACK = '127.0.0.1';
 
 /** Systems give higher ports to outgoing connections and to proxies, which could take that of a member while it is down. */
-const [FIRST_PORT, PORT_COUNT] = [10_000, 11_000];
+const FIRST_PORT = 10_000;
+const PORT_COUNT = 11_000;
 const PORT_ATTEMPTS = 100;
 
 /** A member takes its port only later. So each port has a UDP port above the range, which serves as a lock between all runs. */

@@ -87,7 +87,8 @@ export function filterProxiedConnection(
     if (isSilenced()) return pass(chunk.subarray(0, 0));
     const { bytes, written } = sender.partials.add(chunk, sender.decoder.write(chunk));
     const isReplyLost = sender.replies.loses(chunk, listAnsweredRequests(written));
-    let [length, isBroken] = [isReplyLost ? 0 : bytes.length, isReplyLost];
+    let length = isReplyLost ? 0 : bytes.length;
+    let isBroken = isReplyLost;
     /** The holds and delays that the chunk waits for, and this call itself. */
     let waits = 1;
     function release(): void {

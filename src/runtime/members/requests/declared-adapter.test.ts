@@ -243,7 +243,8 @@ describe('over HTTP', () => {
   test('all processes share what "given" has received, and a restore undoes what a client has', async () => {
     const journal = join(folder, 'journal');
     const fields = { headers: { csrf: '{cookie.csrf}', token: '{login.token}' } };
-    const [first, second] = [open(fields, journal), open(fields, journal)];
+    const first = open(fields, journal);
+    const second = open(fields, journal);
     replies = [[302, { location: '/', 'set-cookie': ['id=1; Secure', 'csrf=a%3D', 'other=1; Path=/auth'] }]];
     await first('given');
     await first('given', 'login');

@@ -42,7 +42,8 @@ export function createDeclaredAdapter(
     const declared = requests[request.type];
     const { method, envelope } = declared;
     const server = chooseServer(declared, connection.member, cluster);
-    const [host, port] = [server.host, declared.port ? server.ports[declared.port] : 0];
+    const host = server.host;
+    const port = declared.port ? server.ports[declared.port] : 0;
     const listCookies = () => sessions.cookiesOf(client);
     const { filledKeys, spreadRetries, recordedHeaders } = conventions;
     const scope = {

@@ -7,7 +7,8 @@ import type { ReceivedNatsReply } from './replies.js';
 export async function connectToNatsMember(url: string): Promise<NatsConnection> {
   const { connect } = await import('nats');
   const { host, username, password } = new URL(url);
-  const [user, pass] = [decodeURIComponent(username), decodeURIComponent(password)];
+  const user = decodeURIComponent(username);
+  const pass = decodeURIComponent(password);
   const login = pass ? { user, pass } : user ? { token: user } : {};
   return connect({ servers: host, reconnect: false, ...login });
 }

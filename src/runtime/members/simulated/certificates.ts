@@ -121,13 +121,11 @@ export function issueHostCertificate(hosts: readonly string[]): { certificate: X
 export function formatJavaTrustStore({ raw }: X509Certificate): Buffer {
   const number = (value: number, length = 4) => toBytes(BigInt(value), length);
   const text = (value: string) => Buffer.concat([number(value.length, 2), Buffer.from(value)]);
-  const [magic, version, count, trustedEntry, date] = [
-    number(0xfeedfeed),
-    number(2),
-    number(1),
-    number(2),
-    number(0, 8),
-  ];
+  const magic = number(0xfeedfeed);
+  const version = number(2);
+  const count = number(1);
+  const trustedEntry = number(2);
+  const date = number(0, 8);
   const store = Buffer.concat([
     magic,
     version,

@@ -25,7 +25,8 @@ export function createFailoverMachines(setups: readonly MemberSetup[], simulator
       // No member can have this name.
       const machine = `${name}.operator`;
       const { group, ...setup } = setupOf(step === 'demote' ? from : to);
-      const [OLD_PRIMARY, NEW_PRIMARY] = [setupOf(from).scope.member.host, setupOf(to).scope.member.host];
+      const OLD_PRIMARY = setupOf(from).scope.member.host;
+      const NEW_PRIMARY = setupOf(to).scope.member.host;
       const env = { ...group.env, OLD_PRIMARY, NEW_PRIMARY };
       const deadline = schedule(now() + timeout, () => {
         halt(machine, false);

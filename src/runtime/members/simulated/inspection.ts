@@ -62,7 +62,8 @@ export function inspectCluster(
   const names = members.map(({ name }) => name);
   const fromClients = names.map((name) => [ADAPTER_NAME, name] as const);
   const amongMembers = names.flatMap((from) => names.flatMap((to) => (from === to ? [] : [[from, to] as const])));
-  let [hasReleasedMembers, hasTimedOut] = [false, false];
+  let hasReleasedMembers = false;
+  let hasTimedOut = false;
   network.cut([...fromClients, ...amongMembers]);
   simulator.schedule(simulator.now() + HOLD_TIME, () => {
     hasReleasedMembers = true;

@@ -12,7 +12,8 @@ async function start(retention = RetentionPolicy.Limits) {
   servers = await startJetStream({ credentials: { user: 'me', password: 'p@ss' } });
   store = openGroupStore('jetstream', servers.url);
   const connection = await servers.connect();
-  const [js, manager] = [connection.jetstream(), await connection.jetstreamManager()];
+  const js = connection.jetstream();
+  const manager = await connection.jetstreamManager();
   await manager.streams.add({ name: 'JOBS', subjects: ['jobs'], retention });
   await manager.consumers.add('JOBS', { durable_name: 'worker', ack_policy: AckPolicy.Explicit });
   const consumer = await js.consumers.get('JOBS', 'worker');

@@ -33,7 +33,8 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
   }
 
   async function read(): Promise<StoreChange[]> {
-    const [saved, current] = [stack.at(-1)!, await dump()];
+    const saved = stack.at(-1)!;
+    const current = await dump();
     if (current === saved) return [];
     const [before, after]: [Tables, Tables] = [JSON.parse(saved), JSON.parse(current)];
     return Object.keys({ ...before, ...after }).flatMap((name) =>

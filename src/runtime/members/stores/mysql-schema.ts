@@ -107,7 +107,8 @@ export async function moveAutoIncrements(query: MysqlQuery): Promise<void> {
   const tables = await query<[string, string, string, string]>(`SELECT table_schema, table_name, engine, auto_increment
     FROM information_schema.tables WHERE ${IS_USERS} AND create_options NOT LIKE '%partitioned%'`);
   for (const [i, [database, name, column]] of columns.entries()) {
-    const [table, start] = [quoteMysqlName(database, name), startOfIdRange(i, columns.length)];
+    const table = quoteMysqlName(database, name);
+    const start = startOfIdRange(i, columns.length);
     const [, , engine, next] = tables.find((one) => one[0] === database && one[1] === name) ?? [];
     if (engine === undefined || Number(next) >= start) continue;
     // ALTER TABLE waits for every transaction that has read the table, and some drivers leave those open. An insertion that is

@@ -112,7 +112,8 @@ export function createMysqlStore(url: string): Store {
   }
 
   async function copyTables(): Promise<void> {
-    let [rowCount, size] = [0, 0];
+    let rowCount = 0;
+    let size = 0;
     for (const [id, one] of getSavedTables()) {
       const count = Number((await query(`SELECT COUNT(*) FROM ${id}`))[0]![0]);
       one.queries = createTableQueries(one.table, Math.max(1, Math.ceil(count / BUCKET_ROWS)));

@@ -94,7 +94,8 @@ export function createPostgresStore(url: string): Store {
     movedSequences = [];
     for (const database of stack.at(-1)!) {
       const own = moves.filter((move) => move.database === database && (move.isPooled || !isPooledOnly));
-      const [relations, starts] = [own.map(({ relation }) => relation), own.map(({ start }) => start)];
+      const relations = own.map(({ relation }) => relation);
+      const starts = own.map(({ start }) => start);
       for (const { relation, next } of await query<{ relation: number; next: string }>(
         database,
         'moveSequences',

@@ -44,7 +44,8 @@ export function diffStoredRows(
   saved: readonly StoredRow[],
   current: readonly StoredRow[],
 ): StoreChange[] {
-  const [added, removed] = [subtractRows(current, saved), subtractRows(saved, current)];
+  const added = subtractRows(current, saved);
+  const removed = subtractRows(saved, current);
   return added.length + removed.length === 0 ? [] : [{ ...part, added, removed }];
 }
 

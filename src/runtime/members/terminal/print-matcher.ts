@@ -98,7 +98,8 @@ function spanOf(match: RegExpExecArray) {
 
 /** Returns whether a match begins or ends within a word of a longer one, as `locked` does in `unlocked`. */
 function isFragmentOf(match: RegExpExecArray, other: RegExpExecArray): boolean {
-  const [own, outer] = [spanOf(match), spanOf(other)];
+  const own = spanOf(match);
+  const outer = spanOf(other);
   const splitsWord = (at: number) => at > 0 && /^\w\w$/.test(match.input.slice(at - 1, at + 1));
   if (own.from < outer.from || own.to > outer.to) return false;
   return (

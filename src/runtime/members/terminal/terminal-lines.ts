@@ -29,7 +29,8 @@ export function createLineSplitter(): LineSplitter {
   const decoder = new StringDecoder();
   /** A prompt and the next line may arrive together, so earlier prompts are remembered. */
   let prompts: string[] = [];
-  let [text, start] = ['', 0];
+  let text = '';
+  let start = 0;
   let marks: number[] = [];
   let followsReturn = false;
 

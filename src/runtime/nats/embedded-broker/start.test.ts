@@ -65,7 +65,8 @@ test('adds and removes users while it runs', async () => {
 test('disconnects all clients except those of one user', async () => {
   const users = ['keeps', 'loses'].map((user) => ({ user, password: '1' }));
   const { broker, errors } = await start({ users });
-  const [keeps, loses] = [openRawClient(broker), openRawClient(broker)];
+  const keeps = openRawClient(broker);
+  const loses = openRawClient(broker);
   keeps.send(`${login('keeps', '1')}SUB a 1\r\nPING\r\n`);
   loses.send(`${login('loses', '1')}PING\r\n`);
   await keeps.received('PONG\r\n');

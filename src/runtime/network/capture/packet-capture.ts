@@ -91,7 +91,8 @@ function createPacketEncoder(
     const key = `${machine} ${host}`;
     if (addresses.has(key)) return addresses.get(key)!;
     const number = machines.indexOf(machine) + 1 || machines.push(machine);
-    const [high, low] = [number >> 8, number & 0xff];
+    const high = number >> 8;
+    const low = number & 0xff;
     const loopback = host === '::1' ? [0xfd, ...Array<number>(13).fill(0), high, low] : [127, high, low, 1];
     const isOwn = /^[\d.]+$/.test(host) && !isLocalhost({ host, port: 0 }) && host !== '0.0.0.0';
     const address = Buffer.from(isOwn ? host.split('.').map(Number) : loopback);
@@ -191,7 +192,8 @@ function createPacketEncoder(
     if (content.kind === 'connect' && !connections.has(connection)) connections.set(connection, open(packet, content));
     const ends = connections.get(connection);
     if (ends === undefined) return;
-    const [sender, receiver] = [ends[Number(isClient)]!, ends[Number(!isClient)]!];
+    const sender = ends[Number(isClient)]!;
+    const receiver = ends[Number(!isClient)]!;
     if (!hasArrived) return send(packet, content, sender, receiver);
     receive(time, content, sender, receiver);
     if (content.kind === 'reset' || ends.every(({ hasReceivedFin }) => hasReceivedFin)) connections.delete(connection);

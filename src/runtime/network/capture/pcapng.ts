@@ -12,7 +12,8 @@ export const MAX_SEGMENT_BYTES = 65_000;
 
 const BLOCK_TYPES = { section: 0x0a0d0d0a, interface: 1, names: 4, packet: 6 };
 const LINKTYPE_RAW = 101;
-const [TCP, UDP] = [6, 17];
+const TCP = 6;
+const UDP = 17;
 const NOTHING = Buffer.alloc(0);
 /** The maximum segment size, and the largest window scale, so that Wireshark never sees a full window. */
 const SYN_OPTIONS = Buffer.concat([Buffer.of(2, 4), encodeIntegers(2, MAX_SEGMENT_BYTES), Buffer.of(1, 3, 3, 14)]);

@@ -121,7 +121,8 @@ function createConnectionTracker(onExchange: (exchange: TrafficExchange) => void
   function addSegment(packet: TappedPacket & { connection: number }, tracked: TrackedConnection): void {
     const { content, time, isClient, hasArrived, connection } = packet;
     const { conversation, attempt, ends } = tracked;
-    const [sender, receiver] = [ends[Number(isClient)]!, ends[Number(!isClient)]!];
+    const sender = ends[Number(isClient)]!;
+    const receiver = ends[Number(!isClient)]!;
     if (content.kind === 'accepted' && hasArrived) {
       if (attempt && time - attempt.start >= SLOW_CONNECT)
         onExchange({ ...attempt, end: time, reply: 'accepted', outcome: 'ok' });

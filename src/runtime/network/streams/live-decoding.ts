@@ -57,7 +57,8 @@ export function createLiveDecoders(
   });
   return [client, server].map((sender) => {
     const inFlight: WireMessage[] = [];
-    let [sent, arrived] = [0, 0];
+    let sent = 0;
+    let arrived = 0;
     return {
       write({ buffer, byteOffset, length }) {
         const start = sent;

@@ -24,7 +24,8 @@ export function answerNameQuery(
   for (; query[at]; at += query[at]! + 1) labels.push(query.toString('latin1', at + 1, at + 1 + query[at]!));
   const end = at + 5;
   if (end > query.length) return undefined;
-  const [name, type] = [labels.join('.').toLowerCase(), query.readUInt16BE(at + 1)];
+  const name = labels.join('.').toLowerCase();
+  const type = query.readUInt16BE(at + 1);
   const isKnown = Object.hasOwn(hosts, name);
   const answer = isKnown && type === TYPE.a ? [...ANSWER_START, ...hosts[name]!.split('.').map(Number)] : [];
   const reply = Buffer.concat([query.subarray(0, end), Buffer.from(answer)]).fill(0, 6, HEADER_LENGTH);

@@ -68,7 +68,8 @@ function playOnProxy(lines: Line[], rule: ReplyRule, onMessage: WireListener): s
 const STARTUP = '\0\0\0\x08\0\x03\0\0';
 const sql = (type: string, body = '') => `${type}\0\0\0${String.fromCharCode(4 + body.length)}${body}`;
 const prepare = (query: string) => sql('P', `\0${query}\0\0\0`) + sql('B', '\0'.repeat(8));
-const [EXECUTE, SYNC] = [sql('E', '\0'.repeat(5)), sql('S')];
+const EXECUTE = sql('E', '\0'.repeat(5));
+const SYNC = sql('S');
 const [BEGIN, COMMIT] = ['BEGIN', 'COMMIT'].map((query) => prepare(query) + EXECUTE);
 const redis = (...words: string[]) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;

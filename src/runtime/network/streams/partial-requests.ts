@@ -45,7 +45,8 @@ export function createPartialRequests(decoder: LiveDecoder | undefined, ports: P
 
   function flush(): void {
     if (waiting === undefined) return;
-    const [{ send }, bytes] = [waiting, kept];
+    const { send } = waiting;
+    const bytes = kept;
     stopWaiting();
     [kept, goneAhead] = [NO_BYTES, decoder?.findPartialRequest()];
     send(bytes);

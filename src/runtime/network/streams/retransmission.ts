@@ -37,7 +37,8 @@ export function createRetransmission(
   { now, schedule, revision, routeOf, isBlocked }: RetransmissionPorts,
   giveUp: () => void,
 ): Retransmission {
-  const [route, back] = [routeOf(kernel.name, remote.name), routeOf(remote.name, kernel.name)];
+  const route = routeOf(kernel.name, remote.name);
+  const back = routeOf(remote.name, kernel.name);
   const isPeerReachable = () => !isBlocked(route) && !isBlocked(back) && remote.hasPower;
   let arrivedBytes = 0;
   let acknowledgedBytes = 0;

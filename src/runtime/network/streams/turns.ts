@@ -133,7 +133,8 @@ function createTlsScanners(): FrameScanner[] {
 
   return [false, true].map((isClient) =>
     createFrameScanner(5, (header) => {
-      const [type, size] = [header[0]!, header.readUInt16BE(3)];
+      const type = header[0]!;
+      const size = header.readUInt16BE(3);
       const hasContent = isEstablished && type === TLS_RECORD.applicationData;
       isEstablished ||= endsHandshake(isClient, type, size);
       if (isClient) lastOfClient = type;

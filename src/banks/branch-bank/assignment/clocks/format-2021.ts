@@ -84,7 +84,8 @@ function readStages(
       return [];
     }
     return (lookupList(value, 'data') ?? []).flatMap((entry) => {
-      const [request, clock] = [lookupNumber(entry, 'id'), lookupNumber(entry, 'clock')];
+      const request = lookupNumber(entry, 'id');
+      const clock = lookupNumber(entry, 'clock');
       const name = NAME.exec(lookupText(entry, 'name')?.toLowerCase() ?? '');
       const inputRequest = requests.get(request ?? Number.NaN);
       if (

@@ -25,7 +25,8 @@ export function createRequestEmitter(
     /** Emits the invocation and the customer's message. */
     emitInvocation(customer: string, request: number, clock?: number): BranchMessageRef {
       const { branch, interface: name, change } = requests.get(request)!;
-      const [at, tx] = [outputBranchName(branch), branchRequestTx(request)];
+      const at = outputBranchName(branch);
+      const tx = branchRequestTx(request);
       history.invoke(customer, { do: name, at, ...(change !== 0 && { amount: Math.abs(change), change, tx }) });
       return history.send(customer, at, { type: name, ...(clock !== undefined && { clock }), body: { tx } });
     },

@@ -226,7 +226,8 @@ function matchReplies(
   const isBalancesOnly = replies.length > 0 && replies.every((reply) => reply.interface === undefined);
   const repliedEvents = isBalancesOnly ? events.filter((event) => event.interface === 'query') : events;
   if (repliedEvents.length !== replies.length) {
-    const [found, expected] = [replies.length, repliedEvents.length];
+    const found = replies.length;
+    const expected = repliedEvents.length;
     const [singular, plural] = isBalancesOnly ? ['query', 'queries'] : ['event', 'events'];
     history.reportError(
       `the output has ${found} ${found === 1 ? 'reply' : 'replies'} for the ${expected} ${expected === 1 ? singular : plural} of ${customer}`,

@@ -90,7 +90,8 @@ export function findImpossibleAcrossSessions(input: CustomerSessions): Impossibl
     };
     return { ...input, sessions: input.sessions.map((session) => session.map(mask)) };
   };
-  let [explained, unexplained] = [0, all.length];
+  let explained = 0;
+  let unexplained = all.length;
   while (unexplained - explained > 1) {
     const middle = (explained + unexplained) >> 1;
     if (findBranchExecution(withFirstReplies(middle)) === 'none') unexplained = middle;

@@ -61,7 +61,8 @@ export function createBalanceRecorder(
   /** When the accounts last had their initial balance. */
   let resetAt = 0;
   /** The accounts that may have changed since then, and in the current set. */
-  const [changed, changedInSet] = [new Set<string>(), new Set<string>()];
+  const changed = new Set<string>();
+  const changedInSet = new Set<string>();
   /** Each account's balance on a current node, if no transfer has followed it. */
   const lastShown = new Map<string, number>();
   let setIndex = -1;
@@ -88,7 +89,8 @@ export function createBalanceRecorder(
     const changed = Object.keys(balances).find((account) => account in before && before[account] !== balances[account]);
     if (changed === undefined) frozen.set(key, { at, span, line, balances: { ...before, ...balances } });
     else {
-      const [earlier, later] = [before[changed], balances[changed]];
+      const earlier = before[changed];
+      const later = balances[changed];
       reportError(
         `${at} was disconnected, but its balance for account ${accountName(changed)} changes from ${earlier} to ${later}`,
         line,

@@ -81,6 +81,7 @@ export function findLogConflict<Log extends PrintedLog>(logs: readonly Log[], cl
  */
 export function findDecidedTransfers({ entries }: PrintedLog, decision: 'C' | 'A'): Set<string> {
   const keysOf = (mark: string) => new Set(entries.filter(({ phase }) => phase === mark).map(transferTupleKey));
-  const [prepared, opposite] = [keysOf('P'), keysOf(decision === 'C' ? 'A' : 'C')];
+  const prepared = keysOf('P');
+  const opposite = keysOf(decision === 'C' ? 'A' : 'C');
   return new Set([...keysOf(decision)].filter((key) => prepared.has(key) && !opposite.has(key)));
 }

@@ -57,9 +57,12 @@ function splitByContent(
 ): Lines[] {
   const bySet = requests.map((): Lines => []);
   const hasHeadings = printed.some((entry) => entry.kind === 'set' && indexes.has(entry.name ?? ''));
-  let [current, lastWithResult, isSkipped] = [0, 0, false];
+  let current = 0;
+  let lastWithResult = 0;
+  let isSkipped = false;
   /** The outcomes of each transfer in the current set, and whether balances have followed them. */
-  let [shown, hasPrinted] = [new Map<string, number>(), false];
+  let shown = new Map<string, number>();
+  let hasPrinted = false;
   function moveTo(set: number): void {
     if (set !== current) [current, shown, hasPrinted] = [set, new Map(), false];
   }

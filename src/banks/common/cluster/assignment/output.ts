@@ -162,7 +162,8 @@ function reviewOutput(
   resetsBetweenSets: boolean,
   hasSeveralFiles: boolean,
 ) {
-  const [unread, doubts] = [new Map<OutputEntry, string>(), new Map<OutputEntry, string>()];
+  const unread = new Map<OutputEntry, string>();
+  const doubts = new Map<OutputEntry, string>();
   const merged = mergeRepeatedOutcomes(sets, split, (entry, why) => unread.set(entry, why));
   const withoutSideBalances = createSideBalanceFilter(context, resetsBetweenSets, unread, doubts);
   const printedBySet = merged.map((lines, i) => withoutSideBalances(sets[i], lines));

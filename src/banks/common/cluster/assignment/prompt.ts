@@ -147,7 +147,8 @@ function formatCall(command: PromptCommand, args: readonly string[]): string {
 function parseRange(text: string): string | undefined {
   const match = /^(\d{1,9})(?: | ?(?:-|\.\.) ?)(\d{1,9})$/.exec(text);
   if (match === null) return undefined;
-  const [first, last] = [Number(match[1]), Number(match[2])];
+  const first = Number(match[1]);
+  const last = Number(match[2]);
   if (last < first) throw promptLineError(`invalid range ${first}..${last}: the lower account must come first`);
   if (last - first >= MAX_PRINTED_ACCOUNTS)
     throw promptLineError(

@@ -107,7 +107,8 @@ export function createTransferRecorder(
     applied: () => applied,
     firstUnclear,
     recordBatch(transfers, printed, mayRecover) {
-      const [from, to] = [tick(), tick()];
+      const from = tick();
+      const to = tick();
       availability.startBatch(from);
       const printedLines = takePrintedTransfers(transfers, printed);
       const attempts: AttemptedTransfer[] = [];

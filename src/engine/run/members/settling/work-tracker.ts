@@ -50,7 +50,8 @@ export function createWorkTracker(now: () => number): WorkTracker {
     },
     isDraining: () => stage === 'draining',
   };
-  const [jetStream, redisStreams] = [createJetStreamLedger(context), createRedisStreamLedger(context)];
+  const jetStream = createJetStreamLedger(context);
+  const redisStreams = createRedisStreamLedger(context);
   /** Whether each request in flight is caused. */
   const requests = new Map<TrafficExchange, boolean>();
   /** The labels of the requests that idle members keep open. */

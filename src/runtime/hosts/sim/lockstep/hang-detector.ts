@@ -29,7 +29,9 @@ export function createHangDetector(
 ): () => string | undefined {
   const busyLimitMs = isStarting ? STARTUP_FACTOR * limitMs : limitMs;
   let previous: GroupSample | undefined;
-  let [busyMs, asleepMs, unsampledMs] = [0, 0, 0];
+  let busyMs = 0;
+  let asleepMs = 0;
+  let unsampledMs = 0;
   return () => {
     const current = sample();
     if (current === undefined) unsampledMs += HANG_CHECK_MS;

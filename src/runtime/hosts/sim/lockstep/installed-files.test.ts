@@ -27,7 +27,8 @@ function install() {
 }
 
 test('a change to an adopted file reaches no other disk', () => {
-  const [first, second] = [install(), install()];
+  const first = install();
+  const second = install();
   const before = second.read();
   first.files.write(0, 4097, Buffer.from('X'));
   first.disk.writeBack();

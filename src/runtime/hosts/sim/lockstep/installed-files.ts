@@ -14,7 +14,8 @@ export type InstalledFiles = Map<string, FileAttributes & { origin: FrozenConten
 
 /** Notes a real file that has just been written from the disk. */
 export function noteInstalledFile(files: InstalledFiles, folder: string, path: string, disk: SimulatedDisk): void {
-  const [origin, attributes] = [disk.find(path)?.contents?.origin(), disk.attributes.get(path)];
+  const origin = disk.find(path)?.contents?.origin();
+  const attributes = disk.attributes.get(path);
   if (origin === undefined || attributes === undefined) return;
   const status = lstatSync(join(folder, path));
   if (status.nlink === 1) files.set(path, { ...attributes, origin, status });
@@ -51,9 +52,11 @@ export function keepInstalledFiles(
 ): Set<string> {
   const nameCounts = new Map<DiskEntry['inode'], number>();
   for (const { inode } of listing) nameCounts.set(inode, (nameCounts.get(inode) ?? 0) + 1);
-  const [kept, folders] = [new Set<string>(), new Set<string>()];
+  const kept = new Set<string>();
+  const folders = new Set<string>();
   for (const [path, { origin, mode, modifiedAt }] of files) {
-    const [inode, saved] = [disk.find(path), disk.attributes.get(path)];
+    const inode = disk.find(path);
+    const saved = disk.attributes.get(path);
     const isAlike = inode?.contents?.origin() === origin && saved?.mode === mode && saved.modifiedAt === modifiedAt;
     if (isAlike && nameCounts.get(inode) === 1) kept.add(path);
     else files.delete(path);

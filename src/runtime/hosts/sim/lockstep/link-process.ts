@@ -58,7 +58,9 @@ const DEFAULT_STEP_LIMIT_SECONDS = 10;
 export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor): LinkProcess {
   const stepLimitMs = 1000 * stepLimitSeconds();
   const folder = createScratchFolder();
-  const [dataFolder, inPath, outPath] = [join(folder, 'data'), join(folder, 'in'), join(folder, 'out')];
+  const dataFolder = join(folder, 'data');
+  const inPath = join(folder, 'in');
+  const outPath = join(folder, 'out');
   mkdirSync(dataFolder);
   const [toLink, fromLink] = createFifos([inPath, outPath]);
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
@@ -209,7 +211,9 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
 
 /** Adds the frames of a step to `frames`. Returns the frame that ends the step, or undefined if the input ends first. */
 function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | undefined {
-  let [count, bytes, logBytes] = [0, 0, 0];
+  let count = 0;
+  let bytes = 0;
+  let logBytes = 0;
   for (let frame = readFrame(); frame !== undefined; frame = readFrame()) {
     const word = frame.words[0]!;
     if (LAST_WORDS.has(word)) return frame;

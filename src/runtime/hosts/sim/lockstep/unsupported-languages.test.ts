@@ -9,7 +9,8 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 /** Checks a command in a new folder with these executable files. */
 function check(command: string, files: Record<string, string>): void {
-  const [previous, folder] = [process.cwd(), mkdtempSync(join(root, 'case-'))];
+  const previous = process.cwd();
+  const folder = mkdtempSync(join(root, 'case-'));
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, name), text, { encoding: 'latin1', mode: 0o755 });
   process.chdir(folder);

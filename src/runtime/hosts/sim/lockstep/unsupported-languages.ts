@@ -141,7 +141,9 @@ function kindOf(path: string): 'file' | 'folder' | undefined {
 
 /** Returns a ZIP archive, which shows its stored entries, followed by its deflated ones. */
 function inflateArchive(archive: Buffer): Buffer[] {
-  const [LOCAL_HEADER, HEADER_BYTES, DEFLATED] = ['PK\x03\x04', 30, 8];
+  const LOCAL_HEADER = 'PK\x03\x04';
+  const HEADER_BYTES = 30;
+  const DEFLATED = 8;
   const entries = [archive];
   for (let at = archive.indexOf(LOCAL_HEADER); at >= 0; at = archive.indexOf(LOCAL_HEADER, at + 1)) {
     const data = at + HEADER_BYTES + archive.readUInt16LE(at + 26) + archive.readUInt16LE(at + 28);

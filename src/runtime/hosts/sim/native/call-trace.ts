@@ -40,7 +40,8 @@ export function compareTraces(first: Buffer, second: Buffer): TraceDifference | 
   while (first[at] === second[at]) at++;
   const start = first.subarray(0, at).lastIndexOf(LINE_FEED) + 1;
   const lineOf = (trace: Buffer) => trace.toString('utf8', start, start + CONTEXT_BYTES).split('\n')[0]!;
-  const [a, b] = [lineOf(first), lineOf(second)];
+  const a = lineOf(first);
+  const b = lineOf(second);
   const [machine] = (a || b).split(' ');
   const earlier = first.toString('utf8', Math.max(0, start - CONTEXT_BYTES), start).split('\n');
   const before = earlier.filter((line) => line.startsWith(`${machine} `)).slice(-CONTEXT_LINES);

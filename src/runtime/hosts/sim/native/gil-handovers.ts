@@ -39,7 +39,10 @@ export function findGilRole(path: string, callee: string | undefined): GilRole |
 export function createGilHandovers(seed: number, { longest, listed, long }: LinkStalls): GilHandovers | undefined {
   const random = keyedRandom(seed, 'GIL handovers', '');
   if ((listed ?? long) !== undefined || longest < RELEASE_STALL || random(0) >= SHARE_OF_INCARNATIONS) return undefined;
-  let [releases, handovers, resumesAt, callsToRetake] = [0, 0, 0, 0];
+  let releases = 0;
+  let handovers = 0;
+  let resumesAt = 0;
+  let callsToRetake = 0;
   function pass(role: GilRole, now: number): number {
     if (now < resumesAt) return 0;
     if (role === 'mutex') return --callsToRetake === 0 ? RETAKE_STALL : 0;

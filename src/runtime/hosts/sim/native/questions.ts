@@ -120,7 +120,8 @@ export function createQuestionHandler(
     const maxPasses = countAllowedPasses(plan, time - firstAskedAt);
     if (site.passes > maxPasses) hotSites.add(site);
     if (isHealed() || hotSites.has(site) || !isArmed(site)) return NEVER_AGAIN;
-    const [usualLength, role] = [site.pass(time), gilRoles.get(site)];
+    const usualLength = site.pass(time);
+    const role = gilRoles.get(site);
     const longLength = role === undefined ? (gilRoles.size > 0 ? 0 : usualLength) : handovers!.pass(role, time);
     const length = longLength || (briefSites.has(site) ? briefStalls!(site.at, site.passes) : 0);
     if (length === 0) return { payload: Buffer.from(grantFreePasses(site, time, Math.floor(maxPasses) - site.passes)) };

@@ -59,7 +59,8 @@ let kept: { entry: CacheEntry; block: number; size: number; isRare: boolean }[] 
 /** Returns undefined if the member must start normally. */
 export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): SnapshotSlot | undefined {
   const { programId, machine, seeded, block, incarnation, wall, isAligned } = identity;
-  const [isRestart, date] = [incarnation > 1, JSON.stringify([seeded, wall])];
+  const isRestart = incarnation > 1;
+  const date = JSON.stringify([seeded, wall]);
   const isUsualDate = !isRestart && isFirstDate(machine, date);
   const isDated = isUsualDate || !use.allowsWrongDate;
   // Recording costs more than starting, so any other time must first occur twice.
@@ -67,7 +68,8 @@ export function chooseSnapshot(use: SnapshotUse, identity: StartupIdentity): Sna
   const kind = { programId, isDated, isRestart };
   if (!use.allows(kind)) return undefined;
   const entry = openCacheEntry('snapshot', machine, isDated ? date : seeded);
-  const [unsaved, unkept] = [openCacheEntry('unsaved', machine), openCacheEntry('unkept', machine, seeded)];
+  const unsaved = openCacheEntry('unsaved', machine);
+  const unkept = openCacheEntry('unkept', machine, seeded);
   return {
     isDated,
     take() {

@@ -29,7 +29,8 @@ const UPTIME_MS = { min: 1_000_000, max: 86_400_000, perIncarnation: 3_600_000 }
  */
 const RESTART_INTERVAL = 250e6;
 const SHORTEST_ALIGNED_OUTAGE = 4 * RESTART_INTERVAL;
-const [RECORD, START_NORMALLY] = ['', '-'];
+const RECORD = '';
+const START_NORMALLY = '-';
 const NOTHING = Buffer.alloc(0);
 
 /** `settings` are all others that the program can see, but for the `inodes` of its data folder. */

@@ -39,7 +39,8 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   const steps: StepResult[] = [];
   const predictions: InputWords[] = [];
   let frames: Frame[] = [];
-  let [frameCount, byteCount] = [0, 0];
+  let frameCount = 0;
+  let byteCount = 0;
   /** The virtual time that the program has reached. */
   let time = 0;
   let unansweredSyncs = 0;

@@ -30,7 +30,8 @@ function isThisNode(file: string): boolean {
 }
 
 function readStart(file: string): string {
-  const [descriptor, bytes] = [openSync(file, 'r'), Buffer.alloc(256)];
+  const descriptor = openSync(file, 'r');
+  const bytes = Buffer.alloc(256);
   try {
     return bytes.toString('latin1', 0, readSync(descriptor, bytes));
   } finally {

@@ -20,8 +20,12 @@ export interface ElfFunction {
 }
 
 const SECTION_TYPES = { symbols: 2, relocations: 4, noBits: 8, dynamicSymbols: 11 };
-const [MACHINE_X86_64, EXECUTABLE_FLAG, FUNCTION_SYMBOL] = [62, 4, 2];
-const [SECTION_BYTES, SYMBOL_BYTES, RELOCATION_BYTES] = [64, 24, 24];
+const MACHINE_X86_64 = 62;
+const EXECUTABLE_FLAG = 4;
+const FUNCTION_SYMBOL = 2;
+const SECTION_BYTES = 64;
+const SYMBOL_BYTES = 24;
+const RELOCATION_BYTES = 24;
 
 /** Returns no sections for a file of another format. */
 export function readElfSections(file: Buffer): ElfSection[] {
@@ -30,7 +34,8 @@ export function readElfSections(file: Buffer): ElfSection[] {
   const names = file.subarray(readWord64(headerOf(file.readUInt16LE(62)), 24));
   return Array.from({ length: file.readUInt16LE(60) }, (_, index) => {
     const header = headerOf(index);
-    const [type, offset] = [header.readUInt32LE(4), readWord64(header, 24)];
+    const type = header.readUInt32LE(4);
+    const offset = readWord64(header, 24);
     return {
       name: readCString(names, header.readUInt32LE(0)),
       type,

@@ -50,13 +50,12 @@ function* readGoTable(sections: readonly ElfSection[]): Generator<ElfFunction> {
   const module = sections.find(({ name }) => name === '.go.module')?.bytes;
   const text = module === undefined ? readWord64(table, 24) : readWord64(module, GO_MODULE_TEXT);
   if (text === 0) return;
-  const [names, entries] = [table.subarray(readWord64(table, 32)), table.subarray(readWord64(table, 64))];
+  const names = table.subarray(readWord64(table, 32));
+  const entries = table.subarray(readWord64(table, 64));
   for (let at = 0; at < 8 * readWord64(table, 8); at += 8) {
-    const [start, details, end] = [
-      entries.readUInt32LE(at),
-      entries.readUInt32LE(at + 4),
-      entries.readUInt32LE(at + 8),
-    ];
+    const start = entries.readUInt32LE(at);
+    const details = entries.readUInt32LE(at + 4);
+    const end = entries.readUInt32LE(at + 8);
     yield { name: readCString(names, entries.readUInt32LE(details + 4)), address: text + start, size: end - start };
   }
 }

@@ -24,7 +24,10 @@ export interface FoundInstruction {
 
 type LockTargets = ReadonlyMap<number, string>;
 
-const [LOCK, ESCAPE, CALL, JUMP] = [0xf0, 0x0f, 0xe8, 0xe9];
+const LOCK = 0xf0;
+const ESCAPE = 0x0f;
+const CALL = 0xe8;
+const JUMP = 0xe9;
 
 /** Loaded on demand, because most commands decode nothing. */
 let iced: typeof Iced;

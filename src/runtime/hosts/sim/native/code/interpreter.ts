@@ -5,7 +5,8 @@
 
 import { type ElfSection, readFunctionSymbols, readRelocations, readWord64 } from './elf.js';
 
-const [OPCODE_COUNT, POINTER_BYTES] = [256, 8];
+const OPCODE_COUNT = 256;
+const POINTER_BYTES = 8;
 /** The second dispatches in an interpreter that is built with tail calls. */
 const LOOP_FUNCTION = /^(_PyEval_EvalFrameDefault|_TAIL_CALL_start_frame)/;
 /** The link calls this to find a thread's line. */

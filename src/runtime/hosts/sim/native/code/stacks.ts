@@ -18,7 +18,8 @@ export function describeStack(stack = ''): string {
 }
 
 function findPlace(line: string): StallPlace | undefined {
-  const [offset, path] = [Number.parseInt(line, 10), line.slice(line.indexOf(' ') + 1)];
+  const offset = Number.parseInt(line, 10);
+  const path = line.slice(line.indexOf(' ') + 1);
   const sections = readElfSections(readFileSync(path));
   const section = sections.find((one) => one.isCode && one.offset <= offset && offset < one.offset + one.bytes.length);
   if (section === undefined) return undefined;
