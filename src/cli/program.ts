@@ -80,7 +80,7 @@ async function createProgram(
 ): Promise<Command> {
   const program = new Command('touchstone')
     .description(
-      'Touchstone tests distributed systems for consistency bugs: it runs a scenario, records every event and checks the history.',
+      'Touchstone tests services and distributed systems for consistency bugs. It runs them through races and faults, records every event and checks the history.',
     )
     .version(VERSION, '-V, --version')
     .showHelpAfterError('(use --help for usage)')
@@ -107,7 +107,13 @@ function commandsToLoad([first]: readonly string[]): string[] {
 }
 
 const HELP = `
-Examples:
+Examples for a service with a database (docs/services.md):
+  touchstone init --compose compose.yaml
+  touchstone conform system.yaml --sim --dry-run
+  touchstone conform system.yaml --sim --save-failures failures
+  touchstone run failures
+
+Examples for nodes and logs:
   touchstone run mutex-ledger/reference-contention
   touchstone run my-scenario.yaml --node "python3 my_node.py"
   touchstone shell paxos-bank --sim

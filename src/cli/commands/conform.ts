@@ -33,11 +33,11 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('conform')
     .description(
-      "test your node against all of a system's reference scenarios, easiest first, and suggest what to fix next",
+      "test a service with races and faults, or a node against its system's reference scenarios, and suggest what to fix next",
     )
     .argument(
       '<system>',
-      'the system that your node implements (see touchstone list systems), or the path of a system file',
+      'the system file of your service or your own system, or the system that your node implements (see touchstone list systems)',
     );
   addOptions(command, [
     declareOption(
@@ -89,7 +89,13 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
 };
 
 const HELP = `
-Examples:
+Examples for a service:
+  touchstone conform system.yaml --sim --dry-run
+  touchstone conform system.yaml --sim --for 5m --save-failures failures
+  touchstone conform system.yaml --sim --only "deposit + payout"
+  touchstone conform system.yaml
+
+Examples for a node:
   touchstone conform mutex-ledger --node "python3 my_node.py" --sim
   touchstone conform paxos-bank --node "node my_node.js" --sim --seeds 50 --fail-fast
   touchstone conform paxos-bank --node "python3 my_node.py" --sim --seeds 200 --workers nats://10.0.0.5:4222
@@ -100,9 +106,6 @@ Examples:
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
-  touchstone conform ./shop.yaml --sim --dry-run
-  touchstone conform ./shop.yaml --sim --only checkout --only "lost reply"
-  touchstone conform ./shop.yaml --sim --for 5m
 
 With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
 It is left out with --first, --only, --for, --baseline or --workers.

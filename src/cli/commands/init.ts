@@ -25,7 +25,7 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
   program
     .command('init')
     .description(
-      'create a starter scenario, node and GitHub workflow, a TypeScript project or a test of a database, without overwriting any file',
+      'create a starter node and scenario, the system file of a service, a TypeScript project or a test of a database, without overwriting any file',
     )
     .argument('[folder]', 'the directory to write to', '.')
     .option('--system <name>', 'the system that the node implements (see touchstone list systems)', 'mutex-ledger')

@@ -83,6 +83,7 @@ Examples:
   touchstone run my-scenario.yaml --sim --seed 42 --json
   touchstone run my-scenario.yaml --sim --mutant stale-replies
   touchstone run my-scenario.yaml --sim --config items=1000
+  touchstone run failures
   touchstone run failures/oversold.yaml --sim --pcap oversold.pcapng
   touchstone run tests shard-bank --nats server
   touchstone run my-scenario.yaml --external n2,n3 --listen 0.0.0.0
