@@ -24,7 +24,8 @@ export async function benchShrinking({
   beside?: string;
   seed?: number;
 }): Promise<void> {
-  const [times, ratios]: number[][] = [[], []];
+  const times: number[] = [];
+  const ratios: number[] = [];
   for (const bug of only.length > 0 ? only : DEFAULT_BUGS) {
     await inTempDir(async (out) => {
       const node = protocolCommand('raft-bank', '--bug', bug).map((word) => `"${word}"`);

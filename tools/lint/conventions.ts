@@ -172,6 +172,12 @@ export const BANS: readonly Ban[] = [
     instead: 'an error',
   },
   { files: ALL_CODE, words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/, instead: 'functions and records' },
+  {
+    // This matches `const [a, b] = [x, y];`, but not an array that is then mapped or searched.
+    files: ALL_CODE,
+    words: /\b(const|let) \[\w+(, \w+)+\](: [^=]+)? = \[(?!\.\.\.|.*( as |\?\? \[\];)).*\];$/,
+    instead: 'one declaration for each variable',
+  },
   { files: ALL_CODE, words: /\bexport\s*\*/, instead: 'a direct import from the defining file' },
 ];
 

@@ -91,7 +91,8 @@ function isAssigned(global: object, name: string): boolean {
 /** Follows a reference from its variable to the first function. Returns the keys that lead there, and what the probe calls instead. */
 function findStandIn(variable: unknown, reference: OuterReference, code: RuleCode) {
   const keys: string[] = [];
-  let [owner, value]: unknown[] = [undefined, variable];
+  let owner: unknown;
+  let value: unknown = variable;
   for (const key of reference.path.slice(1)) {
     if (typeof value === 'function' && !isErrorClass(Object(value)[key])) break;
     [owner, value] = [value, Object(value)[key]];

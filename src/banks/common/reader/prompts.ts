@@ -83,7 +83,8 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     const echo = isLedger ? findEcho(line, true) : undefined;
     if (echo !== undefined && echoes.has(echo.prefix)) return [{ text: toUsualName(echo.command), role: 'typed' }];
     const parts: LinePart[] = [];
-    let [text, role]: [string, LineRole] = [line, 'printed'];
+    let text = line;
+    let role: LineRole = 'printed';
     for (let before = ''; text !== before && parts.length < MAX_PROMPTS; ) {
       before = text;
       const [shell = ''] = SHELL_PROMPT.exec(text) ?? [];

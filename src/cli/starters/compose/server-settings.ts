@@ -46,7 +46,8 @@ const normalizeName = (name: string) => name.toLowerCase().replaceAll('_', '-');
 export function convertServerSettings(repository: Repository, { store, container, contents }: PlannedService) {
   const format = FORMATS[store!.use];
   const isKept = ([name]: Setting) => format?.kept.test(normalizeName(name));
-  const [comments, todos]: string[][] = [[], []];
+  const comments: string[] = [];
+  const todos: string[] = [];
   const configured = container.layers.flatMap(({ to }) => {
     const path = CONFIGURATION_PATH.test(to) && locateContainerPath(repository, container, to);
     if (!path || !format) return [];

@@ -21,7 +21,8 @@ export function digestFinding(id: string): string {
 
 /** Moves the known findings of one run, and their possible effects, from `rules` to `known`. */
 export function setAsideKnown(run: SeedTally, digests: readonly string[] = []): SeedTally {
-  const [rules, known]: SeedTally['rules'][] = [{}, {}];
+  const rules: SeedTally['rules'] = {};
+  const known: SeedTally['rules'] = {};
   const causes: string[] = [];
   for (const [id, finding] of Object.entries(run.rules)) {
     if (digests.includes(digestFinding(id))) causes.push(id);

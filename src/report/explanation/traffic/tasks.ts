@@ -208,7 +208,8 @@ function findSender(call: WireCall, tasks: readonly WireTask[]): WireTask | unde
     from === ADAPTER_NAME
       ? rateOperation(task, call)
       : rateSender(task, call, values, awaited.length > 1 && owners.includes(task));
-  let [best, bestScore]: [WireTask | undefined, number] = [undefined, 0];
+  let best: WireTask | undefined;
+  let bestScore = 0;
   for (const task of from === ADAPTER_NAME ? awaited : tasks) {
     const score = rate(task);
     if (score > bestScore) [best, bestScore] = [task, score];

@@ -22,7 +22,8 @@ export function quoteLogTail(log: string): string {
 
 /** Keeps as much of a stream as `quoteLogTail` reads. */
 export function createLogWindow(): { append(bytes: Uint8Array): void; text(): string } {
-  let [chunks, size]: [Buffer[], number] = [[], 0];
+  let chunks: Buffer[] = [];
+  let size = 0;
   return {
     append(bytes) {
       chunks.push(Buffer.from(bytes.subarray(-LOG_WINDOW_BYTES)));

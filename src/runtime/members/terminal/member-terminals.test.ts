@@ -4,7 +4,8 @@ import type { PrintsSection } from '../api/prints.js';
 import { createMemberTerminals } from './member-terminals.js';
 
 function openTerminal(prints: PrintsSection = {}) {
-  const [events, log]: [MemberLine[], string[]] = [[], []];
+  const events: MemberLine[] = [];
+  const log: string[] = [];
   const clock = { time: 0, timer: undefined as (() => void) | undefined };
   const terminals = createMemberTerminals(
     { nodes: ['n1'], members: { command: '', prints }, adapter: '', folder: '', parallel: false },
