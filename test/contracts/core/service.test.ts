@@ -1,24 +1,17 @@
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { readRepositoryFile } from '../../../tools/lint/source-files.js';
-import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { externalCommandsOf } from '../../support/docs/commands.js';
+import { createPageFolder, runCommands } from '../../support/docs/page-runner.js';
 import { PASSED_WITH_RESTORES, useServices } from '../../support/examples/compared-services.js';
 import { copyExample, copyTemplate, replaceInFile } from '../../support/examples/copy-example.js';
 
 // The README's path for a service, and the two templates.
 
 const { out, testWith, touchstone, conform } = useServices('simulated');
-const README = readRepositoryFile('README.md');
-const [, FILE, FLAGS] = /^ {4}npx touchstone conform (examples\/\S+) --sim (.*)/m.exec(README)!;
-const BOOKINGS = join(PACKAGE_ROOT, FILE);
+const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
 
 testWith(BOOKINGS)("the README's command prints the README's finding", async () => {
-  const [code, text] = await conform(BOOKINGS, ...FLAGS.split(' '));
-  expect(code).toBe(1);
-  // The numbers of connections and rows depend on the servers' versions.
-  const maskNumbers = (lines: string) => lines.replace(/\s+/g, ' ').replace(/\d+/g, 'N').trim();
-  const shown = parseCodeBlocks(README).find(({ info }) => info === 'text abridged')!.text;
-  for (const part of shown.split(/\.\.\.|\n/)) expect(maskNumbers(text)).toContain(maskNumbers(part));
+  await runCommands(externalCommandsOf('README.md'), createPageFolder(out, 'README.md'));
 });
 
 testWith(BOOKINGS)('the service passes with a unique index', async () => {

@@ -1,5 +1,4 @@
-import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { ACK_WAIT_MS, JOB_EXPIRY_DAYS, MAX_DELIVERIES } from '../../../src/app/distributed/queue/limits.js';
@@ -7,10 +6,14 @@ import { splitCommand } from '../../../src/app/split-command.js';
 import { findNatsServer } from '../../../src/runtime/nats/find-server.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { inTempDir } from '../../campaigns/temp-dir.js';
+import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/cli/cli-process.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { type Command, externalCommandsOf } from '../../support/docs/commands.js';
+import { checkoutShell, createPageFolder, runCommands } from '../../support/docs/page-runner.js';
+import { probeLanguages } from '../../support/examples/languages.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
-import { MISSING_NATS_SERVER } from '../../support/nats/jetstream.js';
+import { MISSING_NATS_SERVER, startJetStream } from '../../support/nats/jetstream.js';
 
 /** pages.test.ts runs the page's `sh` block. These tests cover its other examples. */
 const page = readRepositoryFile('docs/distributed.md');
@@ -39,15 +42,50 @@ test("the workflow's merge covers the seeds of its shards", () =>
     expect({ code, ...JSON.parse(out) }).toMatchObject({ code: 0, firstSeed: 7_000_000, passed: 4 });
   }));
 
-testUnlessMissing(MISSING_NATS_SERVER)('nats-server accepts the configuration', () =>
-  inTempDir((cwd) => {
-    writeFileSync(join(cwd, 'nats.conf'), blockOf('conf'));
-    const env = { SERVER_NAME: 'first', NATS_PASSWORD: 'YourOwnPassword' };
+const [LOGIN, , SERVER, WORKER, EXPLORE, CONFORM, EXTERNAL] = externalCommandsOf('docs/distributed.md');
+const argumentsOf = ({ line }: Command) => splitCommand(line).slice(2);
+const testMachines = testUnlessMissing(MISSING_NATS_SERVER, ...probeLanguages('python'));
+afterEach(killCliProcesses);
+
+testMachines('nats-server accepts the configuration', () =>
+  inTempDir(async (folder) => {
+    writeFileSync(join(folder, 'nats.conf'), blockOf('conf'));
     // With -t, the server only validates the file. It neither listens nor connects.
-    const { status, stderr } = spawnSync(findNatsServer()!, ['-t', '-c', 'nats.conf'], { cwd, env, encoding: 'utf8' });
-    expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringContaining('is valid') });
+    const validate = SERVER.line.replace('nats-server', findNatsServer()!).replace(/&$/, '-t');
+    const result = await checkoutShell(`${LOGIN.line}; ${validate}`, folder);
+    expect(result).toMatchObject({ code: 0, err: expect.stringContaining('is valid') });
   }),
 );
+
+testMachines('a worker runs both jobs, here with a server on loopback and fewer seeds', () =>
+  inTempDir(async (parent) => {
+    const cwd = createPageFolder(parent, 'docs/distributed.md');
+    copyFileSync(join(cwd, 'scenarios/mutex-ledger/reference-contention.yaml'), join(cwd, 'my-scenario.yaml'));
+    const server = await startJetStream({ credentials: { user: 'touchstone', password: 'YourOwnPassword' } });
+    try {
+      const url = `nats://${new URL(server.url).host}`;
+      startCliProcess(argumentsOf(WORKER), {
+        cwd,
+        env: { NATS_URL: url, NATS_USER: 'touchstone', NATS_PASSWORD: 'YourOwnPassword' },
+      });
+      const setUp = `${LOGIN.line} NATS_URL=${url}; `;
+      const explore = { ...EXPLORE, line: setUp + EXPLORE.line.replace('100000', '4') };
+      const conform = { ...CONFORM, line: `${setUp}${CONFORM.line} --first 2` };
+      await runCommands([explore, conform], cwd);
+    } finally {
+      killCliProcesses();
+      await server.stop();
+    }
+  }),
+);
+
+test('two nodes join the run, here on loopback', () =>
+  inTempDir(async (cwd) => {
+    const run = startCliProcess([...argumentsOf(EXTERNAL).slice(0, -1), '127.0.0.1'], { cwd });
+    const tickets = [await waitForTicket(run, 'n2'), await waitForTicket(run, 'n3')];
+    const nodes = tickets.map((ticket) => startCliProcess(['join', ticket], { cwd }));
+    for (const { ended } of [run, ...nodes]) expect(await ended).toMatchObject({ code: 0 });
+  }));
 
 test.each([
   `given up after ${MAX_DELIVERIES} deliveries`,

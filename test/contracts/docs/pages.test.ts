@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
@@ -7,8 +6,9 @@ import { splitCommand } from '../../../src/app/split-command.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
-import { type CodeBlock, parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf, isSetUp } from '../../support/docs/commands.js';
+import { checkoutShell, createPageFolder, expectResult } from '../../support/docs/page-runner.js';
 import { MANUAL_PAGES, TUTORIAL } from '../../support/docs/pages.js';
 import { UPDATE_GOLDEN } from '../../support/golden.js';
 
@@ -24,33 +24,22 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** Creates the folder in which a page's commands run. The page's first YAML block is saved there as my-scenario.yaml. */
-function checkoutFor(page: string, blocks: readonly CodeBlock[]): string {
-  const folder = join(home, page.replaceAll('/', '-'));
-  mkdirSync(folder);
-  for (const part of ['specs', 'scenarios', 'examples', 'node_modules'])
-    symlinkSync(join(PACKAGE_ROOT, part), join(folder, part));
-  const scenario = blocks.find(({ info }) => info === 'yaml');
-  if (scenario !== undefined) writeFileSync(join(folder, 'my-scenario.yaml'), scenario.text);
-  return folder;
-}
-
 describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => {
   const text = readRepositoryFile(page);
   const blocks = parseCodeBlocks(text);
   const commands = commandsOf(blocks).filter((command) => !isSetUp(command));
   let folder: string;
   beforeAll(() => {
-    folder = checkoutFor(page, blocks);
+    folder = createPageFolder(home, page);
   });
 
   if (commands.length > 0)
-    test.each(commands)('$line', async ({ line, code, shown, excerpt }) => {
+    test.each(commands)('$line', async (command) => {
+      const { line, shown } = command;
       const done = await runLine(line, folder);
-      expect(done.code).toBe(code);
+      expectResult(command, done);
       // These two flags print a summary to standard error, and slow benchmarks and shrinking print their progress there.
       if (!/ (--input|--certificate|bench|--shrink|explore [\w-]+)( |$)/.test(line)) expect(done.err).toBe('');
-      if (excerpt !== undefined) expect(collapseSpace(done.out)).toContain(collapseSpace(excerpt));
       if (done.out.startsWith('FAIL') && /touchstone (run|check|explore) (?!.*--verbose)/.test(line))
         expect(done.out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
       if (shown === undefined) return;
@@ -65,7 +54,7 @@ describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => 
       const { scripts } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as {
         scripts: { start: string };
       };
-      const { code, out } = await shell(`${scripts.start} --out ${folder}/runs`, PACKAGE_ROOT);
+      const { code, out } = await checkoutShell(`${scripts.start} --out ${folder}/runs`, PACKAGE_ROOT);
       expect(code).toBe(0);
       expect(masked(out.replaceAll(`${folder}/`, ''))).toBe(masked(blocks.find(({ info }) => info === 'text')!.text));
     });
@@ -74,7 +63,7 @@ describe.each(MANUAL_PAGES.filter((page) => page !== TUTORIAL))('%s', (page) => 
 /** Runs a command line in `folder`. Touchstone runs in this process, because starting one takes longer than most commands. */
 async function runLine(line: string, folder: string): Promise<{ code: number; out: string; err: string }> {
   const [, input = '', words, file] = /^(?:printf '([^']*)' \| )?npx touchstone (.*?)(?: > (\S+))?$/.exec(line) ?? [];
-  if (words === undefined) return shell(line, folder);
+  if (words === undefined) return checkoutShell(line, folder);
   const before = process.cwd();
   process.chdir(folder);
   try {
@@ -86,15 +75,6 @@ async function runLine(line: string, folder: string): Promise<{ code: number; ou
   } finally {
     process.chdir(before);
   }
-}
-
-function shell(command: string, cwd: string): Promise<{ code: number; out: string; err: string }> {
-  return new Promise((resolve) => {
-    const { TOUCHSTONE_NATS_URL: _url, ...env } = process.env;
-    execFile('bash', ['-c', command], { cwd, env }, (error, out, err) => {
-      resolve({ code: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
 }
 
 /** Masks what differs between runs: numbers, time units and run IDs. */
@@ -111,8 +91,4 @@ function replaceInPage(page: string, before: string, after: string): void {
     join(PACKAGE_ROOT, page),
     readRepositoryFile(page).replace(`\n${before}\`\`\``, () => `\n${after}\`\`\``),
   );
-}
-
-function collapseSpace(text: string): string {
-  return text.replace(/\s+/g, ' ').trim();
 }

@@ -8,6 +8,9 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { externalCommandsOf } from '../../support/docs/commands.js';
+import { runCommands } from '../../support/docs/page-runner.js';
+import { copyExample } from '../../support/examples/copy-example.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
@@ -24,6 +27,8 @@ for (const { info, text } of parseCodeBlocks(readRepositoryFile('docs/services.m
 
 const read = (file: string) => readFileSync(join(folder, file), 'utf8');
 const SYSTEM = read('system.yaml');
+const [ADDED_OPERATIONS, ADDED_KEYS] = read('additions.yaml').split(/^(?=finalRead)/m);
+const SYSTEM_WITH_RULES = SYSTEM.replace('operations:\n', ADDED_OPERATIONS) + ADDED_KEYS;
 const testService = testUnlessMissing(
   probeNativeLink(),
   findMissingServer(openSystemFile(join(folder, 'system.yaml')).cluster!),
@@ -61,8 +66,7 @@ test.each(['README.md', 'examples/bookings/system.yaml'])('%s has the same file'
 testService(
   'the file sends every request, the rules show a race, and psql sees the rows before and after it',
   async () => {
-    const [operations, others] = read('additions.yaml').split(/^(?=finalRead)/m);
-    writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM.replace('operations:\n', operations) + others);
+    writeFileSync(join(folder, 'with-rules.yaml'), SYSTEM_WITH_RULES);
     const race = { together: ['c1', 'c2'].map((client) => ({ client, do: { book: 1 } })) };
     // The first pair fills the pool of connections.
     const steps = [
@@ -87,6 +91,30 @@ testService(
     expect(await countAt(Math.max(first.end, second.end))).toEqual(printing('2\n'));
   },
 );
+
+const [INIT, ...COMMANDS] = externalCommandsOf('docs/services.md');
+const FIRST_WITH_RULES = COMMANDS.findIndex(({ line }) => line.includes(' explore '));
+
+test('the first command writes a system file from a Compose file', async () => {
+  const project = mkdtempSync(join(folder, 'compose-'));
+  writeFileSync(
+    join(project, 'compose.yaml'),
+    'services: {api: {build: ., command: node server.js}, db: {image: postgres}}',
+  );
+  await runCommands([INIT], project);
+  expect(readFileSync(join(project, 'system.yaml'), 'utf8')).toContain('use: postgres');
+});
+
+testService('the commands without rules find the race, and keep it', async () => {
+  await runCommands(COMMANDS.slice(0, FIRST_WITH_RULES), copyExample(folder, 'bookings'));
+});
+
+testService('the commands with rules find it too, and open its database', async () => {
+  const project = copyExample(folder, 'bookings');
+  writeFileSync(join(project, 'system.yaml'), SYSTEM_WITH_RULES);
+  writeFileSync(join(project, 'rules.mjs'), read('rules.mjs'));
+  await runCommands(COMMANDS.slice(FIRST_WITH_RULES), project);
+});
 
 const SUITES: [name: string, text: string, only: string, report: RegExp][] = [
   ['no-token', SYSTEM.replace(/^requests.*/m, ''), 'book + book', /^3 .*log in first/],

@@ -2,11 +2,13 @@ import { join } from 'node:path';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { externalCommandsOf } from '../../support/docs/commands.js';
+import { runCommands } from '../../support/docs/page-runner.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { useInstalledPackage } from '../../support/installed-package.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
-const { top, shell } = useInstalledPackage();
+const { top, home, shell } = useInstalledPackage();
 const testService = testUnlessMissing(
   probeNativeLink(),
   findMissingServer(openSystemFile(join(PACKAGE_ROOT, 'examples/bookings/system.yaml')).cluster!),
@@ -19,18 +21,19 @@ testService("the README's service fails where it is installed", async () => {
 });
 
 const project = join(top, 'shop');
-const setBug = (value: boolean) => shell(`perl -pi -e 's/LOCK = \\w+/LOCK = ${value}/' src/bugs.ts`, project);
 
-testService('goes from init to a found bug and a kept failure', async () => {
-  await shell(`npx touchstone init --template http-service ${project}`);
-  expect(await shell('npm install && npx tsc --noEmit', project)).toMatchObject({ code: 0 });
-  await setBug(true);
+testService('goes from init to a found bug and a kept failure, as in the tutorial', async () => {
+  expect(await runCommands(externalCommandsOf('docs/tutorial.md'), home, shell)).toBe(project);
+  expect(await shell('npx tsc --noEmit', project)).toMatchObject({ code: 0 });
+});
+
+testService('finds the same bug with rules, and shrinks it', async () => {
   const search = 'npx touchstone explore with-rules.yaml --sim --first-seed 1 --save-failures failures';
   expect(await shell(search, project)).toMatchObject({ code: 1, out: expect.stringMatching(/to [1-6] operations/) });
   expect(await shell('npx touchstone run failures/rules-*', project)).toMatchObject({ code: 1 });
 });
 
 testService('passes its test after the fix', async () => {
-  await setBug(false);
+  await shell("perl -pi -e 's/LOCK = true/LOCK = false/' src/bugs.ts", project);
   expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
 });

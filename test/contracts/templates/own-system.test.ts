@@ -1,28 +1,22 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { commandsOf } from '../../support/docs/commands.js';
+import { runCommands } from '../../support/docs/page-runner.js';
 import { TUTORIAL } from '../../support/docs/pages.js';
 import { useInstalledPackage } from '../../support/installed-package.js';
 
 const { home, shell } = useInstalledPackage();
 let project = home;
 
-/** Returns the output. Throws it if the exit code is another. */
-async function runInProject(command: string, expected = 0): Promise<string> {
+async function runInProject(command: string): Promise<void> {
   const { code, out, err } = await shell(command, project);
-  if (code !== expected) throw new Error(`${command} exited with code ${code}:\n${out}${err}`);
-  return out;
+  if (code !== 0) throw new Error(`${command} exited with code ${code}:\n${out}${err}`);
 }
 
 test('goes from init to a found bug, a kept failure and a fix, as in the tutorial', async () => {
-  for (const { line, code, excerpt = '' } of commandsOf(
-    parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, TUTORIAL), 'utf8')),
-  )) {
-    if (line.startsWith('cd ')) project = join(project, line.slice('cd '.length));
-    else expect(await runInProject(line, code)).toContain(excerpt.trim());
-  }
+  project = await runCommands(commandsOf(parseCodeBlocks(readRepositoryFile(TUTORIAL))), home, shell);
   expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
 });
 

@@ -1,28 +1,44 @@
-import type { CodeBlock } from './code-blocks.js';
+import { readRepositoryFile } from '../../../tools/lint/source-files.js';
+import { type CodeBlock, parseCodeBlocks } from './code-blocks.js';
 
 /** A command line, its expected exit code, and its expected output if the page shows it. */
-interface Command {
+export interface Command {
   line: string;
   code: number;
   shown?: string;
-  /** Text that the output must contain, ignoring differences in white space. */
-  excerpt?: string;
+  /** Texts that the output must contain, ignoring differences in white space. */
+  excerpts: string[];
+  /** The parts of a block that omits text with `...`, and in which numbers may differ. */
+  abridged: string[];
 }
 
 export const isSetUp = ({ line }: Command) => line.startsWith('npm ci');
 
-export function commandsOf(blocks: readonly CodeBlock[]): Command[] {
+/** The commands of such a block need more than Node.js, such as Python, a database or the native simulator. */
+export const EXTERNAL_BLOCK = 'sh external';
+
+/** Returns the commands in the blocks of one kind. A block of text belongs to the last command before it. */
+export function commandsOf(blocks: readonly CodeBlock[], kind = 'sh'): Command[] {
   const commands: Command[] = [];
+  let last: Command | undefined;
   for (const { info, text } of blocks) {
-    if (info === 'sh') {
-      for (const line of text.trim().split('\n')) {
-        const [typed, code = '0'] = line.split(' # exit ');
-        commands.push({ line: typed!, code: Number(code) });
-      }
-    }
-    const last = commands.at(-1);
-    if (info === 'text' && last !== undefined && !isSetUp(last)) last.shown = text;
-    if (info === 'text excerpt') last!.excerpt = text;
+    if (info === kind) {
+      commands.push(...text.trim().split('\n').map(parseCommand));
+      last = commands.at(-1);
+    } else if (/^sh\b/.test(info)) last = undefined;
+    if (last === undefined || isSetUp(last)) continue;
+    if (info === 'text') last.shown = text;
+    if (info === 'text excerpt') last.excerpts.push(text);
+    if (info === 'text abridged') last.abridged.push(...text.split(/\.\.\.|\n/));
   }
   return commands;
+}
+
+function parseCommand(text: string): Command {
+  const [line, code = '0'] = text.split(' # exit ');
+  return { line, code: Number(code), excerpts: [], abridged: [] };
+}
+
+export function externalCommandsOf(page: string): Command[] {
+  return commandsOf(parseCodeBlocks(readRepositoryFile(page)), EXTERNAL_BLOCK);
 }

@@ -4,8 +4,20 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 export const MANUAL_PAGES = ['README.md', 'CONTRIBUTING.md', ...markdownIn('docs')];
 
-/** This page installs a project, so tools/build/tarball.test.ts runs its commands. */
+export const GUIDES = ['README.md', ...markdownIn('docs').filter((page) => !page.startsWith('docs/reference/'))];
+
+/** This page installs projects, so the tests of the templates run its commands. */
 export const TUTORIAL = 'docs/tutorial.md';
+
+/** The `sh external` blocks of these pages need a set-up of their own. external-commands.test.ts runs those of the others. */
+export const PAGES_WITH_OWN_TESTS = {
+  'README.md': 'test/contracts/core/service.test.ts',
+  'docs/distributed.md': 'test/contracts/docs/distributed-page.test.ts',
+  'docs/real-bugs.md': 'test/contracts/docs/real-bugs-page.test.ts',
+  'docs/services.md': 'test/contracts/docs/services-page.test.ts',
+  'docs/setup.md': 'test/support/installed-package.ts',
+  'docs/tutorial.md': 'test/contracts/templates/http-service.test.ts',
+};
 
 export function markdownIn(folder: string): string[] {
   return readdirSync(join(PACKAGE_ROOT, folder), { recursive: true, encoding: 'utf8' })

@@ -26,7 +26,12 @@ export function buildGoNode(folder = GO_EXAMPLE): void {
   execFileSync('go', ['build', '-o', 'mutex-ledger'], { cwd: folder });
 }
 
+/** Returns for each language why it is unavailable, or undefined. */
+export function probeLanguages(...languages: (keyof typeof missingReasons)[]): (string | undefined)[] {
+  return languages.map((language) => missingReasons[language]);
+}
+
 /** Returns a `test` function that skips the test if a language is unavailable, or fails it in CI. */
 export function testWithLanguages(...languages: (keyof typeof missingReasons)[]) {
-  return testUnlessMissing(...languages.map((language) => missingReasons[language]));
+  return testUnlessMissing(...probeLanguages(...languages));
 }

@@ -1,0 +1,22 @@
+import { readRepositoryFile } from '../../../tools/lint/source-files.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { EXTERNAL_BLOCK } from '../../support/docs/commands.js';
+import { GUIDES, PAGES_WITH_OWN_TESTS } from '../../support/docs/pages.js';
+
+test.each(GUIDES)('%s has no command that the tests would miss', (page) => {
+  const text = readRepositoryFile(page);
+  const blocks = parseCodeBlocks(text);
+  const testedKinds = ['sh', EXTERNAL_BLOCK, ...(page === 'docs/library.md' ? ['sh in your project'] : [])];
+  expect(blocks.filter(({ info }) => /^(sh|bash|console|$)\b/.test(info) && !testedKinds.includes(info))).toEqual([]);
+  const prose = blocks.reduce((rest, block) => rest.replace(block.text, ''), text);
+  expect(prose.match(/^ {4,}(npx|npm|touchstone|node|python3|cd|export) .*/gm)).toBeNull();
+});
+
+test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file) => {
+  expect(readRepositoryFile(file)).toContain(`externalCommandsOf('${page}')`);
+});
+
+test('the guide to the comparison quotes its example', () => {
+  const [quoted] = parseCodeBlocks(readRepositoryFile('docs/comparison.md'));
+  expect(readRepositoryFile(quoted.info.split(' ')[1])).toContain(quoted.text);
+});
