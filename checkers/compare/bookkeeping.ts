@@ -1,56 +1,117 @@
 import type { TrialEvent } from '../../src/history/trials.js';
 import { sum } from '../../src/support/numbers.js';
-import { type ChangedRow, pathOfCell } from './rows.js';
+import { type ChangedRow, omitPaths, pathOfCell } from './rows.js';
+import type { RunIndex } from './run-index.js';
 import { listChangedCells, listChangedPaths, subtractStates, toNetState } from './states.js';
 
 /**
- * Bookkeeping is what changes without any update, such as a heartbeat or an access log. It is not compared. But a read may also
- * write real data, and two reads in a row show the difference: a log grows with each, whereas a cart is created only once.
+ * Bookkeeping is data that changes without any update request, such as a heartbeat or an access log. It is not compared. It is
+ * learned from the runs that have no update: those with one read, with no request, with only a restart, and with only a long wait.
+ *
+ * A read may also write real data, and sending it twice shows the difference. If `GET /cart` logs the call and creates the cart,
+ * two calls add two rows to the log, but still only one cart. So the log is bookkeeping, and the cart is not.
+ *
+ * A path is the name of a table, or of a column as in `users.last_seen_at`.
  */
+export interface Bookkeeping {
+  paths: ReadonlySet<string>;
+  /** The tables that the serial runs have changed, apart from their bookkeeping. */
+  usedTables: ReadonlySet<string>;
+  /** Returns whether some update changes this path whenever it is sent alone. */
+  isAlwaysChanged(path: string): boolean;
+}
 
 type RowsOf = (run: TrialEvent) => readonly ChangedRow[];
 
-/** The serial runs of one read, or those without requests. */
-export interface RunsWithoutUpdates {
-  runs: readonly TrialEvent[];
-  /** A run that has sent the read twice. */
-  twice?: TrialEvent | undefined;
-  /** Whether the read is under test as a writer, because it races with itself. */
-  isRaced: boolean;
-}
+/** `selfRaced` are the operations that the scenario races with themselves. */
+export function learnBookkeeping(
+  index: RunIndex,
+  rowsOf: RowsOf,
+  hasUpdate: (run: TrialEvent) => boolean,
+  selfRaced: readonly string[],
+): Bookkeeping {
+  const groups = [...index.settled, ...index.late];
+  const withoutUpdates = groups.filter(([run]) => run.requests.length <= 1 && !hasUpdate(run));
+  const paths = new Set(withoutUpdates.flatMap((runs) => findCommonBookkeeping(runs, index, rowsOf, selfRaced)));
 
-export function learnBookkeeping({ runs, twice, isRaced }: RunsWithoutUpdates, rowsOf: RowsOf): string[] {
-  const describe = (run: TrialEvent, path: string) => describeChange(rowsOf(run), path);
-  function isData(path: string): boolean {
-    const [first, ...others] = runs.map((run) => describe(run, path));
-    if (twice !== undefined && describe(twice, path) === first) return true;
-    // A counter of views has the same value after each lone read, and a time or a duration has not.
-    return isRaced && countAddedRows(rowsOf(runs[0]), path) === 0 && others.every((one) => one === first);
+  const listDataChanges = (run: TrialEvent) => listNetRows(omitPaths(rowsOf(run), (path) => paths.has(path)));
+  const usedTables = new Set(groups.flat().flatMap((run) => listDataChanges(run).map(({ table }) => table)));
+  // A worker may register itself whenever it starts. But what a start does to the requests' own tables is still compared.
+  for (const run of index.restarted) {
+    const inOtherTables = rowsOf(run).filter(({ table }) => !usedTables.has(table));
+    for (const path of listCandidates(run, inOtherTables)) paths.add(path);
   }
-  return runs
-    .map((run) => listBookkeeping(run, rowsOf(run)))
-    .reduce((a, b) => a.filter((path) => b.includes(path)))
-    .filter((path) => !isData(path));
+
+  const loneUpdates = index.settled.filter(([run]) => run.requests.length === 1 && hasUpdate(run));
+  const isAlwaysChanged = createAlwaysChangedTest(loneUpdates, rowsOf);
+  // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
+  for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
+  return { paths, usedTables, isAlwaysChanged };
 }
 
-/**
- * Returns what a run without updates has changed. A key that a read has added is a cache, which must not become stale. During a
- * long wait real data may expire, so only the tables that grow count then.
- */
-export function listBookkeeping({ stage, requests }: TrialEvent, rows: readonly ChangedRow[]): string[] {
-  return listChangedPaths(subtractStates(toNetState(rows))).flatMap(({ path, growth, row }) => {
+/** `runs` have all sent the same read, or no request. Returns the paths that each of them changes, except for real data. */
+function findCommonBookkeeping(
+  runs: readonly TrialEvent[],
+  index: RunIndex,
+  rowsOf: RowsOf,
+  selfRaced: readonly string[],
+): string[] {
+  const [read] = runs[0].requests;
+  const sentTwice = read === undefined ? undefined : index.find([read, read])[0];
+  // A read is raced with itself only if it is under test as a writer.
+  const isTestedAsWriter = selfRaced.includes(read?.operation);
+
+  function isRealData(path: string): boolean {
+    const [first, ...others] = runs.map((run) => summarizeChange(rowsOf(run), path));
+    if (sentTwice !== undefined && summarizeChange(rowsOf(sentTwice), path) === first) return true;
+    // A counter of views has the same value after each of these runs, unlike a time or a duration.
+    const addsNoRows = countAddedRows(rowsOf(runs[0]), path) === 0;
+    return isTestedAsWriter && addsNoRows && others.every((change) => change === first);
+  }
+
+  const candidates = runs.map((run) => listCandidates(run, rowsOf(run)));
+  const inAllRuns = candidates.reduce((common, paths) => common.filter((path) => paths.includes(path)));
+  return inAllRuns.filter((path) => !isRealData(path));
+}
+
+/** Returns the paths that a run without updates has changed in a way that bookkeeping could. */
+function listCandidates({ stage, requests }: TrialEvent, rows: readonly ChangedRow[]): string[] {
+  // During a long wait real data may expire, so only the tables that grow count then.
+  const minGrowth = stage === 'late' ? 1 : 0;
+  return listChangedPaths(listNetRows(rows)).flatMap(({ path, growth, row }) => {
+    // A key that a read has added is a cache. It is compared, because it must not become stale.
     const isCache = requests.length > 0 && growth > 0 && row.source.kind === 'key';
-    return isCache || growth < (stage === 'late' ? 1 : 0) ? [] : path;
+    return isCache || growth < minGrowth ? [] : path;
   });
+}
+
+/** `loneUpdates` has the runs of each update. A table and its columns count as the same path here. */
+function createAlwaysChangedTest(loneUpdates: readonly TrialEvent[][], rowsOf: RowsOf): (path: string) => boolean {
+  // Most comparisons never ask, so this is computed at the first call.
+  let pathsByUpdate: string[][][] | undefined;
+  return (path) => {
+    const overlaps = (other: string) => other === path || path.startsWith(`${other}.`) || other.startsWith(`${path}.`);
+    pathsByUpdate ??= loneUpdates.map((runs) => runs.map((run) => listPaths(rowsOf(run))));
+    return pathsByUpdate.some((pathsByRun) => pathsByRun.every((paths) => paths.some(overlaps)));
+  };
+}
+
+/** Drops the rows that were removed and added again unchanged. */
+function listNetRows(rows: readonly ChangedRow[]): ChangedRow[] {
+  return subtractStates(toNetState(rows));
+}
+
+function listPaths(rows: readonly ChangedRow[]): string[] {
+  return listChangedPaths(listNetRows(rows)).map(({ path }) => path);
 }
 
 function countAddedRows(rows: readonly ChangedRow[], table: string): number {
   return sum(rows.map((row) => (row.table === table ? row.sign : 0)));
 }
 
-/** Returns how many rows a table has gained, or which values a column has gained and lost. */
-function describeChange(rows: readonly ChangedRow[], path: string): string {
-  const own = rows.map((row) => ({ ...row, cells: row.cells.filter((cell) => pathOfCell(row, cell) === path) }));
-  const values = listChangedCells(own).map(({ count, value }) => JSON.stringify([count, value]));
+/** Returns a text that is equal if a table has gained as many rows, or if a column has gained and lost the same values. */
+function summarizeChange(rows: readonly ChangedRow[], path: string): string {
+  const inColumn = rows.map((row) => ({ ...row, cells: row.cells.filter((cell) => pathOfCell(row, cell) === path) }));
+  const values = listChangedCells(inColumn).map(({ count, value }) => JSON.stringify([count, value]));
   return `${countAddedRows(rows, path)} ${values.sort()}`;
 }

@@ -5,15 +5,23 @@ import { createFindings, uncheckedFindings } from '../core/findings.js';
 import type { ComparisonFacts } from '../core/verdict.js';
 import {
   findAttemptTraces,
-  findFinalLook,
-  findLostTraces,
+  findFinalObservation,
+  findMissingResidue,
   isFailingAnomaly,
   listDifferingTables,
 } from './compare-trial.js';
 import { explainFinding } from './explain-finding.js';
-import { isAcknowledged } from './serial-runs.js';
+import type { ChangedRow } from './rows.js';
+import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import { listChangedPaths } from './states.js';
 import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResultsOf } from './trial-results.js';
+
+/**
+ * Turns the results of the trials into a verdict. The trials are grouped by their subject, which is the pair of
+ * operations that race (`book + cancel`) or the operation that meets a fault (`book + fault`). A subject with failing
+ * trials gives one violation, unless a waiver allows it. Lesser anomalies become notes. compare-trial.ts decides what
+ * is wrong with a single trial.
+ */
 
 export const compare: Checker = {
   name: 'compare',
@@ -35,18 +43,16 @@ export const compare: Checker = {
     const settings = history.header.spec.compare || {};
     const findings = createFindings(history);
     const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly, settings.strict);
-    const allowed: string[] = [];
+    const usedAllowWaivers: string[] = [];
     const failing = groupByKey(tests.filter(isFailing), (one) => one.subject);
-    for (const [subject, own] of failing) {
+    for (const [subject, failed] of failing) {
       const waiver = findWaiver(settings, subject);
       if (waiver !== undefined) {
-        allowed.push(waiver);
+        usedAllowWaivers.push(waiver);
         continue;
       }
-      // A log of attempts differs in many trials, and a real bug adds its own tables to that.
-      const widthOf = ({ looks }: TrialResult) => listDifferingTables(looks, serial).length;
-      const widest = own.reduce((best, one) => (widthOf(one) > widthOf(best) ? one : best));
-      const { diagnosis, details } = explainFinding(widest, own, results, history);
+      const widest = findWidestFailure(failed, serial);
+      const { diagnosis, details } = explainFinding(widest, failed, results, history);
       findings.lazyViolation(
         { rule: widest.anomaly!, name: subject },
         () => diagnosis,
@@ -67,7 +73,7 @@ export const compare: Checker = {
     const { bookkeeping, varying } = serial;
     const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listPartlyCompared(results)];
     const comparison = {
-      usedWaivers: [...serial.listUsedWaivers(), ...allowed],
+      usedWaivers: [...serial.listUsedWaivers(), ...usedAllowWaivers],
       bookkeeping,
       varying,
       omissions,
@@ -76,6 +82,15 @@ export const compare: Checker = {
     return { ...done, facts: { ...done.facts, comparison } };
   },
 };
+
+/**
+ * Returns the trial that differs in the most tables. A harmless log of attempts may differ in many trials, and a trial that shows
+ * a real bug differs in further tables.
+ */
+function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): TrialResult {
+  const countTables = (result: TrialResult) => listDifferingTables(result.looks, serial).length;
+  return failed.reduce((widest, result) => (countTables(result) > countTables(widest) ? result : widest));
+}
 
 /** What is worth knowing but does not fail, the most important first. */
 export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
@@ -96,7 +111,10 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
     'restoring the stores did not suffice, so each trial got fresh members, which is slow. A member may keep data or stay broken after a trial, or a token of "given" may expire',
 };
 
-/** A suite passes once it has compared any change, so it must name the updates of which it saw nothing. */
+/**
+ * Names the updates whose whole effect is ignored or masked. A suite passes once it has compared any change, so the
+ * user would not notice otherwise that they were not tested.
+ */
 function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
   const runs = [...rows.keys()].filter((run) => !run.test && run.requests.length === 1 && serial.hasEffect(run));
   return [...groupByKey(runs, ({ requests }) => requests[0].operation)]
@@ -104,6 +122,7 @@ function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
 }
 
+/** Names the data that the runs have changed, but that the comparison leaves out. */
 function listPartlyCompared({ rows, serial }: TrialResults): string[] {
   const setsExpiry = [...rows.keys()].some(({ changes }) =>
     changes.some(({ kind, added }) => kind === 'key' && added.some(({ expires }) => expires === true)),
@@ -114,30 +133,37 @@ function listPartlyCompared({ rows, serial }: TrialResults): string[] {
   ];
 }
 
-/** The lesser anomalies of a `failing` subject would seem to contradict its finding. */
+/** Returns the subjects of each kind of note. The trials of a failing subject add none, which would seem to contradict its finding. */
 function listNotes(
   { tests, rows, serial, neededFreshMembers, restoreError }: TrialResults,
-  failing: readonly string[],
+  failingSubjects: readonly string[],
 ): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
   if (restoreError !== undefined) add('failed-restore', restoreError);
-  for (const { anomaly, subject, looks } of tests) {
+  for (const result of tests) {
+    const { anomaly, subject } = result;
     if (neededFreshMembers && restoreError === undefined) add('fresh-members', subject);
-    if (anomaly === undefined || failing.includes(subject)) continue;
-    const findTraces = anomaly === 'attempt-trace' ? findAttemptTraces : anomaly === 'lost-trace' && findLostTraces;
-    if (!findTraces) add(anomaly, subject);
-    else
-      for (const { path } of listChangedPaths(findTraces(findFinalLook(looks), serial)!))
-        add(anomaly, `${subject} in ${path}`);
+    if (anomaly === undefined || failingSubjects.includes(subject)) continue;
+    const residue = findResidueOfAnomaly(result, serial);
+    if (residue === undefined) add(anomaly, subject);
+    else for (const { path } of listChangedPaths(residue)) add(anomaly, `${subject} in ${path}`);
   }
-  for (const run of rows.keys()) {
-    const names = run.requests.map(({ operation }) => operation);
-    if (!run.test && run.requests.some(({ outcome }) => outcome === 'error'))
+  const serialRuns = [...rows.keys()].filter(({ test }) => !test);
+  for (const run of serialRuns) {
+    const { requests } = run;
+    const names = requests.map(({ operation }) => operation);
+    if (requests.some(({ outcome }) => outcome === 'error'))
       add('error-in-serial-run', names.length > 1 ? nameTrialSubject(names) : names[0]);
-    const [request, other] = run.test ? [] : run.requests;
-    if (request && !other && !isAcknowledged(request) && serial.stateOf(run).size > 0)
-      add('refusal-writes', request.operation);
+    const isLoneRefusal = requests.length === 1 && !isAcknowledged(requests[0]);
+    if (isLoneRefusal && serial.stateOf(run).size > 0) add('refusal-writes', names[0]);
   }
   return notes;
+}
+
+/** Returns the timestamps or counters that an anomaly is about, if it is about residue. */
+function findResidueOfAnomaly(result: TrialResult, serial: SerialRuns): ChangedRow[] | undefined {
+  const final = findFinalObservation(result.looks);
+  if (result.anomaly === 'attempt-trace') return findAttemptTraces(final, serial);
+  return result.anomaly === 'lost-trace' ? findMissingResidue(final, serial) : undefined;
 }

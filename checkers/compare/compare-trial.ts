@@ -1,17 +1,30 @@
 import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { sum } from '../../src/support/numbers.js';
-import { areAttemptTraces } from './attempt-traces.js';
+import { isResidue } from './residue.js';
 import type { ChangedRow } from './rows.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import { listChangedPaths, subtractStates } from './states.js';
-import { isSurplusHarmful } from './two-successes.js';
+import { isSecondSuccessHarmful } from './two-successes.js';
 
 /**
- * The rule of the comparison: the state after a trial must be that of a serial run with every acknowledged request, and with any
- * of the others. If it is, the replies may still show something.
+ * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state
+ * must equal that of a serial run that has every acknowledged request. A request that was not acknowledged may or may not have
+ * taken effect, so the serial run may have it or lack it.
+ *
+ * For example, two withdrawals of 10 race on a balance of 100. If both are acknowledged, the balance must be 80. If one of them
+ * times out, it may be 80 or 90.
+ *
+ * If the state of a race is allowed, its replies are compared next. If a state is not allowed, the trial fails, unless a retry
+ * completes the request or the difference is only residue: a timestamp or a counter that a failed attempt leaves (residue.ts).
+ *
+ * A trial has several observations if its state was read more than once: when the service had settled, after a long wait (the
+ * stage `late`), and after the request was sent again (the stage `resent`).
  */
 
-/** The level `errors` fails with `compare.strict: errors` or `true`, and the level `strict` only with `true`. */
+/**
+ * The level of each anomaly. `fails` always fails the check, and `note` never does. `errors` fails with `compare.strict: errors`
+ * or `true`, and `strict` only with `true`.
+ */
 export const ANOMALIES = {
   'no-serial-order': 'fails',
   'not-atomic': 'fails',
@@ -20,7 +33,9 @@ export const ANOMALIES = {
   replies: 'strict',
   'refused-under-conflict': 'note',
   'needs-retry': 'note',
+  /** A failed attempt has left residue. */
   'attempt-trace': 'note',
+  /** A request has succeeded although it could not write its residue. */
   'lost-trace': 'note',
 } as const;
 
@@ -31,132 +46,174 @@ export function isFailingAnomaly(anomaly: Anomaly | undefined, strict: CompareSe
   return level === 'fails' || level === strict || (strict === true && level !== 'note');
 }
 
-/** A trial has one request or two. */
+/** Returns the orders of a trial's one or two requests that omit no acknowledged request. */
 export function listAllowedOrders(requests: readonly TrialRequest[]): TrialRequest[][] {
   const [a, b] = requests;
   const orders = b === undefined ? [[a], []] : [[a, b], [b, a], [a], [b], []];
-  return orders.filter((order) => requests.every((one) => order.includes(one) || !isAcknowledged(one)));
+  return orders.filter((order) => requests.filter(isAcknowledged).every((request) => order.includes(request)));
 }
 
-/** A serial run, with the trial's requests in its order. */
+/** A serial run that has the same state as a trial. */
 interface Match {
+  /** The trial's requests, in the order of the run. */
   order: TrialRequest[];
   run: TrialEvent;
 }
 
 function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): Match[] {
-  const isEqual = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
-  return orders.flatMap((order) => serial.find(order).flatMap((run) => (isEqual(run) ? { order, run } : [])));
+  const hasSameState = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
+  return orders.flatMap((order) => serial.find(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])));
 }
 
-/** `looks` are the events of one trial. */
-export function findAnomaly(looks: readonly TrialEvent[], serial: SerialRuns): Anomaly | undefined {
-  const { requests } = looks[0];
-  // Masks that were learned after a look may show that it was allowed all along.
-  const matches = looks.flatMap((look) => (look.stage === 'resent' ? [] : findMatches(look, serial)));
-  if (matches.length > 0) {
-    const anomaly = requests.length > 1 ? reviewReplies(requests, matches, serial) : undefined;
-    return looks[0].outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
-  }
-  const resent = looks.find(({ stage }) => stage === 'resent');
+/** Returns what is wrong with the trial that has these observations, if anything is. */
+export function findAnomaly(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly | undefined {
+  const { requests, outlastsLock } = observations[0];
+  // Early observations count too, because masks that were learned later may show that their state was allowed all along.
+  const matches = observations.filter((one) => !isAfterResend(one)).flatMap((one) => findMatches(one, serial));
+  if (matches.length === 0) return classifyWrongState(observations, serial);
+  if (requests.length < 2) return undefined;
+  const anomaly = findReplyAnomaly(requests, matches, serial);
+  // A hold that is long enough for a lock to expire may also make a correct service time out or give up.
+  return outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
+}
+
+/** Names the anomaly of a trial whose state equals that of no allowed serial run. */
+function classifyWrongState(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly {
+  const { requests, outlastsLock } = observations[0];
+  const isRace = requests.length > 1;
+  const resent = observations.find(isAfterResend);
   if (requests.length === 1 && resent && findMatches(resent, serial, [requests]).length > 0) return 'needs-retry';
-  if (findLostTraces(findFinalLook(looks), serial)) return 'lost-trace';
-  if (!leavesOnlyTraces(looks, serial)) return requests.length > 1 ? 'no-serial-order' : 'not-atomic';
-  const hasError = requests.length > 1 && !looks[0].outlastsLock && requests.some(({ outcome }) => outcome === 'error');
-  return hasError ? 'error-under-conflict' : 'attempt-trace';
+  if (findMissingResidue(findFinalObservation(observations), serial)) return 'lost-trace';
+  if (!leavesHarmlessResidue(observations, serial)) return isRace ? 'no-serial-order' : 'not-atomic';
+  const hasServerError = requests.some(({ outcome }) => outcome === 'error');
+  return isRace && hasServerError && !outlastsLock ? 'error-under-conflict' : 'attempt-trace';
 }
 
-/** Returns the traces of attempts by which a trial differs from a serial run, if that is all. See attempt-traces.ts. */
-export function findAttemptTraces(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)) {
-  return (mayLeaveTraces(trial, serial) ? orders : [])
-    .flatMap(serial.find)
-    .map((run) => serial.differenceOf(trial, run))
-    .find((rows) => areAttemptTraces(rows, serial.stateOf(trial)));
+export function isAfterResend({ stage }: TrialEvent): boolean {
+  return stage === 'resent';
 }
 
-/** A service may go on if it cannot write such a trace, as a rate limiter does that fails open. Returns the missing rows. */
-export function findLostTraces(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
-  if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged) || !mayLeaveTraces(trial, serial))
-    return undefined;
+/** Returns the last observation of a trial before any request was sent again. */
+export function findFinalObservation(observations: readonly TrialEvent[]): TrialEvent {
+  return observations.findLast((one) => !isAfterResend(one))!;
+}
+
+/** Returns the rows by which a trial differs from a serial run of one of these orders, if they are all residue. */
+export function findAttemptTraces(
+  trial: TrialEvent,
+  serial: SerialRuns,
+  orders = listAllowedOrders(trial.requests),
+): ChangedRow[] | undefined {
+  if (!isResidueTolerated(trial, serial)) return undefined;
+  const differences = orders.flatMap(serial.find).map((run) => serial.differenceOf(trial, run));
+  return differences.find((rows) => isResidue(rows, serial.stateOf(trial)));
+}
+
+/**
+ * Returns the rows that an acknowledged request lacks after a fault has lost one of its statements, if they are all residue.
+ * A service may ignore the failure of such a write, as a rate limiter does that fails open.
+ */
+export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
+  if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged)) return undefined;
+  if (!isResidueTolerated(trial, serial)) return undefined;
   for (const run of serial.find(trial.requests)) {
     const missing = serial.differenceOf(trial, run).map((row) => ({ ...row, sign: -row.sign }));
-    if (areAttemptTraces(missing, serial.stateOf(run))) return missing;
+    if (isResidue(missing, serial.stateOf(run))) return missing;
   }
   return undefined;
 }
 
-/** If a request writes nothing but what looks like a trace, that is its real work. */
-function mayLeaveTraces({ requests }: TrialEvent, serial: SerialRuns): boolean {
-  const states = requests.flatMap((one) => serial.find([one])).map(serial.stateOf);
-  const isRealWork = states.some((state) => state.size > 0 && areAttemptTraces(subtractStates(state), state));
+/** `strict: true` tolerates no residue. And if a request writes nothing but what looks like residue, that is its real work. */
+function isResidueTolerated({ requests }: TrialEvent, serial: SerialRuns): boolean {
+  const statesAlone = requests.flatMap((request) => serial.find([request])).map(serial.stateOf);
+  const isRealWork = statesAlone.some((state) => state.size > 0 && isResidue(subtractStates(state), state));
   return serial.settings.strict !== true && !isRealWork;
 }
 
-/** Returns the last state of a trial before any request was sent again. */
-export function findFinalLook(looks: readonly TrialEvent[]): TrialEvent {
-  return looks.findLast(({ stage }) => stage !== 'resent')!;
+/**
+ * Returns whether a trial differs only by residue that does not keep a retry from doing all of the work. A guard key or a
+ * `shipped_at` looks like residue, but makes the service skip the retry.
+ */
+function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: SerialRuns): boolean {
+  const final = findFinalObservation(observations);
+  const { requests } = final;
+  if (findAttemptTraces(final, serial) === undefined) return false;
+  // After a fault, a retry has already done the work. In a race with two successes, no attempt has failed.
+  if (requests.every(isAcknowledged)) return requests.length === 1;
+  const resent = observations.find(isAfterResend);
+  const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
+  return resent !== undefined && findAttemptTraces(resent, serial, completeOrders) !== undefined;
 }
 
-/** A trace must not keep a further attempt from doing all of the work, as a guard key or a `shipped_at` would. */
-function leavesOnlyTraces(looks: readonly TrialEvent[], serial: SerialRuns): boolean {
-  const last = findFinalLook(looks);
-  if (findAttemptTraces(last, serial) === undefined) return false;
-  if (last.requests.every(isAcknowledged)) return last.requests.length === 1;
-  const resent = looks.find(({ stage }) => stage === 'resent');
-  const complete = listAllowedOrders(last.requests).filter(({ length }) => length === last.requests.length);
-  return resent !== undefined && findAttemptTraces(resent, serial, complete) !== undefined;
-}
-
-function reviewReplies(
+/** Compares the replies of a race with those of the serial runs that have its state. */
+function findReplyAnomaly(
   requests: readonly TrialRequest[],
   matches: readonly Match[],
   serial: SerialRuns,
 ): Anomaly | undefined {
-  const refusals = matches.map(({ run }) => run.requests.find((one) => !isAcknowledged(one)));
-  if (requests.every(isAcknowledged) && refusals.every((one) => one !== undefined)) {
+  const serialRefusals = matches.map(({ run }) => run.requests.find((request) => !isAcknowledged(request)));
+  if (requests.every(isAcknowledged) && serialRefusals.every((refusal) => refusal !== undefined)) {
     if (serial.succeedBackToBack(requests)) return undefined;
-    return isSurplusHarmful(requests, refusals, serial) ? 'both-succeeded' : 'replies';
+    return isSecondSuccessHarmful(requests, serialRefusals, serial) ? 'both-succeeded' : 'replies';
   }
 
-  const isAlike = (one: TrialRequest, usual: TrialRequest) =>
-    one.outcome === 'timeout' ||
-    (one.outcome === usual.outcome &&
-      (!isAcknowledged(one) || subtractStates(serial.replyOf(one), serial.replyOf(usual)).length === 0));
-  const alike = matches.filter(({ order, run }) => order.every((one, i) => isAlike(one, run.requests[i])));
-  if (alike.some(({ order }) => order.length === requests.length)) return undefined;
-  if (requests.some(({ outcome }) => outcome === 'error')) return 'error-under-conflict';
-  return alike.length > 0 ? 'refused-under-conflict' : 'replies';
-}
-
-/** Returns for each allowed order the serial run that differs least from the trial, with those rows. The nearest comes first. */
-export function listNearestRuns(looks: readonly TrialEvent[], serial: SerialRuns) {
-  const trial = findFinalLook(looks);
-  const nearest = listAllowedOrders(trial.requests).flatMap((order) =>
-    serial
-      .find(order)
-      .map((run) => ({ run, rows: serial.differenceOf(trial, run) }))
-      .sort((a, b) => a.rows.length - b.rows.length)
-      .slice(0, 1),
+  const withSameReplies = matches.filter(({ order, run }) =>
+    order.every((request, i) => hasSameReply(request, run.requests[i], serial)),
   );
-  return [...new Map(nearest.map((one) => [one.run, one])).values()].sort((a, b) => a.rows.length - b.rows.length);
+  if (withSameReplies.some(({ order }) => order.length === requests.length)) return undefined;
+  if (requests.some(({ outcome }) => outcome === 'error')) return 'error-under-conflict';
+  // Any run that is left omits a request, so that request failed only because of the other one.
+  return withSameReplies.length > 0 ? 'refused-under-conflict' : 'replies';
 }
 
-export function listDifferingTables(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
-  return [...new Set(listNearestRuns(looks, serial)[0]?.rows.map(({ table }) => table))];
+/** A timeout is consistent with any reply. Of a failure, only the outcome is compared. */
+function hasSameReply(request: TrialRequest, serialRequest: TrialRequest, serial: SerialRuns): boolean {
+  if (request.outcome === 'timeout') return true;
+  if (request.outcome !== serialRequest.outcome) return false;
+  if (!isAcknowledged(request)) return true;
+  return subtractStates(serial.replyOf(request), serial.replyOf(serialRequest)).length === 0;
 }
 
-export function listDifferingPaths(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
-  return listChangedPaths(listNearestRuns(looks, serial)[0]?.rows ?? []).map(({ path }) => path);
+/** A serial run, and the rows by which a trial differs from it. */
+interface RunDifference {
+  run: TrialEvent;
+  rows: ChangedRow[];
+}
+
+/** Returns for each allowed order the serial run that differs least from the trial. The nearest of them comes first. */
+export function listNearestRuns(observations: readonly TrialEvent[], serial: SerialRuns): RunDifference[] {
+  const trial = findFinalObservation(observations);
+  const bySize = (a: RunDifference, b: RunDifference) => a.rows.length - b.rows.length;
+  const nearest = listAllowedOrders(trial.requests).flatMap((order) => {
+    const differences = serial.find(order).map((run) => ({ run, rows: serial.differenceOf(trial, run) }));
+    return differences.sort(bySize).slice(0, 1);
+  });
+  // If the two requests are equal, two orders give the same run.
+  const byRun = new Map(nearest.map((difference) => [difference.run, difference]));
+  return [...byRun.values()].sort(bySize);
+}
+
+/** Returns the tables in which a trial differs from the nearest serial run. */
+export function listDifferingTables(observations: readonly TrialEvent[], serial: SerialRuns): string[] {
+  return [...new Set(listNearestRuns(observations, serial)[0]?.rows.map(({ table }) => table))];
+}
+
+/** Like `listDifferingTables`, but names the columns of a table that has the right number of rows. */
+export function listDifferingPaths(observations: readonly TrialEvent[], serial: SerialRuns): string[] {
+  return listChangedPaths(listNearestRuns(observations, serial)[0]?.rows ?? []).map(({ path }) => path);
 }
 
 /** The key in which Celery lists the jobs that workers have taken. Unlike a service's own leases, these are known to expire. */
 const LEASE_KEY = /unacked_index$/;
 
-/** Whether a fault has left a job that its queue will deliver again, so that the state is not final. No waiver hides that. */
-export function hasLeasedJob(looks: readonly TrialEvent[], serial: SerialRuns): boolean {
+/**
+ * Returns whether a fault has left a job that its queue will deliver again, so that the state is not final. This reads the raw
+ * changes, so `compare.ignore` does not hide such a job.
+ */
+export function hasLeasedJob(observations: readonly TrialEvent[], serial: SerialRuns): boolean {
   const countLeases = ({ changes }: TrialEvent) =>
     sum(changes.map(({ kind, name, added }) => (kind === 'key' && LEASE_KEY.test(name) ? added.length : 0)));
-  const trial = looks.findLast(({ stage }) => stage === 'late');
-  if (trial?.requests.length !== 1) return false;
-  return countLeases(trial) > Math.max(0, ...serial.find(trial.requests).map(countLeases));
+  const late = observations.findLast(({ stage }) => stage === 'late');
+  if (late?.requests.length !== 1) return false;
+  return countLeases(late) > Math.max(0, ...serial.find(late.requests).map(countLeases));
 }

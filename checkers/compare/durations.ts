@@ -4,23 +4,31 @@ import { sum } from '../../src/support/numbers.js';
 import { type ChangedRow, pathOfCell } from './rows.js';
 
 /**
- * A service may store how long its work took. Such a small number looks like any other, and equal runs often agree on it by chance.
- * But it grows if the network is slowed down, grows further with a longer delay, and then falls back. No balance does that, and no
- * counter in memory.
+ * A service may store how long its work took, as in `jobs.elapsed_ms`. Such a column needs a mask, but it looks like
+ * any other small number, and equal runs often agree on it by chance. So the request is also run twice with a slowed
+ * network, and then at normal speed again. A duration goes, for example, 3, 40, 80, 3. A balance does not depend on the
+ * delay, and a counter in a member's memory does not fall back.
  */
 
-/** `slowed` are the two runs of one request with a short and a long delay, and `usual` its serial runs. Returns the columns. */
+/**
+ * Returns the columns that hold durations. `slowed` are the runs of one request with a short and a long delay, and
+ * `usual` are its serial runs.
+ */
 export function findDurations(
   slowed: readonly TrialEvent[],
   usual: readonly TrialEvent[],
   rowsOf: (run: TrialEvent) => readonly ChangedRow[],
 ): string[] {
-  if (slowed.length < 2 || !usual.some(({ number }) => number > slowed[1].number)) return [];
-  const [slow, slower, ...others] = [...slowed.slice(0, 2), ...usual].map((run) => groupNumbers(rowsOf(run)));
+  if (slowed.length < 2) return [];
+  const hasLaterUsualRun = usual.some(({ number }) => number > slowed[1].number);
+  if (!hasLaterUsualRun) return [];
+  const slow = groupNumbers(rowsOf(slowed[0]));
+  const slower = groupNumbers(rowsOf(slowed[1]));
+  const normal = usual.map((run) => groupNumbers(rowsOf(run)));
   const exceeds = (a: readonly number[] = [], b: readonly number[] = []) => a.length === b.length && sum(a) > sum(b);
-  return [...slow].flatMap(([path, values]) =>
-    exceeds(slower.get(path), values) && others.every((columns) => exceeds(values, columns.get(path))) ? path : [],
-  );
+  const growsWithDelay = (path: string) =>
+    exceeds(slower.get(path), slow.get(path)) && normal.every((columns) => exceeds(slow.get(path), columns.get(path)));
+  return [...slow.keys()].filter(growsWithDelay);
 }
 
 export function maskDurations(rows: ChangedRow[], durations: ReadonlySet<string>): ChangedRow[] {
@@ -34,6 +42,7 @@ export function maskDurations(rows: ChangedRow[], durations: ReadonlySet<string>
 /** Times and generated IDs are larger, and grow anyway. */
 const SMALL_NUMBER = /^\d{1,7}(?:\.\d+)?$/;
 
+/** Returns the small numbers in each column of the added rows. */
 function groupNumbers(rows: readonly ChangedRow[]): Map<string, number[]> {
   const columns = new Map<string, number[]>();
   for (const row of rows.filter(({ sign }) => sign > 0))
@@ -43,11 +52,13 @@ function groupNumbers(rows: readonly ChangedRow[]): Map<string, number[]> {
   return columns;
 }
 
-/** Returns whether two states may differ in a duration: they have a column with another number, and as many rows in its table. */
+/**
+ * Returns whether the difference of two states may be due to a duration: some column has as many numbers in both, but
+ * other ones.
+ */
 export function mayDifferInDuration(difference: readonly ChangedRow[]): boolean {
-  const [extra, missing] = [1, -1].map((sign) =>
-    groupNumbers(difference.flatMap((row) => (row.sign === sign ? { ...row, sign: 1 } : []))),
-  );
+  const extra = groupNumbers(difference);
+  const missing = groupNumbers(difference.map((row) => ({ ...row, sign: -row.sign })));
   const textOf = (values: readonly number[] = []) => values.toSorted().join();
   return [...extra].some(
     ([path, values]) => values.length === missing.get(path)?.length && textOf(values) !== textOf(missing.get(path)),

@@ -25,6 +25,7 @@ export function trialEventSchemas(length: number) {
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
   return {
     trial: {
+      // A serial run, or a trial with a race or a fault.
       anyOf: [
         closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenColumns: listOf(TEXT) }),
         closedRecord(

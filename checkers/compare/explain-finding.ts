@@ -2,64 +2,43 @@ import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { clipWireText } from '../../src/history/traffic/masking.js';
 import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
 import { type Diagnosis, failingStep, step } from '../core/findings.js';
 import type { Verdict, Violation } from '../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
 import { formatReportedErrorRow } from '../diagnosis/error-rows.js';
-import { isAttemptTrace } from './attempt-traces.js';
-import { findFinalLook, listNearestRuns } from './compare-trial.js';
+import { findFinalObservation, listNearestRuns } from './compare-trial.js';
+import { describeStateDifferences } from './describe-differences.js';
 import { LINK_TABLE } from './id-links.js';
 import type { ChangedRow } from './rows.js';
-import { isAcknowledged, type SerialRuns } from './serial-runs.js';
-import { describeStateDifferences, listChangedPaths, type NetState } from './states.js';
+import { isAcknowledged } from './serial-runs.js';
+import { listChangedPaths } from './states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from './trial-results.js';
+import { findIgnorableRows, listRepeatedCalls } from './waiver-hints.js';
+
+/**
+ * Describes a failing trial for the reports: its requests, how its state differs from the nearest serial runs, and the
+ * waivers that would accept it. Nothing here affects a verdict.
+ */
 
 const MAX_DIFFERENCES = 20;
 const MAX_STATED_DIFFERENCES = 3;
 const MAX_ARGUMENTS_LENGTH = 100;
 
-/** `all` are the failing trials of its subject. */
+/** `failed` are all failing trials of the same subject. */
 export function explainFinding(
   result: TrialResult,
-  all: readonly TrialResult[],
+  failed: readonly TrialResult[],
   { serial, rows }: TrialResults,
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
-  const { subject, looks } = result;
-  const trial = findFinalLook(looks);
-  const nearest = listNearestRuns(looks, serial);
-  const [a, b] = trial.requests;
-  const areNamesakes = a.operation === b?.operation && a.id !== b.id;
-  const nameOf = ({ operation, id }: TrialRequest) =>
-    areNamesakes ? `${operation} #${id === a.id ? 1 : 2}` : operation;
-
-  function describeRequest(request: TrialRequest): ComparedRun['requests'][number] {
-    const { do: _operation, at: _member, ...args } = history.body(request.events[0]);
-    const shown = clipWireText(canonicalJson(args), MAX_ARGUMENTS_LENGTH);
-    return { name: nameOf(request), arguments: shown, reply: describeTrialReply(request), events: request.events };
-  }
-
-  function describeRun(run: TrialEvent): ComparedRun {
-    const order = run.requests.map(nameOf).join(', then ');
-    const title = run.test?.name ?? ['no request', `${order} alone`, order][run.requests.length];
-    return { title, requests: run.requests.map(describeRequest), events: [run.since, rows.get(run)!] };
-  }
-
-  /** A line that ignored `job:b.attempts` would not cover the next argument. */
-  function generalizePath({ path, row }: { path: string; row: ChangedRow }): string {
-    if (row.table.startsWith(LINK_TABLE)) return row.table.slice(LINK_TABLE.length);
-    if (row.source.kind !== 'key') return path;
-    const values = trial.requests.flatMap(({ events }) =>
-      Object.values<unknown>({ ...history.body(events[0]), do: undefined }),
-    );
-    return (
-      row.table.replace(/(?<=[:.])[^:.]+/g, (part) => (values.includes(part) ? '*' : part)) +
-      path.slice(row.table.length)
-    );
-  }
-
-  const listPaths = (rows: readonly ChangedRow[]) => [...new Set(listChangedPaths(rows).map(generalizePath))];
+  const observations = result.looks;
+  const trial = findFinalObservation(observations);
+  const nearest = listNearestRuns(observations, serial);
+  const describeRun = (run: TrialEvent) => describeRunBesideTrial(history, run, rows.get(run)!, trial);
+  const listPaths = (difference: readonly ChangedRow[]) => [
+    ...new Set(listChangedPaths(difference).map(({ path, row }) => generalizePath(history, trial, path, row))),
+  ];
+  const listPathsOf = (other: TrialResult) => listPaths(listNearestRuns(other.looks, serial)[0].rows);
 
   // An error after a fault may follow a write, but one in a race is more often a refusal.
   const meaning = trial.requests.length > 1 ? 'refused' : 'unknown';
@@ -71,17 +50,17 @@ export function explainFinding(
     kind: 'comparison',
     test: trial.test!,
     trial: describeRun(trial),
-    serial: nearest.map(({ run, rows }) => {
-      const described = describeStateDifferences(rows);
+    serial: nearest.map(({ run, rows: difference }) => {
+      const described = describeStateDifferences(difference);
       const differences = described.slice(0, MAX_DIFFERENCES);
       return { ...describeRun(run), differences, omittedDifferences: described.length - differences.length };
     }),
     paths: listPaths(nearest[0].rows),
-    allPaths: [...new Set(all.flatMap((one) => listPaths(listNearestRuns(one.looks, serial)[0].rows)))].sort(),
-    ignorable: listPaths(findIgnorableRows(looks, serial)),
-    repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(looks, serial),
+    allPaths: [...new Set(failed.flatMap(listPathsOf))].sort(),
+    ignorable: listPaths(findIgnorableRows(observations, serial)),
+    repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(observations, serial),
     ...(errorRow && { errorRow }),
-    waiver: formatWaiver('allow', [subject]),
+    waiver: formatWaiver('allow', [result.subject]),
   };
   const diagnosis: Diagnosis = [
     `${describeAnomaly(result)}. ${describeSerialRun(details.serial[0], 1)}`,
@@ -91,41 +70,40 @@ export function explainFinding(
   return { diagnosis, details };
 }
 
-/** How logs, statistics and the records of job queues tend to be named. This only selects a hint. */
-const BOOKKEEPING_NAME =
-  /(?<![a-z])(?:logs?|audits?|history|activity|analytics|metrics?|snapshots?|stats|attempts?\w*|retr(?:y|ies)|tries|errors?|rate|throttle|seen|locks?|leases?|bull|celery|sidekiq|unacked|rq|arq)(?![a-z])/i;
+/** `run` is the trial itself, or a serial run that is shown beside it. `lastRow` is the index of its event. */
+function describeRunBesideTrial(history: History, run: TrialEvent, lastRow: number, trial: TrialEvent): ComparedRun {
+  const [a, b] = trial.requests;
+  // Two different requests of one operation are numbered in the order of the trial.
+  const needsNumbers = a.operation === b?.operation && a.id !== b.id;
+  const nameOf = ({ operation, id }: TrialRequest) =>
+    needsNumbers ? `${operation} #${id === a.id ? 1 : 2}` : operation;
+  const requests = run.requests.map((request) => {
+    const { do: _operation, at: _member, ...args } = history.body(request.events[0]);
+    const shown = clipWireText(canonicalJson(args), MAX_ARGUMENTS_LENGTH);
+    return { name: nameOf(request), arguments: shown, reply: describeTrialReply(request), events: request.events };
+  });
+  const order = run.requests.map(nameOf).join(', then ');
+  const titlesByRequestCount = ['no request', `${order} alone`, order];
+  return { title: run.test?.name ?? titlesByRequestCount[requests.length], requests, events: [run.since, lastRow] };
+}
 
 /**
- * A waiver for business data would hide the very bug that was found, so only bookkeeping is suggested. What keeps a further attempt
- * from doing its work is none, whatever it looks like.
+ * Returns a path as `compare.ignore` should name it. An argument of the trial within a key becomes `*`, because a waiver for
+ * `job:b.attempts` would not cover the next argument.
  */
-function findIgnorableRows(looks: readonly TrialEvent[], serial: SerialRuns): ChangedRow[] {
-  const resent = looks.find(({ stage }) => stage === 'resent');
-  const isComplete = (run: TrialEvent) =>
-    looksLikeBookkeeping(serial.differenceOf(resent!, run), serial.stateOf(resent!));
-  const isBlocked = resent !== undefined && !serial.find(resent.requests).some(isComplete);
-  const trial = findFinalLook(looks);
-  const nearest = listNearestRuns(looks, serial).filter(
-    ({ run }) => !isBlocked || run.requests.length === trial.requests.length,
+function generalizePath(history: History, trial: TrialEvent, path: string, { table, source }: ChangedRow): string {
+  if (table.startsWith(LINK_TABLE)) return table.slice(LINK_TABLE.length);
+  if (source.kind !== 'key') return path;
+  const args = trial.requests.flatMap(({ events }) =>
+    Object.values<unknown>({ ...history.body(events[0]), do: undefined }),
   );
-  return nearest.find(({ rows }) => looksLikeBookkeeping(rows, serial.stateOf(trial)))?.rows ?? [];
+  const pattern = table.replace(/(?<=[:.])[^:.]+/g, (part) => (args.includes(part) ? '*' : part));
+  return pattern + path.slice(table.length);
 }
 
-function looksLikeBookkeeping(difference: readonly ChangedRow[], written: NetState): boolean {
-  const tables = [...groupByKey(difference, ({ table }) => table).values()];
-  const isNamedSo = (rows: ChangedRow[]) => listChangedPaths(rows).every(({ path }) => BOOKKEEPING_NAME.test(path));
-  return tables.every((rows) => isAttemptTrace(rows, written) || isNamedSo(rows));
-}
-
-/** Returns the routes of stubs that were called more often than by the complete request. */
-function listRepeatedCalls(looks: readonly TrialEvent[], serial: SerialRuns): string[] {
-  const rows = serial.differenceOf(looks.at(-1)!, serial.find(looks[0].requests)[0]);
-  return listChangedPaths(rows).flatMap(({ path, growth, row }) =>
-    row.source.kind === 'call' && growth > 0 ? path : [],
-  );
-}
-
-function describeAnomaly({ anomaly, looks: [{ requests, test }] }: TrialResult): string {
+function describeAnomaly(result: TrialResult): string {
+  const { anomaly } = result;
+  const { requests, test } = result.looks[0];
   const names = requests.map(({ operation }) => operation).join(' and ');
   if (anomaly === 'not-atomic')
     return isAcknowledged(requests[0])
@@ -143,7 +121,7 @@ function describeSerialRun(run: SerialRun, limit: number): string {
   return `Compared with "${run.title}", ${listRunDifferences(run, limit).join('; ')}`;
 }
 
-/** Says in at most `limit` clauses how the trial differs from a serial run. */
+/** Describes in at most `limit` clauses how the trial differs from a serial run. */
 export function listRunDifferences({ requests, differences, omittedDifferences }: SerialRun, limit: number): string[] {
   if (differences.length === 0) {
     const replies = requests.slice(-limit).map((one) => `${one.name} ${one.reply} there`);
@@ -163,35 +141,24 @@ const REPEATED_CALL =
 
 const REPORTED_ERROR = 'A reply reports an error, but counts as acknowledged. If it is no success, add:';
 
-export function listWaiverChoices({
-  errorRow,
-  waiver,
-  ignorable,
-  repeated,
-  test,
-  serial,
-}: ComparisonDetails): { when: string; line: string }[] {
-  const mayBeLeased =
-    test.list === 'breaks' &&
-    serial[0].differences.some(
-      ({ table, column = '', observed }) => observed !== undefined && TAKEN_JOB.test(`${table} ${column} ${observed}`),
-    );
-  return [
-    ...(errorRow === undefined ? [] : [{ when: REPORTED_ERROR, line: errorRow }]),
-    ...(mayBeLeased
-      ? [
-          {
-            when: 'If a job is only waiting for its lease to end, outlast the lease, as in:',
-            line: 'limits: {patience: 10m}',
-          },
-        ]
-      : []),
-    ...(repeated.length > 0 ? [{ when: REPEATED_CALL, line: formatWaiver('repeatable', repeated) }] : []),
-    { when: 'If that is intended, add to the system file:', line: waiver },
-    ...(ignorable.length > 0
-      ? [{ when: 'Or, if this is only bookkeeping:', line: formatWaiver('ignore', ignorable) }]
-      : []),
-  ];
+const LEASED_JOB = 'If a job is only waiting for its lease to end, outlast the lease, as in:';
+
+/** Returns the lines for the system file that would make a finding go away, each with the case in which it is right. */
+export function listWaiverChoices(details: ComparisonDetails): { when: string; line: string }[] {
+  const { errorRow, waiver, ignorable, repeated, test, serial } = details;
+  const choices: { when: string; line: string }[] = [];
+  if (errorRow !== undefined) choices.push({ when: REPORTED_ERROR, line: errorRow });
+  if (test.list === 'breaks' && serial[0].differences.some(looksLikeTakenJob))
+    choices.push({ when: LEASED_JOB, line: 'limits: {patience: 10m}' });
+  if (repeated.length > 0) choices.push({ when: REPEATED_CALL, line: formatWaiver('repeatable', repeated) });
+  choices.push({ when: 'If that is intended, add to the system file:', line: waiver });
+  if (ignorable.length > 0)
+    choices.push({ when: 'Or, if this is only bookkeeping:', line: formatWaiver('ignore', ignorable) });
+  return choices;
+}
+
+function looksLikeTakenJob({ table, column = '', observed }: StateDifference): boolean {
+  return observed !== undefined && TAKEN_JOB.test(`${table} ${column} ${observed}`);
 }
 
 export type ComparisonFinding = Violation & { details: ComparisonDetails };

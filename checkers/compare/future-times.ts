@@ -5,64 +5,68 @@ import { type ChangedRow, pathOfCell } from './rows.js';
 import { type Mask, TIME_MASK } from './variation.js';
 
 /**
- * A masked time still counts if it lies in the future, such as the end of a subscription. It is compared as its distance from the
- * start of its trial: two renewals give `<time +60d>`, and a lost one gives `<time +30d>`.
+ * Stored times are masked, but a time in the future is business data, such as the end of a subscription. It is compared
+ * as its offset from the start of its trial: two renewals give `<time +60d>`, and a lost renewal gives `<time +30d>`.
  *
- * Each time of a serial run gets such a label. Any other time takes the label of the nearest of those within the tolerance, so no
- * boundary falls between two similar times. A column with a random jitter keeps the plain mask.
+ * Rounding the offsets could put two nearly equal times on different sides of a boundary. Instead, the times of the
+ * serial runs get labels first, and any other time takes the label of the nearest of those within five minutes. A
+ * column whose future times have a random jitter keeps the plain mask `<time>`.
  */
 
 const TOLERANCE_MS = 5 * 60e3;
 /** A store may keep whole seconds. */
 const ROUNDING_MS = 1000;
 
+/** When a trial began and when its state was read. All times are in ms since 1970. */
+type Clock = NonNullable<TrialEvent['clock']>;
+
 interface LabelledTime {
   time: number;
+  /** How long after the start of its trial it lies. */
   offset: number;
   label: string;
 }
 
-/** `repetitions` are the serial runs, grouped by their requests. Returns the mask of a trial. */
+/** `repetitions` are the serial runs, grouped by their requests. Returns a function that refines `mask` for one trial. */
 export function learnFutureTimes(
   repetitions: readonly (readonly TrialEvent[])[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
   mask: Mask,
 ): (trial: TrialEvent) => Mask {
-  const seen = new Map<string, LabelledTime[]>();
+  const knownByPath = new Map<string, LabelledTime[]>();
   const jittered = new Set<string>();
-
-  function labelTime(path: string, time: number, [start, end]: readonly number[]): LabelledTime {
-    const known = seen.get(path) ?? [];
-    const offset = time - start;
-    const distanceTo = (other: LabelledTime) => (other.time === time ? -1 : Math.abs(other.offset - offset));
-    const [nearest] = known
-      .filter((one) => distanceTo(one) <= TOLERANCE_MS)
-      .sort((a, b) => distanceTo(a) - distanceTo(b));
-    const isAhead = time > end && offset > TOLERANCE_MS;
-    if (time <= end && nearest?.time !== time) return { time, offset, label: TIME_MASK };
-    return { time, offset, label: nearest?.label ?? (isAhead ? `<time +${formatOffset(offset)}>` : TIME_MASK) };
-  }
-
-  for (const runs of repetitions.map((all) => all.filter(({ clock }) => clock !== undefined))) {
-    const times = runs.map((run) => groupTimes(rowsOf(run), mask));
-    for (const [i, run] of runs.entries())
-      for (const [path, own] of times[i]) {
-        for (const time of own) {
-          const labelled = labelTime(path, time, run.clock!);
-          const known = getOrCreate(seen, path, () => []);
-          if (!known.some((one) => one.time === time)) known.push(labelled);
-        }
-        if (!agree(times[0].get(path) ?? [], runs[0].clock!, own, run.clock!)) jittered.add(path);
+  for (const group of repetitions) {
+    const runs = group.flatMap((run) => (run.clock ? { clock: run.clock, times: groupTimes(rowsOf(run), mask) } : []));
+    const [first] = runs;
+    for (const { clock, times } of runs)
+      for (const [path, columnTimes] of times) {
+        const known = getOrCreate(knownByPath, path, () => []);
+        for (const time of columnTimes)
+          if (!known.some((other) => other.time === time)) known.push(labelTime(time, clock, known));
+        if (!haveSameOffsets(first.times.get(path) ?? [], first.clock, columnTimes, clock)) jittered.add(path);
       }
   }
 
   return ({ clock }) =>
     (path, value) => {
       const masked = mask(path, value);
-      const time =
-        masked === TIME_MASK && clock !== undefined && !jittered.has(path) ? parseStoredTime(value) : undefined;
-      return time === undefined ? masked : labelTime(path, time, clock!).label;
+      if (masked !== TIME_MASK || clock === undefined || jittered.has(path)) return masked;
+      const time = parseStoredTime(value);
+      return time === undefined ? masked : labelTime(time, clock, knownByPath.get(path) ?? []).label;
     };
+}
+
+/** `known` are the times that the serial runs have stored in the same column. */
+function labelTime(time: number, [start, end]: Clock, known: readonly LabelledTime[]): LabelledTime {
+  const offset = time - start;
+  // The very same time, such as one that `given` has stored, keeps its label however late the trial begins.
+  const distanceTo = (other: LabelledTime) => (other.time === time ? -1 : Math.abs(other.offset - offset));
+  const [nearest] = known
+    .filter((other) => distanceTo(other) <= TOLERANCE_MS)
+    .sort((a, b) => distanceTo(a) - distanceTo(b));
+  if (time <= end && nearest?.time !== time) return { time, offset, label: TIME_MASK };
+  const isInFuture = time > end && offset > TOLERANCE_MS;
+  return { time, offset, label: nearest?.label ?? (isInFuture ? `<time +${formatOffset(offset)}>` : TIME_MASK) };
 }
 
 /** Returns the masked times of each column, in ascending order. */
@@ -78,19 +82,22 @@ function groupTimes(rows: readonly ChangedRow[], mask: Mask): Map<string, number
   return columns;
 }
 
-/** Two runs often fall within the tolerance despite a jitter. So their future times must agree as exactly as their lengths allow. */
-function agree(
+/**
+ * Returns whether two runs have stored the same offsets into the future. A jitter is often smaller than the tolerance,
+ * so this test is stricter: two times may be only as far apart as two moments within those runs can be.
+ */
+function haveSameOffsets(
   times: readonly number[],
-  [start, end]: readonly number[],
+  [start, end]: Clock,
   others: readonly number[],
-  [otherStart, otherEnd]: readonly number[],
+  [otherStart, otherEnd]: Clock,
 ): boolean {
-  const ahead = times.filter((time) => time > end && !others.includes(time));
-  const otherAhead = others.filter((time) => time > otherEnd && !times.includes(time));
+  const future = times.filter((time) => time > end && !others.includes(time));
+  const otherFuture = others.filter((time) => time > otherEnd && !times.includes(time));
   return (
-    ahead.length === otherAhead.length &&
-    ahead.every((time, i) => {
-      const shift = otherAhead[i] - time;
+    future.length === otherFuture.length &&
+    future.every((time, i) => {
+      const shift = otherFuture[i] - time;
       return shift > otherStart - end - ROUNDING_MS && shift < otherEnd - start + ROUNDING_MS;
     })
   );

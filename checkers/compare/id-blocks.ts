@@ -1,35 +1,50 @@
 import { groupByKey } from '../../src/support/collections.js';
 import { type ChangedRow, listNewKeys } from './rows.js';
 import { listChangedCells } from './states.js';
+import type { Repetitions } from './variation.js';
 
 /**
- * An ORM may reserve IDs in blocks, by raising a counter in a small table, as Hibernate does on MySQL. Only the request that finds
- * the member's block used up does so, in whichever trial that happens. Such a counter is bookkeeping. It shows in two ways: equal
- * serial runs give their new rows different keys near its value, and no requests change it in each of their runs, as they would a
- * balance.
+ * An ORM may reserve IDs in blocks, as Hibernate does on MySQL: it raises a counter in a small table from 100 to 150,
+ * and then numbers 50 new rows from memory. Only the request that finds the block used up changes the counter, in
+ * whichever trial that happens. So such a counter must not be compared.
+ *
+ * A balance is also a number that grows in a small table. Two signs distinguish the counter from it: equal serial runs
+ * give their new rows different keys near the counter's value, and no order of requests changes the counter in every
+ * one of its runs.
  */
 
 const MIN_BLOCK_SIZE = 10;
 /** The counter, and the name of what it counts. */
 const MAX_COLUMNS = 2;
 
-/** `repetitions` are the rows of the serial runs, grouped by their requests. Returns a function that removes such counters. */
-export function learnIdBlocks(repetitions: readonly (readonly ChangedRow[])[][]): (rows: ChangedRow[]) => ChangedRow[] {
-  function isIdBlock(table: string, rows: readonly ChangedRow[]): boolean {
-    if (rows.length !== 2 || rows.some(({ source, cells }) => source.kind !== 'table' || cells.length > MAX_COLUMNS))
-      return false;
-    const cells = listChangedCells(rows).sort((a, b) => a.count - b.count);
-    const [before, after] = cells.map(({ value }) => Number(value));
-    if (cells.length !== 2 || !(after - before >= MIN_BLOCK_SIZE)) return false;
-    // The member's current block may be the one below the counter.
-    const isNear = (key: unknown) => Number(key) >= 2 * before - after && Number(key) <= after;
-    const hasChanged = (run: readonly ChangedRow[]) => run.some((row) => row.table === table);
-    if (repetitions.some((runs) => runs.length > 1 && runs.every(hasChanged))) return false;
-    return repetitions.some((runs) => {
-      const keys = runs.map((run) => listNewKeys(run).filter(isNear).sort().join());
-      return !keys.includes('') && new Set(keys).size > 1;
-    });
-  }
+/** `groups` has the rows of the serial runs, grouped by their requests. Returns a function that removes such counters. */
+export function learnIdBlocks(groups: readonly Repetitions[]): (rows: ChangedRow[]) => ChangedRow[] {
   return (rows) =>
-    [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => (isIdBlock(table, own) ? [] : own));
+    [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
+      isIdBlock(table, tableRows, groups) ? [] : tableRows,
+    );
+}
+
+function isIdBlock(table: string, rows: readonly ChangedRow[], groups: readonly Repetitions[]): boolean {
+  const counter = findRaisedCounter(rows);
+  if (counter === undefined) return false;
+  const changesTable = (run: readonly ChangedRow[]) => run.some((row) => row.table === table);
+  if (groups.some((runs) => runs.length > 1 && runs.every(changesTable))) return false;
+  // The member's current block may be the one below the counter.
+  const blockSize = counter.after - counter.before;
+  const isNearCounter = (key: unknown) => Number(key) >= counter.before - blockSize && Number(key) <= counter.after;
+  return groups.some((runs) => {
+    const keysByRun = runs.map((run) => listNewKeys(run).filter(isNearCounter).sort().join());
+    return !keysByRun.includes('') && new Set(keysByRun).size > 1;
+  });
+}
+
+/** Returns the old and the new value if `rows` are one update of a small table, which raises one number by a block or more. */
+function findRaisedCounter(rows: readonly ChangedRow[]): { before: number; after: number } | undefined {
+  const isInSmallTable = ({ source, cells }: ChangedRow) => source.kind === 'table' && cells.length <= MAX_COLUMNS;
+  if (rows.length !== 2 || !rows.every(isInSmallTable)) return undefined;
+  // The removed value has a negative count, and so comes first.
+  const cells = listChangedCells(rows).sort((a, b) => a.count - b.count);
+  const [before, after] = cells.map(({ value }) => Number(value));
+  return cells.length === 2 && after - before >= MIN_BLOCK_SIZE ? { before, after } : undefined;
 }

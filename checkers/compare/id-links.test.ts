@@ -75,9 +75,9 @@ test('renaming IDs never changes a verdict, but moving a line to another order d
   );
 });
 
-test('an ID that identifies no row, such as a trace ID, links nothing', () => {
+test('an ID that identifies no row, such as a correlation ID, links nothing', () => {
   const toLogs = (...ids: number[]): StoreChange[] =>
-    ['payments', 'events'].map((name, i) => ({ name, kind: 'table', added: [{ trace: ids[i] }], removed: [] }));
+    ['payments', 'events'].map((name, i) => ({ name, kind: 'table', added: [{ correlation: ids[i] }], removed: [] }));
   const serially = (order: string[], number: number) => ({
     changes: order.includes('pay') ? toLogs(1e7 + number, 1e7 + number) : [],
   });

@@ -5,14 +5,18 @@ import { toNetState } from './states.js';
 import { listMaskedIds, type Mask } from './variation.js';
 
 /**
- * Generated IDs may differ between two runs, but the same rows must share them. So each new ID adds a row to the state, which lists
- * the rows that contain it. If one order has got both lines and the other none, the masked tables look right, but those rows do not.
+ * Masks hide generated IDs, and with them which rows belong together. Suppose that two orders are placed at once, and
+ * one gets both lines while the other gets none. With masked IDs, `orders` and `lines` look just as in a serial run.
  *
- * Two columns count as linked only if they share an ID in every repetition of a serial run, and if one of them identifies its row.
- * A trace ID, which may change with each attempt at a request, therefore links nothing.
+ * So each new ID adds a made-up row to the state, in a table such as `links of lines.order_id`. This link row describes
+ * the rows that contain the ID, without the ID itself. In the example, the serial run has two link rows with one
+ * reference each, and the trial has one with two references and one with none.
+ *
+ * A column counts as a reference only if it shares an ID with a key in every repetition of a serial run. A correlation
+ * ID, which identifies no row and may change with each attempt at a request, therefore links nothing.
  */
 
-/** The start of the names of those tables. */
+/** The prefix of the names of the tables that hold link rows. */
 export const LINK_TABLE = 'links of ';
 
 type RowsOf = (trial: TrialEvent) => readonly ChangedRow[];
@@ -23,10 +27,10 @@ interface Mention {
   isKey: boolean;
   row: ChangedRow;
   /** The cells of its row that no mask hides. */
-  plain: Cell[];
+  unmasked: Cell[];
 }
 
-/** `repetitions` are the serial runs, grouped by their requests. Returns the further rows of a trial. */
+/** `repetitions` are the serial runs, grouped by their requests. Returns a function that lists the link rows of a trial. */
 export function learnIdLinks(
   repetitions: readonly (readonly TrialEvent[])[],
   rowsOf: RowsOf,
@@ -44,14 +48,15 @@ export function learnIdLinks(
   }
 
   function listLinks(trial: TrialEvent): ChangedRow[] {
-    return mentionsOf(trial).flatMap((all) =>
+    return mentionsOf(trial).flatMap((mentionsOfId) =>
       [...references].flatMap(([column, key]) => {
-        const own = all.filter(({ path }) => path === column || path === key);
-        return own.length === 0 ? [] : toLinkRow(column, own);
+        const linked = mentionsOfId.filter(({ path }) => path === column || path === key);
+        return linked.length === 0 ? [] : toLinkRow(column, linked);
       }),
     );
   }
 
+  // A reference whose link rows differ even between equal runs cannot be compared.
   for (const runs of repeated) {
     const [first, ...others] = runs.map((run) => toNetState(listLinks(run)));
     for (const other of others)
@@ -66,36 +71,41 @@ function groupMentions(rows: readonly ChangedRow[], mask: Mask): Mention[][] {
   const byId = new Map<string, Mention[]>();
   for (const { row, count } of toNetState(rows).values()) {
     if (count < 0) continue;
-    const plain = row.cells.filter((cell) => mask(pathOfCell(row, cell), cell.value) === cell.value);
+    const unmasked = row.cells.filter((cell) => mask(pathOfCell(row, cell), cell.value) === cell.value);
     const { primaryKey = [] } = row.source;
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       const isKey = cell.column === KEY_COLUMN || (primaryKey.length === 1 && primaryKey[0] === cell.column);
       for (const id of listMaskedIds(cell.value, mask(path, cell.value)))
-        getOrCreate(byId, id, () => []).push({ path, isKey, row, plain });
+        getOrCreate(byId, id, () => []).push({ path, isKey, row, unmasked });
     }
   }
   return [...byId.values()];
 }
 
+/** Maps each column that shares an ID with a key to the column of that key. Of several keys, the first by name is taken. */
 function listReferences(byId: readonly Mention[][]): Map<string, string> {
-  return new Map(
-    byId.flatMap((all) => {
-      const [key] = all.flatMap(({ path, isKey }) => (isKey ? path : [])).sort();
-      return all.flatMap(({ path }): [string, string][] => (key === undefined || path === key ? [] : [[path, key]]));
-    }),
-  );
+  const references = new Map<string, string>();
+  for (const mentions of byId) {
+    const [key] = mentions.flatMap(({ path, isKey }) => (isKey ? path : [])).sort();
+    if (key === undefined) continue;
+    for (const { path } of mentions) if (path !== key) references.set(path, key);
+  }
+  return references;
 }
 
-/** Any renaming of the IDs gives the same row. A stream may have a message twice, so equal ones count once. */
+/**
+ * Builds the link row of one ID. It must not depend on the ID or on the order of rows, so the mentions are sorted by
+ * their unmasked cells. A stream may have a message twice, so equal messages count once.
+ */
 function toLinkRow(column: string, mentions: readonly Mention[]): ChangedRow {
-  const textOf = ({ path, plain }: Mention) => `${path} ${plain.map((cell) => JSON.stringify(cell)).sort()}`;
+  const textOf = ({ path, unmasked }: Mention) => `${path} ${unmasked.map((cell) => JSON.stringify(cell)).sort()}`;
   const distinct = [...groupByKey(mentions, textOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => (same[0].row.source.kind === 'stream' ? same[0] : same));
-  const cells = [...groupByKey(distinct, ({ path }) => path).values()].flatMap((own) =>
-    own.flatMap(({ row, plain }, i) =>
-      plain.map((cell) => ({ ...cell, column: pathOfCell(row, cell), position: `[${i}]${cell.position}` })),
+  const cells = [...groupByKey(distinct, ({ path }) => path).values()].flatMap((inColumn) =>
+    inColumn.flatMap(({ row, unmasked }, i) =>
+      unmasked.map((cell) => ({ ...cell, column: pathOfCell(row, cell), position: `[${i}]${cell.position}` })),
     ),
   );
   const referring = distinct.filter(({ path }) => path === column).length;

@@ -15,27 +15,32 @@ import { isUpdateRequest } from './serial-runs.js';
 import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-results.js';
 
 /**
- * A trial in which nothing happens equals a serial run. So each update must change the state, each trial must reach its step, and
- * the requests of each pair must overlap.
+ * An obligation is something that a run must have done for its pass to mean anything. If one stays open, the result is
+ * undecided. The comparison needs them because a trial in which nothing happens always equals a serial run: if every
+ * booking is refused with 401, no race can go wrong. So each update must change the state, each trial must reach its
+ * step, and the two requests of each pair must overlap.
  */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
   const finishes = obligate('effect', 'the trials run to their end', 'trials');
   if (problem !== undefined)
     return [finishes.open(findGivenFailure(history) ?? findExceededLimit(history) ?? problem, { cause: 'defect' })];
-  const attempts = tests.map(({ subject, looks: [{ test }], problem, isSuspect }) => {
+  const ofTrials = tests.map((result) => {
+    const { subject, problem, isSuspect } = result;
+    const { test } = result.looks[0];
     const trial = `the trial "${subject}: ${test!.name}"`;
     const obligation = obligate('effect', `${trial} is decided`, 'trials', !isWaived(history, subject));
     if (problem === undefined) return obligation.met();
     return obligation.open(`${trial} proves nothing: ${problem}`, isSuspect ? { cause: 'defect' } : {});
   });
+  // A test may have several trials, whose obligations have the same name and are merged into one.
   const merged: MergedObligations = {};
-  mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...attempts, ...requireOverlaps(history)]);
+  mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...ofTrials, ...requireOverlaps(history)]);
   return Object.values(merged);
 }
 
 /** One history cannot show this, so the code that repeats the run sets it. */
-export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
+export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its group', 'trials');
 
 const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');
 
@@ -45,14 +50,15 @@ export function hasComparedChange(obligations: readonly Obligation[]): boolean {
 
 const IF_REFUSED =
   'so it was not tested. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}';
-const IF_BROKEN = "although it ran alone and without a fault. The members' logs are next to the history";
+const IF_FAILED = "although it ran alone and without a fault. The members' logs are next to the history";
+/** For each outcome of an update that had no effect, the rest of a sentence that begins with its reply. */
 const ADVICE: Record<TrialRequest['outcome'], string> = {
   acknowledged:
     'but changed nothing that is compared. If it is not meant to, set "readOnly: true". Otherwise check what it sends, and that its store is a group with "use" or "state", or shows in "finalRead"',
   refused: IF_REFUSED,
   'not-found': IF_REFUSED,
-  error: IF_BROKEN,
-  timeout: IF_BROKEN,
+  error: IF_FAILED,
+  timeout: IF_FAILED,
 };
 
 function adviseOn({ outcome, reply }: TrialRequest): string {
@@ -62,30 +68,34 @@ function adviseOn({ outcome, reply }: TrialRequest): string {
   return `${ADVICE[outcome]}${status === 404 || status === 405 ? '. Also check its method and path, which "show --traffic" lists' : ''}`;
 }
 
-/** Another scenario of a suite may prepare the state that an update needs, so these are left to chance. */
+/**
+ * Each update must change the state. Another scenario of the suite may prepare the state that it needs, so an open
+ * obligation has the cause `chance` and not `defect`.
+ */
 function requireEffects(history: History): Obligation[] {
   const { rows, serial, tests } = trialResultsOf(history);
   const runs = [...rows.keys()].filter(({ test, requests }) => test === undefined && requests.length === 1);
   const updates = runs.filter(({ requests }) => isUpdateRequest(history.header, requests[0]));
-  const ofUpdates = [...groupByKey(updates, ({ requests }) => requests[0].operation)].map(([name, own]) => {
+  const ofUpdates = [...groupByKey(updates, ({ requests }) => requests[0].operation)].map(([name, group]) => {
     const obligation = obligate('effect', `"${name}" changes the state`, 'trials');
-    if (own.some(serial.hasEffect)) return obligation.met();
-    const [request] = own[0].requests;
+    if (group.some(serial.hasEffect)) return obligation.met();
+    const [request] = group[0].requests;
     return obligation.open(`"${name}" ${describeTrialReply(request)}, ${adviseOn(request)}`, { cause: 'chance' });
   });
   const why =
     'all that the requests changed is ignored or varies by itself, so nothing was compared. Remove entries from compare.ignore';
-  const isCompared = tests.some(({ looks: [{ requests }] }) =>
-    requests.some((one) => serial.find([one]).some((run) => serial.stateOf(run).size > 0)),
+  const isCompared = tests.some((result) =>
+    result.looks[0].requests.some((one) => serial.find([one]).some((run) => serial.stateOf(run).size > 0)),
   );
   return [
     ...ofUpdates,
-    ...requireBrokenRequests(history),
+    ...requireFaultTrials(history),
     isCompared ? COMPARES_CHANGE.met() : COMPARES_CHANGE.open(why, { cause: 'chance' }),
   ];
 }
 
-function requireBrokenRequests(history: History): Obligation[] {
+/** Each request that the scenario lists under `breaks` must have met a fault in at least one trial. */
+function requireFaultTrials(history: History): Obligation[] {
   const { breaks = [] }: { breaks?: WrittenRequest[] } = Object(history.header.scenario).trials;
   return breaks.map((request) => {
     const subject = nameTrialSubject([operationOfRequest(request)]);
@@ -99,17 +109,20 @@ function requireBrokenRequests(history: History): Obligation[] {
 export const SERIAL_ADAPTER_ADVICE =
   'Let the adapter send requests concurrently, without a lock, a blocking call or a limit of one connection';
 
-/** One trial of a pair suffices, because a hold in background work begins after the first reply. */
+/**
+ * The requests of a pair must overlap in one trial, but not in all: a hold in background work begins only after the
+ * first reply.
+ */
 function requireOverlaps(history: History): Obligation[] {
-  const races = trialResultsOf(history).tests.filter(({ looks: [{ requests }] }) => requests.length > 1);
-  return [...groupByKey(races, ({ subject }) => subject)].map(([subject, own]) => {
+  const races = trialResultsOf(history).tests.filter((result) => result.looks[0].requests.length > 1);
+  return [...groupByKey(races, ({ subject }) => subject)].map(([subject, group]) => {
     const obligation = obligate(
       'effect',
       `the requests of "${subject}" overlap`,
       'trials',
       !isWaived(history, subject),
     );
-    if (own.some(({ looks }) => hasOverlap(looks[0]))) return obligation.met();
+    if (group.some((result) => hasOverlap(result.looks[0]))) return obligation.met();
     return obligation.open(
       `"${subject}" was not tested for races: in every trial, one request had ended before the other was sent. ${SERIAL_ADAPTER_ADVICE}. To do without, add: ${formatWaiver('allow', [subject])}`,
     );

@@ -1,7 +1,13 @@
 import type { StoreChange } from '../../src/history/store-changes.js';
 import { generalizeIds } from '../../src/history/traffic/message-pattern.js';
 
-/** Flattens what stores and replies contain into rows of plain cells, so that one comparison serves them all. */
+/**
+ * Flattens the changes of stores, the calls to stubs and the replies into rows of plain cells, so that one comparison
+ * serves them all. An update of a row is a removed row and an added one. For example, `{id: 7, items: [{price: 5}]}` in
+ * the table `orders` has two cells: the column `id`, and the column `items.price` at the position `[0]`.
+ *
+ * A path is the name of a table, or of a column as in `orders.items.price`.
+ */
 
 export type CellValue = string | number | boolean;
 
@@ -23,13 +29,13 @@ export interface ChangedRow {
   cells: Cell[];
 }
 
-/** The cell that has the name of a key. */
+/** The column that holds the name of a key of a key-value store. */
 export const KEY_COLUMN = '(key)';
 
 export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
   return changes.flatMap(({ added, removed, ...source }) => {
     const isKey = source.kind === 'key';
-    const table = isKey ? generalizeIds(source.name, (part) => /[\d@]/.test(part) || isRandomName(part)) : source.name;
+    const table = isKey ? generalizeIds(source.name, isIdInKey) : source.name;
     const toRow = (sign: number) => (row: object) => ({
       table,
       source,
@@ -40,12 +46,18 @@ export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
   });
 }
 
+/** Returns whether a part of a key's name looks like an ID, an email address or a token. */
+function isIdInKey(part: string): boolean {
+  return /[\d@]/.test(part) || isRandomName(part);
+}
+
 /** The lists in a reply are unordered, because a query need not sort its rows. */
 export function flattenReply(table: string, reply: unknown): ChangedRow {
   const cells = listCells({ reply }).map((cell) => ({ ...cell, position: '' }));
   return { table, source: { name: table, kind: 'table' }, sign: 1, cells };
 }
 
+/** A field with a random name, as in a map by ID, gets the column `*`, and its name becomes a value that can be masked. */
 function listCells(given: unknown, column = '', position = ''): Cell[] {
   const value = parseEmbeddedJson(given);
   if (value === null || value === undefined) return [];
@@ -75,25 +87,45 @@ const SNAKE_CASE = /^[a-z]+\d{0,3}(?:_[a-z]*\d{0,3})+$/;
 function isRandomName(name: string): boolean {
   if (SNAKE_CASE.test(name)) return false;
   const words = name.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
-  return /\d{8}|[\da-f]{12}/.test(name) || (name.length >= 10 && words.length >= 4 && name.length < 3.5 * words.length);
+  const hasManyShortWords = name.length >= 10 && words.length >= 4 && name.length < 3.5 * words.length;
+  return hasManyShortWords || /\d{8}|[\da-f]{12}/.test(name);
 }
 
 export function pathOfCell({ table }: ChangedRow, { column }: Cell): string {
   return `${table}.${column}`;
 }
 
+/** For the row of a call to a stub, returns whether a cell is part of the stub's reply. */
+export function isReplyCell({ column }: Cell): boolean {
+  return /^reply\b/.test(column);
+}
+
+/**
+ * Removes tables and columns, and the rows that lose all of their cells. A key is tested both by its own name, such as `cart:7`,
+ * and by its table, such as `cart:*`.
+ */
+export function omitPaths(rows: readonly ChangedRow[], isOmitted: (path: string) => boolean): ChangedRow[] {
+  return rows.flatMap((row) => {
+    const names = [row.table, row.source.name];
+    if (names.some(isOmitted)) return [];
+    const cells = row.cells.filter(({ column }) => !names.some((name) => isOmitted(`${name}.${column}`)));
+    return cells.length === 0 && row.cells.length > 0 ? [] : { ...row, cells };
+  });
+}
+
 /** Returns the integer primary keys of the rows that are added, and not merely updated. */
 export function listNewKeys(rows: readonly ChangedRow[]): CellValue[] {
-  const keysOf = (sign: number) =>
-    rows.flatMap(({ table, source: { kind, primaryKey = [] }, cells, sign: own }) =>
-      own === sign && kind === 'table' && primaryKey.length === 1
-        ? cells.flatMap(({ column, value }) =>
-            column === primaryKey[0] && Number.isInteger(value) ? { table, value } : [],
-          )
-        : [],
-    );
-  const removed = keysOf(-1);
-  return keysOf(1).flatMap(({ table, value }) =>
-    removed.some((old) => old.table === table && old.value === value) ? [] : value,
+  const added = rows.filter(({ sign }) => sign === 1).flatMap(listIntegerKeys);
+  const removed = rows.filter(({ sign }) => sign === -1).flatMap(listIntegerKeys);
+  const inserted = added.filter(
+    ({ table, value }) => !removed.some((old) => old.table === table && old.value === value),
   );
+  return inserted.map(({ value }) => value);
+}
+
+function listIntegerKeys({ table, source, cells }: ChangedRow): { table: string; value: CellValue }[] {
+  const { kind, primaryKey = [] } = source;
+  if (kind !== 'table' || primaryKey.length !== 1) return [];
+  const keys = cells.filter(({ column, value }) => column === primaryKey[0] && Number.isInteger(value));
+  return keys.map(({ value }) => ({ table, value }));
 }

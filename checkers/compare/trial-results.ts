@@ -14,15 +14,30 @@ import { joinWithAnd } from '../../src/support/format-text.js';
 import { isCertainlyValid } from '../../src/support/schema-fast-path.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
-import { type Anomaly, findAnomaly, hasLeasedJob, isFailingAnomaly, listAllowedOrders } from './compare-trial.js';
+import {
+  type Anomaly,
+  findAnomaly,
+  findFinalObservation,
+  hasLeasedJob,
+  isFailingAnomaly,
+  listAllowedOrders,
+} from './compare-trial.js';
 import { trialEventSchemas } from './event-schemas.js';
 import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
 
-/** Reads the trials of a history, and decides which of them prove something. */
+/**
+ * Reads the trials of a history, and gives each a result. A trial passes, has an anomaly, or has a problem, which means
+ * that it proves nothing either way. For example, a transfer that is still half done shortly after a crash has a
+ * problem and not an anomaly, because the service might have completed it during a longer wait.
+ *
+ * A history has several rounds of serial runs and trials if an earlier round proved unusable. Only the last round is
+ * read.
+ */
 
 export interface TrialResult {
-  /** See `nameTrialSubject`. */
+  /** Its operations, such as `book + cancel` for a race, or `book + fault`. */
   subject: string;
+  /** One event for each time that the trial's state was read. */
   looks: TrialEvent[];
   anomaly?: Anomaly | undefined;
   /** Why it proves nothing. */
@@ -32,9 +47,10 @@ export interface TrialResult {
 }
 
 export interface TrialResults extends TrialsEvent {
-  /** The events of the last series, each with its index. */
+  /** The observations of the last round, each with its index in the history. */
   rows: ReadonlyMap<TrialEvent, number>;
   serial: SerialRuns;
+  /** The trials with a race or a fault. */
   tests: TrialResult[];
 }
 
@@ -46,61 +62,94 @@ export function hasTrials({ header }: History): boolean {
 }
 
 export const trialResultsOf = oncePerHistory((history): TrialResults => {
-  const schemas = trialEventSchemas(history.length);
-  let malformed: string | undefined;
-  function read<Body>(kind: keyof typeof schemas) {
-    const bodies = Array.from(rowsOfKind(history, 'run', kind), (row) => [history.body(row) as Body, row] as const);
-    const [, row] = bodies.find(([body]) => !isCertainlyValid(body, schemas[kind])) ?? [];
-    if (row !== undefined) malformed = `the event #${row} is malformed`;
-    return row === undefined ? bodies : [];
-  }
-  const all = read<TrialEvent>('trial');
-  const rows = new Map(all.filter(([{ series }]) => series === all.at(-1)![0].series));
+  const observed = readEvents<TrialEvent>(history, 'trial');
+  const ended = readEvents<TrialsEvent>(history, 'trials');
+  const lastRound = observed.events.at(-1)?.body.series;
+  const inLastRound = observed.events.filter(({ body }) => body.series === lastRound);
+  const rows = new Map(inLastRound.map(({ body, row }) => [body, row]));
   const events = [...rows.keys()];
   const serial = studySerialRuns(events, history.header);
-  const ending = read<TrialsEvent>('trials')[0]?.[0] ?? { omissions: [], problem: 'the trials did not finish' };
-  const unsteady = serial.unsteady && explainUnsteadiness(serial.unsteady);
-  const { strict } = history.header.spec.compare || {};
-  const lastSerial = events.findLast(({ test }) => test === undefined)?.number ?? 0;
-
-  function review(looks: TrialEvent[]): Omit<TrialResult, 'subject' | 'looks'> {
-    const last = looks.findLast(({ stage }) => stage !== 'resent') ?? looks[0];
-    const { requests, number, problem = unsteady } = last;
-    if (problem === STEP_NOT_REACHED) return { problem };
-    const anomaly = findAnomaly(looks, serial);
-    const isSuspect = isFailingAnomaly(anomaly, strict);
-    if (problem !== undefined) return { problem, isSuspect };
-    // The requests to a dead service would match the run without requests.
-    if (number > lastSerial) return { problem: 'no serial run followed it, so the service may have stopped working' };
-    if (
-      requests.length > 1 &&
-      !last.outlastsLock &&
-      requests.every(({ outcome }) => outcome === 'timeout') &&
-      serial.stateOf(last).size === 0
-    )
-      return {
-        problem: 'both requests timed out and changed nothing. Look for a deadlock, or raise limits.timeout',
-        isSuspect: true,
-      };
-    // After a hurried run, only a finding leads to a run with all of the patience.
-    if (isSuspect && !isHurriedRun(Object(history.header.scenario), history.header.host) && hasLeasedJob(looks, serial))
-      return { problem: STILL_LEASED, isSuspect };
-    const isPatient = [looks, ...listAllowedOrders(requests).map(serial.find)].every((runs) =>
-      runs.some(({ stage }) => stage === 'late'),
-    );
-    return isPatient || !isSuspect
-      ? { anomaly }
-      : { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
-  }
-
-  const tests = [...groupByKey(events, ({ number }) => number).values()].flatMap((looks) => {
-    const [{ test, requests }] = looks;
-    return test
-      ? { subject: nameTrialSubject(requests.map(({ operation }) => operation)), looks, ...review(looks) }
-      : [];
+  const ending = ended.events[0]?.body ?? { omissions: [], problem: 'the trials did not finish' };
+  const round: Round = {
+    serial,
+    problem: serial.unsteady && explainUnsteadiness(serial.unsteady),
+    lastSerialNumber: events.findLast(({ test }) => test === undefined)?.number ?? 0,
+    isHurried: isHurriedRun(Object(history.header.scenario), history.header.host),
+  };
+  const trials = [...groupByKey(events, ({ number }) => number).values()].filter(([{ test }]) => test);
+  const tests = trials.map((observations): TrialResult => {
+    const subject = nameTrialSubject(observations[0].requests.map(({ operation }) => operation));
+    return { subject, looks: observations, ...decideTrial(observations, round) };
   });
-  return { rows, serial, tests, ...ending, problem: malformed ?? ending.problem ?? unsteady };
+  const problem = ended.problem ?? observed.problem ?? ending.problem ?? round.problem;
+  return { rows, serial, tests, ...ending, problem };
 });
+
+/** Returns the events of one kind with their indices, or only a problem if any of them is malformed. */
+function readEvents<Body>(
+  history: History,
+  kind: 'trial' | 'trials',
+): { events: { body: Body; row: number }[]; problem?: string } {
+  const schema = trialEventSchemas(history.length)[kind];
+  const events = Array.from(rowsOfKind(history, 'run', kind), (row) => ({ body: history.body(row) as Body, row }));
+  const malformed = events.find(({ body }) => !isCertainlyValid(body, schema));
+  return malformed ? { events: [], problem: `the event #${malformed.row} is malformed` } : { events };
+}
+
+/** What all trials of a round share. */
+interface Round {
+  serial: SerialRuns;
+  /** Set if equal serial runs disagree, so that no trial proves anything. */
+  problem: string | undefined;
+  /** The `number` of the last serial run. */
+  lastSerialNumber: number;
+  /** Whether the trials had short waits. */
+  isHurried: boolean;
+}
+
+function decideTrial(
+  observations: readonly TrialEvent[],
+  round: Round,
+): Pick<TrialResult, 'anomaly' | 'problem' | 'isSuspect'> {
+  const { serial } = round;
+  const final = findFinalObservation(observations) ?? observations[0];
+  const problem = final.problem ?? round.problem;
+  if (problem === STEP_NOT_REACHED) return { problem };
+  const anomaly = findAnomaly(observations, serial);
+  const isSuspect = isFailingAnomaly(anomaly, serial.settings.strict);
+  if (problem !== undefined) return { problem, isSuspect };
+  // A dead service changes nothing, so its trials would match the serial run without requests.
+  if (final.number > round.lastSerialNumber)
+    return { problem: 'no serial run followed it, so the service may have stopped working' };
+  if (mayBeDeadlocked(final, serial))
+    return {
+      problem: 'both requests timed out and changed nothing. Look for a deadlock, or raise limits.timeout',
+      isSuspect: true,
+    };
+  if (!isSuspect) return { anomaly };
+  // A hurried run must keep its finding, because only a finding causes the patient run that may outlast the lease.
+  if (!round.isHurried && hasLeasedJob(observations, serial)) return { problem: STILL_LEASED, isSuspect };
+  if (!hasWaitedForRecovery(observations, final.requests, serial))
+    return { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
+  return { anomaly };
+}
+
+/** A hold that outlasts a lock explains the timeouts by itself. */
+function mayBeDeadlocked(trial: TrialEvent, serial: SerialRuns): boolean {
+  const { requests, outlastsLock } = trial;
+  const haveBothTimedOut = requests.length > 1 && requests.every(({ outcome }) => outcome === 'timeout');
+  return haveBothTimedOut && !outlastsLock && serial.stateOf(trial).size === 0;
+}
+
+/** Returns whether the trial, and a serial run of each allowed order, were observed again after a long wait. */
+function hasWaitedForRecovery(
+  observations: readonly TrialEvent[],
+  requests: readonly TrialRequest[],
+  serial: SerialRuns,
+): boolean {
+  const hasLate = (events: readonly TrialEvent[]) => events.some(({ stage }) => stage === 'late');
+  return hasLate(observations) && listAllowedOrders(requests).map(serial.find).every(hasLate);
+}
 
 function explainUnsteadiness({ paths, requests }: Unsteadiness): string {
   if (requests === undefined)
@@ -111,7 +160,7 @@ function explainUnsteadiness({ paths, requests }: Unsteadiness): string {
 
 const MAX_REPLY_LENGTH = 100;
 
-/** Returns a predicate, such as `returned {"status":409}`. */
+/** Returns the words that follow the request's name in a sentence, such as `returned {"status":409}`. */
 export function describeTrialReply({ reply }: TrialRequest): string {
   const text = clipWireText(typeof reply === 'string' ? reply : canonicalJson(reply), MAX_REPLY_LENGTH);
   return typeof reply === 'string' ? `ended with "${text}"` : `returned ${text}`;

@@ -7,25 +7,36 @@ import { listChangedCells, subtractStates } from './states.js';
 import { ID_MASK, VALUE_MASK } from './variation.js';
 
 /**
- * Both requests have succeeded, but each serial run with this state refuses one. Two deletions or cancellations of one row are
- * harmless. It is a bug if they asked for different things, if each got something of its own, if a request spends a number, or
- * if it stores a value that has one owner, such as the holder of a seat.
+ * Both requests of a race have succeeded, although each serial run with the same state refuses one of them. Returns
+ * whether that is a bug. It is harmless if two clients cancel one booking and both get a confirmation. It is a bug if
+ * two clients book one seat and both get a confirmation. The state cannot show the difference, so any of these signs
+ * counts as a bug:
+ *
+ * - The requests asked for different things.
+ * - Each got a generated value of its own, such as a ticket code.
+ * - A request changes a number, such as a balance.
+ * - A request stores a value that has one owner, such as the holder of a seat.
+ *
+ * `refusals` are the refused requests of those serial runs.
  */
-export function isSurplusHarmful(
+export function isSecondSuccessHarmful(
   [a, b]: readonly TrialRequest[],
   refusals: readonly TrialRequest[],
   serial: SerialRuns,
 ): boolean {
+  // "Not found" means that the other request has deleted the row. Any other refusal means that it has taken something.
   const isTaken = refusals.every(({ outcome }) => outcome !== 'not-found');
   if (a.id !== b.id && isTaken) return true;
-  const [first, second] = [a, b].map((one) => listGeneratedValues(one, serial).join());
+  const first = listGeneratedValues(a, serial).join();
+  const second = listGeneratedValues(b, serial).join();
   if (first !== '' && second !== '' && first !== second) return true;
-  const alone = [a, b].flatMap((one) => serial.find([one]));
-  return alone.some((run) => changesNumber(run, serial) || (isTaken && storesOwnedValue(run, serial)));
+  const runsAlone = [a, b].flatMap((one) => serial.find([one]));
+  return runsAlone.some((run) => changesNumber(run, serial) || (isTaken && storesOwnedValue(run, serial)));
 }
 
 const isGenerated = (value: CellValue) => value === VALUE_MASK || String(value).includes(ID_MASK);
 
+/** Returns the real values of the fields that a mask hides in a reply. */
 function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {
   const masked = subtractStates(serial.replyOf(request)).flatMap(({ cells }) => cells);
   const generated = masked.filter(({ value }) => isGenerated(value));
@@ -39,7 +50,7 @@ function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
-/** Redis stores its numbers as text. */
+/** Numeric text counts too, because Redis stores its numbers as text. */
 function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
   return listUpdatedTables(run, serial).some((rows) =>
     listChangedCells(rows).some(({ value }) => /^-?\d+(?:\.\d+)?$/.test(String(value))),
@@ -47,18 +58,15 @@ function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
 }
 
 /**
- * All clients share the login of `given`, so both requests write the same name where two users would write different ones.
+ * Returns whether a run stores a generated value, or one from `given` such as the user's name. All clients share the
+ * login of `given`, so both requests write the same name. Two real users would have overwritten each other's.
  */
 function storesOwnedValue(run: TrialEvent, serial: SerialRuns): boolean {
   // If a row is added only once, as by an upsert, the second request has overwritten nothing. That does not hold for a key.
   const keys = subtractStates(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
   const tables = [...groupByKey(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
-  return tables.some((rows) =>
-    listChangedCells(rows).some(
-      (cell) =>
-        cell.count > 0 &&
-        cell.column !== KEY_COLUMN &&
-        (isGenerated(cell.value) || run.givenColumns?.includes(pathOfCell(rows[0], cell))),
-    ),
-  );
+  return tables.some((rows) => {
+    const written = listChangedCells(rows).filter(({ count, column }) => count > 0 && column !== KEY_COLUMN);
+    return written.some((cell) => isGenerated(cell.value) || run.givenColumns?.includes(pathOfCell(rows[0], cell)));
+  });
 }

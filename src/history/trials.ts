@@ -1,5 +1,12 @@
 import type { StoreChange } from './store-changes.js';
 
+/**
+ * The events that the comparison of a service records. A trial restores the stores, sends one request with a fault or
+ * two requests at once, waits until the service has settled, and reads what has changed. A serial run does the same
+ * without faults and with one request at a time. checkers/compare requires each trial to end in the state of some
+ * serial run.
+ */
+
 /** The section `compare` of a system file. */
 export interface CompareSettings {
   ignore?: string[];
@@ -8,24 +15,34 @@ export interface CompareSettings {
   strict?: boolean | 'errors';
 }
 
-/** The body of the event `trial`: one look at the state after a trial. */
+/** The body of the event `trial`: one observation of the state after a trial or a serial run. */
 export interface TrialEvent {
-  /** Counts the trials of a run. One that is watched for longer has several events. */
+  /** Numbers the trials and serial runs. The observations of one trial share it. */
   number: number;
-  /** Counts the attempts to get serial runs that repeat. Only the last is checked. */
+  /**
+   * Numbers the rounds. A new round begins if the serial runs of the earlier one proved unusable. Only the last is
+   * checked.
+   */
   series: number;
   /** The index of the trial's first event. */
   since: number;
-  /** Absent for a serial run. */
+  /** The race or fault that the trial tests. It is absent for a serial run. */
   test?: TrialTest | undefined;
   /** In the order in which they were sent. */
   requests: TrialRequest[];
   /**
-   * `late` follows a long wait, and `resent` a repetition of the request. A `back-to-back` run settles only after both requests.
-   * A `restarted` one has a crash, but no request. An `idle` one has neither, and is long enough for the members' own timers.
-   * In a `slowed` one, the members' own requests are delayed.
+   * When the state was read, or what special kind of run this is:
+   *
+   * - `settled`: the service has finished its background work.
+   * - `late`: a long wait has followed.
+   * - `resent`: the request has been sent again.
+   * - `back-to-back`: the second request was sent without waiting for the background work of the first.
+   * - `restarted`: the run has a crash, but no request.
+   * - `idle`: the run has neither, and lasts long enough for the members' own timers to fire.
+   * - `slowed`: the members' own requests were delayed.
    */
   stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle' | 'slowed';
+  /** How the stores differ from the state in which the trial began. */
   changes: StoreChange[];
   /** When the trial began and when its state was read, in ms since 1970 on the members' clock. */
   clock?: [start: number, end: number];
@@ -52,14 +69,15 @@ export function hasOverlap({ requests, wasSentInTurn }: Pick<TrialEvent, 'reques
 /** The `problem` of a trial whose fault or hold did not hit. */
 export const STEP_NOT_REACHED = 'its step was not reached';
 
-/** Among the omissions of a run that has skipped a broker's timeout. */
+/** An entry of `omissions`, for a run that has made a broker deliver a message again without waiting for its timeout. */
 export const EARLY_REDELIVERY = 'what expires before a redelivery, which trials in real time ask for early';
 
+/** One race or fault to try. It may take several trials. */
 export interface TrialTest {
   /** The place of its requests in the scenario's `trials`. */
   list: 'races' | 'breaks';
   index: number;
-  /** Such as `crash after COMMIT`. The attempts at one test share it. */
+  /** Such as `crash after COMMIT`. All trials of one test share it. */
   name: string;
 }
 
@@ -103,7 +121,10 @@ export function operationOfRequest({ do: request }: WrittenRequest): string {
 /** In the name of a finding, this takes the place of the second operation. */
 export const FAULT_PARTNER = 'fault';
 
-/** Returns the name by which `compare.allow` accepts the findings of one broken request, or of two that race. */
+/**
+ * Returns the name by which `compare.allow` accepts findings: `book + fault` for one operation, or `book + cancel` for
+ * two.
+ */
 export function nameTrialSubject(operations: readonly string[]): string {
   return (operations.length === 1 ? [operations[0], FAULT_PARTNER] : operations.toSorted()).join(' + ');
 }
@@ -118,13 +139,19 @@ export function findWaiver({ allow = [] }: CompareSettings, subject: string): st
   return allow.find((waiver) => keyOf(waiver) === keyOf(subject));
 }
 
-/** Returns whether an entry of `compare.ignore` is this name, or what the name is a part of. `*` stands for any text. */
+/**
+ * Returns whether an entry of `compare.ignore` matches a name or its start, as `users` matches `users.email`. `*`
+ * stands for any text.
+ */
 export function matchesIgnored(pattern: string, name: string): boolean {
   const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}(?:$|\\.)`, 's').test(name);
 }
 
-/** Whether the trials of a scenario only screen, with short waits. */
+/**
+ * Returns whether a scenario's trials are hurried: they use short waits, so a finding must be confirmed by a patient
+ * run.
+ */
 export function isHurriedRun(
   { trials }: { trials?: { first?: string; fresh?: boolean } | undefined },
   host: string,

@@ -11,7 +11,7 @@ import { compareFakeService, createFakeScenario } from '../../test/support/fake-
 import { exactlyOnce } from '../../test/support/fake-service/services.js';
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 
-// An attempt that fails may leave a trace. Each harmless one has a similar bug beside it.
+// An attempt that fails may leave residue. Each harmless case has a similar bug beside it.
 
 const FAULTS = createFakeScenario(['pay']);
 const STRICT = createFakeScenario(['pay'], { compare: { strict: true } });

@@ -1,0 +1,80 @@
+import type { TrialEvent } from '../../src/history/trials.js';
+import { findDurations, maskDurations } from './durations.js';
+import { learnIdBlocks } from './id-blocks.js';
+import { type ChangedRow, omitPaths } from './rows.js';
+import type { RunIndex } from './run-index.js';
+import { listChangedPaths, subtractStates, toNetState } from './states.js';
+import { learnVariation, type Mask, type Repetitions } from './variation.js';
+
+/**
+ * Learns from the serial runs which of the changed rows can be compared, and which of their values need a mask. For example,
+ * a booking adds a row to `bookings`, logs itself in `access_log`, and sends its duration to a metrics stub. Only the row in
+ * `bookings` is compared, with masks for its ID and its time.
+ */
+export interface ComparedRows {
+  /** Returns the rows of a trial or a serial run that are compared. `mask` has not been applied to them. */
+  rowsOf(trial: TrialEvent): ChangedRow[];
+  mask: Mask;
+  /** The columns whose values are hidden, wholly or in part. */
+  varying: string[];
+  /** The calls to stubs and the replies of reads, or their fields, that differ between equal runs and are therefore omitted. */
+  erratic: string[];
+  /** The routes of stubs that the serial runs call, even if `compare.ignore` names them. */
+  routes: ReadonlySet<string>;
+}
+
+export function learnComparedRows(
+  index: RunIndex,
+  readRows: (trial: TrialEvent) => ChangedRow[],
+  bookkeeping: ReadonlySet<string>,
+): ComparedRows {
+  const durations = new Set(
+    index.slowed.flatMap((runs) => findDurations(runs, index.find(runs[0].requests), readRows)),
+  );
+  const omitIdBlocks = learnIdBlocks(index.settled.map((runs) => runs.map(readRows)));
+
+  function readDataRows(trial: TrialEvent): ChangedRow[] {
+    const rows = omitPaths(omitIdBlocks(readRows(trial)), (path) => bookkeeping.has(path));
+    return maskDurations(rows, durations);
+  }
+
+  const settled = index.settled.map((runs) => runs.map(readDataRows));
+  const late = index.late.map((runs) => runs.map(readDataRows));
+  const { mask, varying } = learnVariation(settled, late);
+  const erratic = findErraticPaths(settled, mask);
+  const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
+  const routes = new Set(calls.map(({ name }) => name));
+  // A call on a route that no serial run uses is harmless. After a fault, a service may fetch a token again or raise an alert.
+  const isOnUnusedRoute = ({ table, source }: ChangedRow) => source.kind === 'call' && !routes.has(table);
+
+  return {
+    rowsOf: (trial) =>
+      omitPaths(readDataRows(trial), (path) => erratic.has(path)).filter((row) => !isOnUnusedRoute(row)),
+    mask,
+    varying: [...varying, ...durations],
+    erratic: [...erratic],
+    routes,
+  };
+}
+
+/** Returns whether a row is in a store. The others stand for a call to a stub, or for the reply of a read. */
+export function isStoredRow({ source }: ChangedRow): boolean {
+  return source.kind !== 'call' && source.kind !== 'answer';
+}
+
+/**
+ * Returns the calls and replies that differ between equal runs, such as a token that is fetched only once. They depend on the
+ * members' memory, which is not restored between runs, so they need not repeat as stored data must.
+ */
+function findErraticPaths(groups: readonly Repetitions[], mask: Mask): Set<string> {
+  const toState = (rows: readonly ChangedRow[]) =>
+    toNetState(
+      rows.filter((row) => !isStoredRow(row)),
+      mask,
+    );
+  const erratic = new Set<string>();
+  for (const [first, ...others] of groups)
+    for (const other of others)
+      for (const { path } of listChangedPaths(subtractStates(toState(first), toState(other)))) erratic.add(path);
+  return erratic;
+}

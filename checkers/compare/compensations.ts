@@ -1,0 +1,95 @@
+import type { TrialEvent } from '../../src/history/trials.js';
+import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.js';
+
+/**
+ * A service that loses a race may undo a call that it has already made to a stub. For example, two requests each send
+ * `pay POST /charges` for the last seat, and the loser then sends `pay POST /refunds` with the ID of its charge. The trial has one
+ * charge more than the serial run, but the refund compensates for it.
+ *
+ * A compensation is a call to the same stub, on a route that no serial run uses. It must identify the surplus call, and its amounts
+ * must be the same.
+ */
+
+const MIN_IDENTIFIER_LENGTH = 8;
+
+/** Returns how many of a trial's calls on `route` were undone. `serialRoutes` are the routes that any serial run calls. */
+export function countCompensations(
+  trial: TrialEvent,
+  run: TrialEvent,
+  route: string,
+  serialRoutes: ReadonlySet<string>,
+): number {
+  const candidates = listCalls(trial, (name) => stubOf(name) === stubOf(route) && !serialRoutes.has(name));
+  const serialCells = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
+  const idsInUse = findIdsInUse(trial, run, listValues(serialCells.filter(isReplyCell)));
+  const undone = listCalls(trial, (name) => name === route).filter((call) =>
+    candidates.some((later) => identifiesCall(later, call, idsInUse) && hasSameAmounts(later, call, serialCells)),
+  );
+  return Math.min(candidates.length, undone.length);
+}
+
+function stubOf(route: string): string {
+  return route.split(' ', 1)[0];
+}
+
+function listCalls({ changes }: TrialEvent, isWanted: (route: string) => boolean): ChangedRow[] {
+  return flattenChanges(changes.filter(({ kind, name }) => kind === 'call' && isWanted(name)));
+}
+
+/**
+ * Returns the IDs from the stub that the trial has stored, such as the charge of the booking that succeeded. A small ID may equal
+ * any stored number by chance, so only the columns count in which the serial run has stored a value of the stub's reply.
+ */
+function findIdsInUse(trial: TrialEvent, run: TrialEvent, serialReplyValues: readonly string[]): Set<string> {
+  const serialIds = listStoredCells(run).filter(({ value }) => serialReplyValues.includes(value));
+  const idPaths = new Set(serialIds.map(({ path }) => path));
+  return new Set(listStoredCells(trial).flatMap(({ path, value }) => (idPaths.has(path) ? value : [])));
+}
+
+/** Keys that differ only in their IDs get the same path. */
+function listStoredCells({ changes }: TrialEvent): { path: string; value: string }[] {
+  const rows = flattenChanges(changes.filter(({ kind }) => kind !== 'call')).filter(({ sign }) => sign > 0);
+  return rows.flatMap(({ table, cells }) =>
+    cells.map(({ column, value }) => ({
+      path: `${table}.${column}`.replace(/[\w-]*\d[\w-]*/g, '*'),
+      value: `${value}`,
+    })),
+  );
+}
+
+/**
+ * A later call identifies an earlier one by an ID from its reply, or else by a long value that both have sent. The ID must not be
+ * in use, because the service would then have refunded the winner's charge.
+ */
+function identifiesCall(later: ChangedRow, call: ChangedRow, idsInUse: ReadonlySet<string>): boolean {
+  const listSentIds = (row: ChangedRow) => listValues(listSentCells(row)).filter((value) => /\d/.test(value));
+  const sentFirst = listSentIds(call);
+  const sentLater = listSentIds(later);
+  const fromReply = sentLater.filter((value) => !sentFirst.includes(value) && listValues(call.cells).includes(value));
+  if (fromReply.length > 0) return !fromReply.some((value) => idsInUse.has(value));
+  return sentLater.some((value) => value.length >= MIN_IDENTIFIER_LENGTH && sentFirst.includes(value));
+}
+
+/** An amount is a number that the serial run has sent too, unlike a timestamp or a nonce. A refund may negate it or omit it. */
+function hasSameAmounts(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
+  const isInSerialRun = (cell: Cell) =>
+    serialCells.some(({ column, value }) => column === cell.column && value === cell.value);
+  const amounts = listSentCells(call).filter(isInSerialRun);
+  const magnitudeOf = ({ value }: Cell) => Math.abs(Number(value));
+  // The difference is NaN for a text, which therefore never counts as different.
+  const differs = (cell: Cell) =>
+    amounts.some((amount) => amount.column === cell.column && Math.abs(magnitudeOf(amount) - magnitudeOf(cell)) > 0);
+  return !listSentCells(later).some(differs);
+}
+
+function listSentCells({ cells }: ChangedRow): Cell[] {
+  return cells.filter((cell) => !isReplyCell(cell));
+}
+
+/** Returns the values that may be IDs. In a URL's path, those are the parts with a digit, except a version such as `v1`. */
+function listValues(cells: readonly Cell[]): string[] {
+  return cells.flatMap(({ column, value }) => {
+    if (typeof value === 'boolean') return [];
+    return column === 'path' ? `${value}`.split(/[/?&=]/).filter((part) => /^(?!v\d+$).*\d/.test(part)) : `${value}`;
+  });
+}

@@ -1,0 +1,61 @@
+import { groupByKey } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
+import { type ChangedRow, KEY_COLUMN } from './rows.js';
+import { listChangedCells, type NetState, toNetState } from './states.js';
+import { TIME_MASK } from './variation.js';
+
+/**
+ * Residue is what a failed attempt at a request may leave behind without doing any of the request's work. For example, a booking
+ * crashes before it inserts its row, but the service has already set `users.last_seen_at` and counted the call in a rate limiter.
+ * No serial run leaves that state, and yet nothing is wrong with it. Two kinds of change are residue:
+ *
+ * - The current time, stored in a row that already existed. A time in the future, such as `paid_until`, is not residue.
+ * - A higher count or a further entry in a key that expires.
+ *
+ * Residue only adds, so a missing time or a lower count is not residue. This file recognizes it by its form alone.
+ * compare-trial.ts also requires that it does not keep a retry from doing the work.
+ */
+
+const NUMBER = /^-?\d+(?:\.\d+)?$/;
+/** Matches a value that has only masks and punctuation, such as `<time>:<id>`. */
+const ONLY_MASKS = /^(?:<[^>]+>|[\W_])+$/;
+
+/**
+ * Returns whether the difference between a trial and a serial run consists of residue. In `difference`, the rows that only the
+ * trial has have the sign 1. `written` is the state of that trial.
+ */
+export function isResidue(difference: readonly ChangedRow[], written: NetState): boolean {
+  return [...groupByKey(difference, ({ table }) => table).values()].every((rows) => isResidueInTable(rows, written));
+}
+
+/** Like `isResidue`, for rows that all belong to one table. */
+export function isResidueInTable(rows: readonly ChangedRow[], written: NetState): boolean {
+  // The trial must have written the extra rows. One that it only failed to remove, such as a stale cache entry, is not residue.
+  const extra = toNetState(rows.filter(({ sign }) => sign > 0));
+  const wasWritten = (rowText: string) => (written.get(rowText)?.count ?? 0) > 0;
+  if (![...extra.keys()].every(wasWritten)) return false;
+  return rows.every(isExpiringKey) ? onlyCountsUp(rows) : onlySetsTimes(rows);
+}
+
+function isExpiringKey({ source, cells }: ChangedRow): boolean {
+  return source.kind === 'key' && cells.some(({ column, value }) => column === 'expires' && value === true);
+}
+
+function onlySetsTimes(rows: readonly ChangedRow[]): boolean {
+  const addedRows = sum(rows.map(({ sign }) => sign));
+  const cells = listChangedCells(rows);
+  const areAddedTimes = cells.every(({ count, value }) => count > 0 && `${value}`.startsWith(TIME_MASK));
+  return addedRows === 0 && cells.length > 0 && areAddedTimes;
+}
+
+/** A rate limiter either raises a counter, or adds an entry that has nothing but a time or an ID. */
+function onlyCountsUp(rows: readonly ChangedRow[]): boolean {
+  const addedRows = sum(rows.map(({ sign }) => sign));
+  const cells = listChangedCells(rows).filter(({ column }) => column !== KEY_COLUMN && column !== 'expires');
+  // A column with a dot is a field within JSON, so its number is not a plain counter.
+  const counters = cells.filter(({ column, value }) => !column.includes('.') && NUMBER.test(`${value}`));
+  const hasOtherData = cells.some((cell) => !counters.includes(cell) && !ONLY_MASKS.test(`${cell.value}`));
+  if (hasOtherData || addedRows < 0) return false;
+  const increase = sum(counters.map(({ count, value }) => count * Number(value)));
+  return counters.length > 0 ? increase > 0 : addedRows > 0;
+}

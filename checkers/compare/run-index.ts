@@ -1,0 +1,44 @@
+import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
+
+/** Groups the runs that have neither a race nor a fault by their requests, so that repetitions can be compared with each other. */
+export interface RunIndex {
+  /** The observations of all serial runs, at the stages `settled` and `late`. */
+  all: TrialEvent[];
+  /** Returns those that have sent these requests in this order. */
+  find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  /** For each order of requests, the observations that were made when the service had settled. */
+  settled: TrialEvent[][];
+  /** For each order of requests, the observations that were made after a long wait. */
+  late: TrialEvent[][];
+  /** For each order of requests, the runs with a slowed network. */
+  slowed: TrialEvent[][];
+  /** The runs that have a crash, but no request. */
+  restarted: TrialEvent[];
+  /** The runs that only wait for the members' own timers. */
+  idle: TrialEvent[];
+}
+
+/** Returns a key that is the same for equal requests in the same order. */
+export function keyOfOrder(requests: readonly Pick<TrialRequest, 'id'>[]): string {
+  return requests.map(({ id }) => id).join();
+}
+
+export function indexRuns(events: readonly TrialEvent[]): RunIndex {
+  const groupByOrder = (runs: readonly TrialEvent[]) => groupByKey(runs, ({ requests }) => keyOfOrder(requests));
+  const atStage = (runs: readonly TrialEvent[], wanted: TrialEvent['stage']) =>
+    runs.filter(({ stage }) => stage === wanted);
+  const all = events.filter(({ test, stage }) => test === undefined && (stage === 'settled' || stage === 'late'));
+  const byOrder = groupByOrder(all);
+  const listGroups = (stage: TrialEvent['stage']) =>
+    [...byOrder.values()].map((runs) => atStage(runs, stage)).filter(({ length }) => length > 0);
+  return {
+    all,
+    find: (order) => byOrder.get(keyOfOrder(order)) ?? [],
+    settled: listGroups('settled'),
+    late: listGroups('late'),
+    slowed: [...groupByOrder(atStage(events, 'slowed')).values()],
+    restarted: atStage(events, 'restarted'),
+    idle: atStage(events, 'idle'),
+  };
+}
