@@ -8,20 +8,23 @@ import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
 import { createBurstCounter, PERIODIC_BURSTS } from './settling/work.js';
 
 /**
- * Decides whether the members without `ready` have started. One with ports has when it listens. A worker, which has none, has
- * when it has subscribed or polls. A member that sleeps looks like one that will never do any of that, so each also counts as
- * started once it has done nothing new for a while. The less it has shown, the longer that is.
+ * Decides whether the members that have no `ready` setting have started. A server has started when it listens on a
+ * port. A worker, which is a member without ports, has started once it has subscribed to a queue or begun to poll.
+ *
+ * A member that is still loading looks just like one that will never do any of that. So a member also counts as started
+ * once it has done nothing new for a while, and the less it has shown, the longer that wait is. For example, a worker
+ * that has subscribed gets 200 ms for further subscriptions, but one that has only connected to its database gets 5 s.
  */
 export interface StartWatch {
   observe(message: WireMessage): void;
-  /** `waited` is in ns. `areNodesServing` means that the adapter has vouched for the ports that clients use. */
+  /** `waited` is in ns. `areNodesServing` means that the adapter has already confirmed that the ports for clients work. */
   haveAllStarted(waited: number, areNodesServing: boolean): boolean;
   /** Called when the workload begins. */
   finish(): void;
   wentDown(member: string): void;
   /** Called if a member exits and will start again. */
   forget(member: string): void;
-  /** Returns the members that had subscribed at their first start, and have not done so since they went down. */
+  /** Returns the workers that went down, and have not subscribed or polled again since. */
   listResubscribing(): string[];
 }
 
@@ -53,8 +56,10 @@ export function createStartWatch(
 ): StartWatch {
   const members = planMembers(plan);
   const hasGroups = members.length > plan.nodes.length;
+  /** Whether some group exports an address for the others, as a database does. */
   const hasServer = members.some(({ group }) => group.exports);
   const seesTraffic = !isRealTime || host.hasProxies;
+  /** How long to wait for a member that neither listens nor connects. */
   const silentTime = !seesTraffic ? IDLE_TIME.silentInRealTime : memberTimeoutOf(plan.members);
   const activities = new Map<string, Activity>();
   const activityOf = (member: string, changedAt = now()) =>
@@ -63,18 +68,23 @@ export function createStartWatch(
   const subscribers = new Set<string>();
   const resubscribing = new Set<string>();
   let isFinished = false;
-  let isFirstLook = true;
+  let isFirstCheck = true;
 
   function hasWorkerStarted(name: string, waited: number): boolean {
     const use = host.findNetworkUse(name);
     if (use === undefined) return true;
     if (!use.hasConnected && !use.hasUdpPort) return waited >= silentTime;
-    if (!seesTraffic)
-      return now() - activityOf(name, isFirstLook ? -Infinity : now()).changedAt >= IDLE_TIME.connectedInRealTime;
+    if (!seesTraffic) {
+      // A worker that is already connected at the first check need not be awaited.
+      const { changedAt } = activityOf(name, isFirstCheck ? -Infinity : now());
+      return now() - changedAt >= IDLE_TIME.connectedInRealTime;
+    }
     const { labels, changedAt, polls } = activityOf(name);
     // It speaks a protocol of its own with its peers, and may be doing the work that the faults are meant for.
     if (labels.size === 0 && !hasServer) return true;
-    return now() - changedAt >= IDLE_TIME[subscribers.has(name) ? 'subscribed' : polls ? 'polling' : 'connected'];
+    const idleTime = now() - changedAt;
+    if (subscribers.has(name)) return idleTime >= IDLE_TIME.subscribed;
+    return idleTime >= (polls ? IDLE_TIME.polling : IDLE_TIME.connected);
   }
 
   return {
@@ -85,11 +95,12 @@ export function createStartWatch(
         subscribers.add(from);
         resubscribing.delete(from);
       }
+      // A worker that only polls is back with its first request.
       if (!subscribers.has(from)) resubscribing.delete(from);
       const activity = activityOf(from);
       const { label = exchange.request, role } = exchange;
       activity.polls ||= role !== 'housekeeping' && countBursts(`${from} ${label}`) >= PERIODIC_BURSTS;
-      // A worker that is at work may never run out of new requests.
+      // A busy worker may never run out of new kinds of request, so after its first subscription only further ones count.
       if (addIfAbsent(activity.labels, label) && (subscribes || !subscribers.has(from))) activity.changedAt = now();
     },
     haveAllStarted(waited, areNodesServing) {
@@ -97,12 +108,12 @@ export function createStartWatch(
       const late = members.filter(({ name, group }) => {
         // A program with a terminal may wait for its input.
         if (group.ready || listening.includes(name) || (group.terminal && !hasServer)) return false;
-        if (Object.keys(group.ports ?? {}).length === 0) return hasGroups && !hasWorkerStarted(name, waited);
+        if (!hasPorts(group)) return hasGroups && !hasWorkerStarted(name, waited);
         if ((areNodesServing && plan.nodes.includes(name)) || host.findNetworkUse(name)?.hasUdpPort) return false;
         const hasListener = members.some((peer) => peer.group === group && listening.includes(peer.name));
         return waited < (hasListener ? IDLE_TIME.besideListener : silentTime);
       });
-      isFirstLook = false;
+      isFirstCheck = false;
       return late.length === 0;
     },
     finish() {
@@ -110,9 +121,7 @@ export function createStartWatch(
     },
     wentDown(member) {
       // A real worker may take seconds to load, so one that only polls is awaited too.
-      const isWorker = members.some(
-        ({ name, group }) => name === member && Object.keys(group.ports ?? {}).length === 0,
-      );
+      const isWorker = members.some(({ name, group }) => name === member && !hasPorts(group));
       if (subscribers.has(member) || (isRealTime && isWorker && activities.get(member)?.labels.size))
         resubscribing.add(member);
     },
@@ -123,6 +132,10 @@ export function createStartWatch(
     },
     listResubscribing: () => [...resubscribing],
   };
+}
+
+function hasPorts({ ports }: { ports?: object | undefined }): boolean {
+  return Object.keys(ports ?? {}).length > 0;
 }
 
 function isSubscription(exchange: TrafficExchange): boolean {

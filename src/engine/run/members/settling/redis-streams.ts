@@ -3,23 +3,28 @@ import type { WireMessage } from '../../../../history/traffic/conversation.js';
 import type { RespValue } from '../../../../history/traffic/redis/call.js';
 import { isRespError } from '../../../../history/traffic/redis/resp.js';
 import { getOrCreate } from '../../../../support/collections.js';
-import type { LedgerContext, OpenWork } from './work.js';
+import type { OpenWork, WorkContext } from './work.js';
 
 /**
- * Mirrors the pending entries of Redis's consumer groups. Redis never delivers one again by itself, so an entry is due only
- * if some member has shown after how long it claims entries.
+ * Follows Redis's consumer groups in the traffic, to find the stream entries that are not yet delivered or
+ * acknowledged. For example, an API adds a job with XADD. The job is unfinished until a worker has read it with
+ * XREADGROUP and sent XACK.
+ *
+ * Redis never delivers an entry again by itself: another worker must claim it. So an unacknowledged entry has a due
+ * time only if some member has shown, as with XAUTOCLAIM, after how long it claims entries.
  */
 
 interface ConsumerGroup {
-  /** In ns. */
+  /** After how many ns a member claims an unacknowledged entry. */
   minIdleTime?: number;
   /** When an entry was added that the group has not read since. */
   behindSince?: number | undefined;
+  /** The ID of the last new entry that the group has read. */
   lastRead?: string | undefined;
   unacknowledged: Map<string, OpenWork>;
 }
 
-export function createRedisStreamLedger({ now, isCaused, isDraining }: LedgerContext) {
+export function createRedisStreamBacklog({ now, isCaused, isDraining }: WorkContext) {
   const streams = new Map<string, Map<string, ConsumerGroup>>();
   const groupsOf = (key = '') => [...(streams.get(key)?.values() ?? [])];
   const groupOf = (key: string, name: string) =>
@@ -31,31 +36,35 @@ export function createRedisStreamLedger({ now, isCaused, isDraining }: LedgerCon
 
   function deliver(key: string, name: string, member: string, entries: RespValue | undefined): void {
     const { unacknowledged } = groupOf(key, name);
-    const series = `${key} ${name}`;
+    const signature = `${key} ${name}`;
     for (const id of listIds(entries)) {
       const earlier = unacknowledged.get(id);
-      if (earlier === undefined && !isCaused(series)) continue;
+      if (earlier === undefined && !isCaused(signature)) continue;
       unacknowledged.set(id, {
         what: `entry ${id} of ${key} for ${name} was delivered to ${member} and not acknowledged`,
         changedAt: now(),
         isMessage: true,
-        series,
+        signature,
         attempts: (earlier?.attempts ?? 0) + Number(isDraining()),
       });
     }
   }
 
+  /** Reads `XREADGROUP GROUP name consumer ... STREAMS key... id...` and its reply. The ID `>` asks for new entries. */
   function readGroup(words: readonly string[], { type, items = [] }: RespValue, member: string): void {
     const options = words.map((word) => word.toUpperCase());
     const name = words[options.indexOf('GROUP') + 1]!;
     // RESP3 has a map where RESP2 has a list of pairs.
     const pairs = type === '%' ? items : items.flatMap((pair) => pair.items ?? []);
     const keysAndIds = words.slice(options.indexOf('STREAMS', 4) + 1);
-    for (const [i, key] of keysAndIds.slice(0, keysAndIds.length / 2).entries()) {
+    const keyCount = keysAndIds.length / 2;
+    for (const [i, key] of keysAndIds.slice(0, keyCount).entries()) {
       const entries = pairs.find((_, at) => pairs[at - 1]?.text === key);
       const group = groupOf(key, name);
-      if (keysAndIds[keysAndIds.length / 2 + i] === '>')
-        [group.behindSince, group.lastRead] = [undefined, listIds(entries).at(-1)];
+      if (keysAndIds[keyCount + i] === '>') {
+        group.behindSince = undefined;
+        group.lastRead = listIds(entries).at(-1);
+      }
       if (!options.includes('NOACK')) deliver(key, name, member, entries);
     }
   }
@@ -68,19 +77,19 @@ export function createRedisStreamLedger({ now, isCaused, isDraining }: LedgerCon
   return {
     observe({ redis, to }: WireMessage, hasArrived: boolean): void {
       if (redis === undefined || hasArrived || isRespError(redis.reply)) return;
-      const { name, words, size, reply } = redis;
+      const { name, words, reply } = redis;
       const [, key = '', group = ''] = words;
-      function remove(groups: readonly ConsumerGroup[]): void {
-        for (const { unacknowledged } of groups)
-          if (size > words.length) unacknowledged.clear();
-          else for (const word of words) unacknowledged.delete(word);
-      }
       if (name === 'XADD' && streams.has(key) && isCaused(`stored ${key}`)) {
         // A blocked reader may get the entry before its writer gets the reply.
         for (const one of groupsOf(key)) if (one.lastRead !== reply.text) one.behindSince ??= now();
-      } else if (name === 'XACK' || name === 'XACKDEL') remove([streams.get(key)?.get(group) ?? []].flat());
+      } else if (name === 'XACK' || name === 'XACKDEL')
+        removeEntries([streams.get(key)?.get(group) ?? []].flat(), redis);
       // A script that is given the ID probably acknowledges the entry.
-      else if (/^(?:XDEL|EVAL|FCALL)/.test(name)) remove(words.flatMap((word) => groupsOf(word)));
+      else if (/^(?:XDEL|EVAL|FCALL)/.test(name))
+        removeEntries(
+          words.flatMap((word) => groupsOf(word)),
+          redis,
+        );
       else if (name === 'DEL' || name === 'UNLINK') for (const word of words.slice(1)) streams.delete(word);
       else if (name === 'XGROUP' && /^DESTROY$/i.test(key)) streams.get(words[2]!)?.delete(words[3]!);
       else if (to === ADAPTER_NAME) return;
@@ -94,6 +103,14 @@ export function createRedisStreamLedger({ now, isCaused, isDraining }: LedgerCon
     list: (): OpenWork[] =>
       [...streams].flatMap(([key, groups]) => [...groups].flatMap((entry) => listWorkOf(key, ...entry))),
   };
+}
+
+/** Removes the entries whose IDs a command names. If the decoder has kept only its first words, it may have named any of them. */
+function removeEntries(groups: readonly ConsumerGroup[], { words, size }: NonNullable<WireMessage['redis']>): void {
+  const isTruncated = size > words.length;
+  for (const { unacknowledged } of groups)
+    if (isTruncated) unacknowledged.clear();
+    else for (const word of words) unacknowledged.delete(word);
 }
 
 function listWorkOf(

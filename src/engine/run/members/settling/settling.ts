@@ -3,9 +3,13 @@ import type { OpenWork } from './work.js';
 import type { WorkTracker } from './work-tracker.js';
 
 /**
- * Waits for the members' background work, for at most the patience. What is left then is of two kinds. If a broker has yet to
- * deliver a message again, the run was too short, and its final state proves nothing. All else has had its time: a consumer
- * that has stopped or keeps failing, or a transaction that was never ended, may be the very bug.
+ * Waits until the members have settled, which means that their background work is done. The wait lasts for at most the
+ * patience. Work that is still open then is of two kinds:
+ *
+ * - A broker has yet to deliver a message again, for example after an `ack_wait` of 5 minutes with a patience of 30 s.
+ *   The end of the wait was premature, and the final state proves nothing.
+ * - Anything else has had its time, so the final state is checked. A consumer that has stopped or keeps failing, or a
+ *   transaction that was never ended, may be the very bug.
  */
 export interface Settling {
   /** Called when the requests and faults are over. The patience counts from here. */
@@ -32,8 +36,12 @@ export interface SettlingPorts {
   after(delay: number, action: () => void): void;
   /** Returns whether a worker that went down has yet to subscribe again. */
   isRestarting(): boolean;
-  /** See RestartPolicy. This wait has a bound of its own. */
+  /**
+   * Returns whether a member may still exit and be restarted. RestartPolicy bounds that wait, and the patience does
+   * not.
+   */
   isUnstable?(): boolean;
+  /** How long the members must not have written anything. */
   quiet: number;
   patience: number;
 }
@@ -50,15 +58,21 @@ export function createSettling(tracker: WorkTracker, ports: SettlingPorts): Sett
   const { now, after, isRestarting, quiet } = ports;
   let { patience } = ports;
   let begunAt = 0;
+  /** When the last wait ended. */
   let waitedUntil: number | undefined;
 
   const isAwaited = ({ changedAt, due = changedAt, attempts = 0 }: OpenWork) =>
     now() < due + patience && attempts < MAX_ATTEMPTS;
+  /** Returns whether the work has appeared after the wait, and is not just a message that keeps coming back. */
   const isNew = ({ changedAt, attempts = 0 }: OpenWork) => changedAt > waitedUntil! && attempts <= FAIR_ATTEMPTS;
-  // A backlog that is worked off looks periodic too, but not for all of the patience.
-  const isPeriodic = ({ series }: OpenWork) => tracker.lastRecurrence(series) >= begunAt + patience;
-  const isPremature = ({ due = -Infinity, attempts = 0 }: OpenWork) =>
-    due > now() + (attempts < FAIR_ATTEMPTS ? -CHECK_INTERVAL : patience);
+  // A backlog also looks periodic while it is worked off, so the work must still recur when the patience has ended.
+  const isPeriodic = ({ signature }: OpenWork) => tracker.lastRecurrence(signature) >= begunAt + patience;
+
+  /** Returns whether a message has not had its chance. After several attempts, that holds only if the next one is far off. */
+  function isPremature({ due = -Infinity, attempts = 0 }: OpenWork): boolean {
+    const margin = attempts < FAIR_ATTEMPTS ? -CHECK_INTERVAL : patience;
+    return due > now() + margin;
+  }
 
   function isBusy(deadline: number): boolean {
     if (now() >= deadline + HANDLING_TIME) return false;
