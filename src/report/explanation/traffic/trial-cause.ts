@@ -10,9 +10,13 @@ import type { TrialSender } from './trial-owners.js';
 import { readWholeRequest, stripMemberNumber } from './wire-text.js';
 
 /**
- * The cause of a wrong cell is its last write, the write that this has overwritten, and what their requests had read before. An
- * object-relational mapper buries those among dozens of others, often on the same table. So each test of a statement, such as for
- * the row or the column, narrows the choice, unless no statement passes it.
+ * Finds the statements that explain why a trial's state differs from a serial run. The cause of a wrong cell is its
+ * last write, the write that this has overwritten, and what their requests had read before. For a lost update, those
+ * are two `SELECT balance` and two `UPDATE accounts SET balance`.
+ *
+ * An ORM buries them among dozens of other statements, often on the same table, and a statement's text does not always
+ * show which row or column it changes. So the candidates are narrowed by one test after another, such as for the row
+ * and for the column, and a test that no candidate passes is skipped.
  */
 
 /** Why a statement is shown. */
@@ -23,7 +27,9 @@ export interface CauseMark {
 }
 
 const MAX_EXPLAINED_DIFFERENCES = 3;
+/** Matches the made-up table of a reference between rows, such as `links of lines.order_id`. */
 const LINKS = new RegExp(`^${LINK_TABLE}(?<table>.+)\\.(?<column>[^.]+)$`);
+/** Matches the made-up table of the calls to a stub, such as `mail POST /send`. */
 const STUB_CALL = /^(?<group>\S+) (?<call>[A-Z]+ \/.*)$/;
 
 /** Whether a request reads or writes the table, key or stream of a difference, or is one of the calls that it counts. */
@@ -43,81 +49,106 @@ export function touchesTable(exchange: TrafficExchange, difference: string): boo
   return hasWord(/^(?:UPDATE|INSERT|REPLACE|TRUNCATE)\b(.*?)(?: SET | VALUES?\b|\(|$)/i.exec(request)?.[1] ?? '', name);
 }
 
+type Owners = ReadonlyMap<WireCall, TrialSender>;
+type CallTest = (call: WireCall) => boolean;
+
 /** `calls` are those of one run, in the order in which they took effect. `observed` are those of the reads that followed it. */
 export function findCauseStatements(
   calls: readonly WireCall[],
   differences: readonly StateDifference[],
-  owners: ReadonlyMap<WireCall, TrialSender>,
+  owners: Owners,
   observed: readonly WireCall[],
 ): Map<WireCall, CauseMark> {
   const statements = calls.filter(({ exchange }) => exchange.from !== ADAPTER_NAME && exchange.role !== 'transaction');
   const writes = statements.filter(({ exchange }) => exchange.role !== 'read' && exchange.role !== 'housekeeping');
-  const reads = statements.filter(({ exchange }) => exchange.role === 'read');
   const marks = new Map<WireCall, CauseMark>();
-  const mark = (call: WireCall | undefined, one: CauseMark) => call && !marks.has(call) && marks.set(call, one);
+  const mark = (call: WireCall | undefined, cause: CauseMark) => call && !marks.has(call) && marks.set(call, cause);
 
-  /** Marks the last two of `candidates`, and the reads before each. */
-  function markWrites(candidates: readonly WireCall[], tests: readonly CallTest[], rank: number, note?: string): void {
+  /** Marks the last of `candidates`, the one that it has overwritten, and the reads before each that pass `readTests`. */
+  function markWrites(
+    candidates: readonly WireCall[],
+    readTests: readonly CallTest[],
+    rank: number,
+    note?: string,
+  ): void {
     const last = candidates.at(-1);
     if (last === undefined) return;
-    const isRival = (call: WireCall) =>
-      (!owners.has(call) || owners.get(call) !== owners.get(last)) &&
-      (!call.transaction || call.transaction !== last.transaction);
-    const previous = narrow(candidates.slice(0, -1), [isRival]).at(-1);
+    const previous = narrow(candidates.slice(0, -1), [(call) => mayServeOtherRequest(call, last, owners)]).at(-1);
     mark(last, { rank, ...(note && { note }) });
     mark(previous, { rank });
-    for (const write of previous ? [previous, last] : [last]) {
-      const owner = owners.get(write);
-      const earlier = reads.filter(
-        (read) =>
-          statements.indexOf(read) < statements.indexOf(write) &&
-          (!owner || (owners.get(read) ?? owner) === owner) &&
-          (!read.transaction || !write.transaction || read.transaction === write.transaction || owners.has(read)),
-      );
-      const related = narrow(earlier, [...tests, ({ exchange }) => exchange.from === write.exchange.from]);
-      // If nobody knows whose they are, the last one may be the other request's.
-      const isCertain = (read: WireCall) => (owner && owners.has(read)) || (read.transaction && write.transaction);
-      const count = related.length > 0 && isCertain(related.at(-1)!) ? 1 : 2;
-      for (const read of related.slice(-count)) mark(read, { rank });
-    }
+    for (const write of previous ? [previous, last] : [last])
+      for (const read of findReadsBefore(write, statements, readTests, owners)) mark(read, { rank });
   }
 
-  const distinct = [...groupByKey(differences, ({ table }) => table).values()].slice(0, MAX_EXPLAINED_DIFFERENCES);
-  const unwritten: string[] = [];
-  for (const [difference] of distinct) {
+  const firstOfEachTable = [...groupByKey(differences, ({ table }) => table).values()].map(([first]) => first);
+  const unwrittenTables: string[] = [];
+  for (const [i, difference] of firstOfEachTable.slice(0, MAX_EXPLAINED_DIFFERENCES).entries()) {
     const { table } = difference;
-    const column = LINKS.exec(table)?.groups?.column ?? difference.column;
+    const link = LINKS.exec(table)?.groups;
+    const realTable = link?.table ?? table;
+    const column = link?.column ?? difference.column;
     const isOfTable = ({ exchange }: WireCall) => touchesTable(exchange, table);
-    const isCall = STUB_CALL.test(table);
-    const own = (isCall ? statements : writes).filter(isOfTable);
     const isOfRow = createRowTest(difference);
     const isOfCell = ({ exchange }: WireCall) => mayWriteCell(readWholeRequest(exchange), column, difference);
-    const chosen = isCall ? own : narrow(own, [hasEffect, isOfRow, isOfCell]);
-    const name = LINKS.exec(table)?.groups?.table ?? table;
-    const hasColumns = column !== undefined && serverKindOf(own[0]?.exchange.protocol ?? '') === 'database';
-    const note = isCall ? 'last such call' : `last write of ${hasColumns ? `${name}.${column}` : name}`;
-    const rank = marks.size === 0 ? 0 : distinct.findIndex(([one]) => one === difference);
-    markWrites(chosen, [isOfTable, isOfRow], rank, chosen.some(hasEffect) ? note : undefined);
-    if (own.length === 0 && !table.startsWith('reply of ')) unwritten.push(name);
+    const isStubCall = STUB_CALL.test(table);
+    const onTable = (isStubCall ? statements : writes).filter(isOfTable);
+    const chosen = isStubCall ? onTable : narrow(onTable, [hasEffect, isOfRow, isOfCell]);
+    const hasColumns = column !== undefined && serverKindOf(onTable[0]?.exchange.protocol ?? '') === 'database';
+    const note = isStubCall ? 'last such call' : `last write of ${hasColumns ? `${realTable}.${column}` : realTable}`;
+    markWrites(chosen, [isOfTable, isOfRow], marks.size === 0 ? 0 : i, chosen.some(hasEffect) ? note : undefined);
+    if (onTable.length === 0 && !table.startsWith('reply of ')) unwrittenTables.push(realTable);
   }
   if (marks.size > 0) return marks;
 
+  // No write names a table that differs. The write may be missing, or be that of a trigger, a cascade or a procedure. Or only a
+  // reply is wrong, or a statement has failed. So the last writes of any related data are shown.
   const failed = differences.length > 0 ? undefined : statements.find(({ exchange }) => exchange.outcome === 'error');
-  const sharesResource = (other: WireCall) => (call: WireCall) =>
-    call.exchange.resources?.some((name) => other.exchange.resources?.includes(name)) === true;
-  // The write may be missing, or that of a trigger, a cascade or a procedure. A wrong reply has no table.
-  const isObserved = (call: WireCall) => unwritten.length === 0 && observed.some(sharesResource(call));
-  const others = narrow(writes, failed ? [sharesResource(failed)] : [hasEffect, isObserved]);
-  const note = unwritten.length > 0 ? `last write of any data, as no write names ${unwritten[0]}` : undefined;
+  const isObserved = (call: WireCall) => unwrittenTables.length === 0 && observed.some(sharesResourceWith(call));
+  const related = narrow(writes, failed ? [sharesResourceWith(failed)] : [hasEffect, isObserved]);
+  const note =
+    unwrittenTables.length > 0 ? `last write of any data, as no write names ${unwrittenTables[0]}` : undefined;
   mark(failed, { rank: 0 });
-  markWrites(others, others.slice(-1).map(sharesResource), 0, note);
+  markWrites(related, related.slice(-1).map(sharesResourceWith), 0, note);
   // A deadlock takes two writes of each request.
-  if (failed) for (const write of others.slice(-4)) mark(write, { rank: 0 });
+  if (failed) for (const write of related.slice(-4)) mark(write, { rank: 0 });
   return marks;
 }
 
-type CallTest = (call: WireCall) => boolean;
+function mayServeOtherRequest(call: WireCall, other: WireCall, owners: Owners): boolean {
+  const hasSameOwner = owners.has(call) && owners.get(call) === owners.get(other);
+  const isInSameTransaction = call.transaction !== undefined && call.transaction === other.transaction;
+  return !hasSameOwner && !isInSameTransaction;
+}
 
+/** Returns the read on which a write is based, or the last two candidates if the last may be the other request's. */
+function findReadsBefore(
+  write: WireCall,
+  statements: readonly WireCall[],
+  tests: readonly CallTest[],
+  owners: Owners,
+): WireCall[] {
+  const owner = owners.get(write);
+  const areBothInTransactions = (read: WireCall) => read.transaction !== undefined && write.transaction !== undefined;
+
+  function mayServeSameRequest(read: WireCall): boolean {
+    if (owners.has(read)) return owner === undefined || owners.get(read) === owner;
+    return !areBothInTransactions(read) || read.transaction === write.transaction;
+  }
+
+  const earlier = statements.slice(0, statements.indexOf(write));
+  const reads = earlier.filter((call) => call.exchange.role === 'read' && mayServeSameRequest(call));
+  const related = narrow(reads, [...tests, ({ exchange }) => exchange.from === write.exchange.from]);
+  const last = related.at(-1);
+  if (last === undefined) return [];
+  const isCertain = (owner !== undefined && owners.has(last)) || areBothInTransactions(last);
+  return isCertain ? [last] : related.slice(-2);
+}
+
+function sharesResourceWith(other: WireCall): CallTest {
+  return (call) => call.exchange.resources?.some((name) => other.exchange.resources?.includes(name)) === true;
+}
+
+/** Filters by each test in turn, but skips a test that would leave nothing. */
 function narrow(calls: readonly WireCall[], tests: readonly CallTest[]): readonly WireCall[] {
   return tests.reduce((rest, test) => (rest.some(test) ? rest.filter(test) : rest), calls);
 }

@@ -8,16 +8,20 @@ import type { WireCall, WireTask } from './tasks.js';
 import { maskLiterals, readWholeRequest } from './wire-text.js';
 
 /**
- * The wire does not say which request a statement serves, and a connection says nothing: a pool lends one to both requests in turn,
- * and a Redis client shares one. Tasks are a guess, so they do not count either. Three kinds of evidence do:
+ * Finds which of two racing requests each statement has served, so that a report can write "UPDATE accounts ... for
+ * withdraw". The traffic does not show that directly. The connection is no help, because a pool lends one to both
+ * requests in turn, and a Redis client shares one. The grouping into tasks is only a guess. Three kinds of evidence are
+ * used instead:
  *
  * - Time. Only one request was in progress at that member, or the other one was waiting for a reply.
- * - Content. In the serial runs, only one of the requests sent that statement, or one of its form.
+ * - Content. In the serial runs, only one of the requests sent that statement, or one that differs only in its
+ *   literals.
  * - The transaction, all of whose statements serve one request.
  *
  * A statement has no owner if there is no evidence, or if the evidence disagrees.
  */
 
+/** One request of a run, as the possible owner of statements. */
 export interface TrialSender {
   /** As the report lists it. Equal requests have the same name. */
   name: string;
@@ -27,14 +31,16 @@ export interface TrialSender {
   /** Infinity if the client gave up, because the handler may have gone on. */
   end: number;
   /** The members to which the client sent it. */
-  entries: string[];
+  receivers: string[];
 }
 
 /** A statement of a serial run, which the latest request has caused unless a timer has. */
 interface SerialCall {
   call: WireCall;
   run: ComparedRun;
+  /** The name of the latest request. */
   name: string | undefined;
+  /** Whether no request was in progress. */
   isBackground: boolean;
 }
 
@@ -57,7 +63,7 @@ export function findStatementOwners(
         from !== ADAPTER_NAME && start >= history.time[first] && start <= history.time[last] && !isObserving(start),
     );
   };
-  const usual = serial.flatMap((one) => {
+  const serialCalls = serial.flatMap((one) => {
     const senders = listSenders(history, tasks, one);
     return listCalls(one).map((call): SerialCall => {
       const sender = senders.findLast(({ start }) => start <= call.exchange.start);
@@ -66,31 +72,8 @@ export function findStatementOwners(
   });
   const senders = listSenders(history, tasks, run);
   const calls = listCalls(run);
-  const byContent = [textOf, formOf].map((keyOf) => createContentLookup(keyOf, usual, calls, serial));
-  const background = new Set(usual.flatMap(({ call, isBackground }) => (isBackground ? formOf(call) : [])));
-  const parallel = listParallelRequests(usual);
-  const handlers = tasks.filter(({ trigger, deadline }) => trigger !== undefined && deadline !== undefined);
-  const owners = new Map<WireCall, TrialSender>();
-  const latest = new Map<TrialSender, WireCall>();
-
-  function findByTime(call: WireCall): TrialSender | undefined {
-    const { from, start } = call.exchange;
-    const open = handlers.filter((one) => one.machine === from && one.start <= start && start <= one.deadline!);
-    // A worker or a timer is not bound to the time of a request.
-    if (background.has(formOf(call)) || (open.length === 0 && !history.header.nodes.includes(from))) return undefined;
-    const isForwarded = open.some(({ trigger }) => trigger!.exchange.from !== ADAPTER_NAME);
-    const isEntry = senders.some(({ entries }) => entries.includes(from));
-    const isElsewhere = ({ entries }: TrialSender) =>
-      isEntry && !isForwarded && entries.length > 0 && !entries.includes(from);
-    const isWaiting = (sender: TrialSender) => {
-      const pending = latest.get(sender)?.exchange;
-      return pending?.from === from && !parallel.has(sender.name) && (pending.end ?? 0) > start;
-    };
-    // A trial sends its second request at the very instant at which a statement of the first is held.
-    const active = senders.filter((one) => one.start < start && start <= one.end && !isElsewhere(one));
-    const ready = active.length > 1 ? active.filter((one) => !isWaiting(one)) : active;
-    return ready.length === 1 ? ready[0] : undefined;
-  }
+  const byContent = [textOf, formOf].map((keyOf) => createContentLookup(keyOf, serialCalls, calls, serial));
+  const findByTime = createTimeLookup(history, tasks, senders, serialCalls);
 
   function findByContent(call: WireCall): TrialSender | undefined {
     const name = byContent.map((find) => find(call)).find(Boolean);
@@ -99,11 +82,14 @@ export function findStatementOwners(
   }
 
   const evidence = new Map<WireCall, TrialSender[]>();
+  const latest = new Map<TrialSender, WireCall>();
   for (const call of calls) {
-    const found = [...new Set([findByTime(call), findByContent(call)])].filter((one) => one !== undefined);
+    const found = [...new Set([findByTime(call, latest), findByContent(call)])].filter((one) => one !== undefined);
     evidence.set(call, found);
     if (found.length === 1) latest.set(found[0], call);
   }
+  // A transaction gets an owner as a whole, and any other statement by itself.
+  const owners = new Map<WireCall, TrialSender>();
   for (const unit of groupByKey(calls, (call) => call.transaction ?? call).values()) {
     const found = new Set(unit.flatMap((call) => evidence.get(call)!));
     if (found.size === 1) for (const call of unit) owners.set(call, [...found][0]);
@@ -111,7 +97,44 @@ export function findStatementOwners(
   return owners;
 }
 
-/** Returns whether a time falls within one of the reads that look at the state after a run. They may fill a cache, but cause nothing. */
+/**
+ * Returns a function that names the only request that could have sent a statement at its time. Its `latest` has the last statement
+ * that each request is known to have sent before.
+ */
+function createTimeLookup(
+  history: History,
+  tasks: readonly WireTask[],
+  senders: readonly TrialSender[],
+  serialCalls: readonly SerialCall[],
+): (call: WireCall, latest: ReadonlyMap<TrialSender, WireCall>) => TrialSender | undefined {
+  const background = new Set(serialCalls.flatMap(({ call, isBackground }) => (isBackground ? formOf(call) : [])));
+  const parallel = listParallelRequests(serialCalls);
+  const handlers = tasks.filter(({ trigger, deadline }) => trigger !== undefined && deadline !== undefined);
+  return (call, latest) => {
+    const { from, start } = call.exchange;
+    const open = handlers.filter((one) => one.machine === from && one.start <= start && start <= one.deadline!);
+    // A worker or a timer is not bound to the time of a request.
+    if (background.has(formOf(call)) || (open.length === 0 && !history.header.nodes.includes(from))) return undefined;
+    // A request that went to another member cannot be the owner, unless a member may have forwarded it here.
+    const isForwarded = open.some(({ trigger }) => trigger!.exchange.from !== ADAPTER_NAME);
+    const isReceiver = senders.some(({ receivers }) => receivers.includes(from));
+    const isElsewhere = ({ receivers }: TrialSender) =>
+      isReceiver && !isForwarded && receivers.length > 0 && !receivers.includes(from);
+    const isWaiting = (sender: TrialSender) => {
+      const pending = latest.get(sender)?.exchange;
+      return pending?.from === from && !parallel.has(sender.name) && (pending.end ?? 0) > start;
+    };
+    // A trial sends its second request at the very instant at which a statement of the first is held.
+    const active = senders.filter((one) => one.start < start && start <= one.end && !isElsewhere(one));
+    const ready = active.length > 1 ? active.filter((one) => !isWaiting(one)) : active;
+    return ready.length === 1 ? ready[0] : undefined;
+  };
+}
+
+/**
+ * Returns a test of whether a time falls within one of the reads that observe the state after a run. Those may fill a
+ * cache, but are never the cause of a finding.
+ */
 export function createObserverTest(
   history: History,
   tasks: readonly WireTask[],
@@ -136,15 +159,15 @@ function listSenders(history: History, tasks: readonly WireTask[], { requests }:
       )
       .flatMap(({ calls }) => calls.map(({ exchange }) => exchange));
     const isAbandoned = kindNameAt(history, completion) === 'client info' && !sent.at(-1)?.replied;
-    const entries = sent.flatMap(({ protocol, to }) => (serverKindOf(protocol) === 'service' ? to : []));
+    const receivers = sent.flatMap(({ protocol, to }) => (serverKindOf(protocol) === 'service' ? to : []));
     const arrival = sent[0]?.arrival ?? start;
-    // A simulated member may react in no time.
+    // A simulated member may react at the very instant of the arrival, so the start is 1 ns earlier.
     return {
       name,
       client,
       start: arrival > start ? arrival - 1 : start,
       end: isAbandoned ? Infinity : history.time[completion],
-      entries,
+      receivers,
     };
   });
 }
@@ -152,11 +175,11 @@ function listSenders(history: History, tasks: readonly WireTask[], { requests }:
 /** Returns a function that names the only request that has sent such a statement in the serial runs. */
 function createContentLookup(
   keyOf: (call: WireCall) => string,
-  usual: readonly SerialCall[],
+  serialCalls: readonly SerialCall[],
   calls: readonly WireCall[],
   serial: readonly ComparedRun[],
 ): (call: WireCall) => string | undefined {
-  const known = groupByKey(usual, ({ call }) => keyOf(call));
+  const known = groupByKey(serialCalls, ({ call }) => keyOf(call));
   const seen = groupByKey(calls, keyOf);
   const hasTwoNames = new Set(serial.flatMap(({ requests }) => requests.map(({ name }) => name))).size > 1;
   return (call) => {
@@ -173,9 +196,12 @@ function createContentLookup(
   };
 }
 
-/** Returns the requests that send a statement while another of theirs is under way, so that waiting does not stop them. */
-function listParallelRequests(usual: readonly SerialCall[]): Set<string | undefined> {
-  const foreground = usual.filter(({ isBackground }) => !isBackground);
+/**
+ * Returns the requests that send statements in parallel. While such a request waits for one reply, it may still send
+ * more.
+ */
+function listParallelRequests(serialCalls: readonly SerialCall[]): Set<string | undefined> {
+  const foreground = serialCalls.filter(({ isBackground }) => !isBackground);
   const bySender = groupByKey(foreground, ({ call, run }) => `${run.events} ${call.exchange.from}`);
   return new Set(
     [...bySender.values()].flatMap((own) =>

@@ -8,7 +8,11 @@ import { type ExplanationStep, RELEVANCE } from '../step.js';
 import { groupTraffic, replaceOperations, type TrafficStory } from './traffic-story.js';
 import { describeComparedRun, listTrialFaultRows } from './trial-lines.js';
 
-/** Limits the story of a finding to its trial: the requests, the fault and the statements. */
+/**
+ * Narrows the explanation of a finding, which is its `story`, from the whole history to the one trial that failed. Only
+ * that trial's requests, fault and statements remain. Each gets a relevance, by which a report chooses lines if it
+ * lacks room.
+ */
 export function selectTrialStory(
   history: History,
   violation: Violation,
@@ -21,6 +25,7 @@ export function selectTrialStory(
   const cited = operations.filter(({ requestRows }) => witness.has(requestRows[0]));
   const lines = describeComparedRun(history, tasks, details.trial, details);
   const { exchanges, replaced } = replaceOperations(history, violation, lines, cited);
+  // The rank 0 marks the statements that explain the first difference. Those of further differences are less relevant.
   for (const [i, { causeRank }] of lines.entries())
     if (causeRank !== undefined && exchanges[i].relevance < RELEVANCE.cause)
       exchanges[i].relevance = causeRank === 0 ? RELEVANCE.cause : RELEVANCE.furtherCause - causeRank / 10;
@@ -31,7 +36,7 @@ export function selectTrialStory(
     callers: [...new Set(lines.map(({ from }) => from))],
     rate({ kind, relevance }) {
       if (relevance === RELEVANCE.cause) return relevance;
-      // After a fault, errors are expected.
+      // The first error matters only in a race, because errors are expected after a fault.
       if (relevance === RELEVANCE.firstError && details.test.list === 'races') return relevance;
       // The report has already given the results, and the statements need the room.
       if (kind === 'log' || (replaced.size > 0 && (kind === 'message' || kind === 'operation')))
