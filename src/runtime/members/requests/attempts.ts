@@ -6,8 +6,11 @@ import { type DeclaredRequest, REQUEST_RETRY_PAUSE_MS } from '../api/requests.js
 type Fields = Record<string, unknown>;
 
 /**
- * Repeats `send` while it throws. Once an attempt may have taken effect, only a success settles the outcome: a later refusal,
- * such as the 404 of a repeated DELETE, may be due to that effect. Unless they are `spread`, the attempts follow each other closely.
+ * Sends a request, and repeats it while `send` throws. All attempts together count as one request, whose outcome must
+ * be true for all of them. Suppose that a DELETE times out and its retry gets a 404. The first attempt may have deleted
+ * the row, so the outcome is unknown, and the timeout is thrown. After such an attempt, only a success is returned.
+ *
+ * If `spread` is set, the retries are spread over the request's timeout. Otherwise they follow each other closely.
  */
 export async function sendWithRetries(
   { retries, timeoutMs }: DeclaredRequest,
@@ -18,37 +21,42 @@ export async function sendWithRetries(
   const deadline = start + totalMs;
   // The last attempt needs its share of the time too.
   const spanMs = Math.min(timeoutMs ?? totalMs, (totalMs * retries) / (retries + 1));
-  let doubt: AttemptError | undefined;
-  for (let left = retries; ; left--) {
+  /** The error of the attempts so far that may have taken effect. */
+  let uncertainError: AttemptError | undefined;
+  for (let retriesLeft = retries; ; retriesLeft--) {
     const leftMs = deadline - performance.now();
     try {
-      const result = await sendOnce(Math.min(timeoutMs ?? leftMs / (left + 1), leftMs), send);
+      const result = await sendOnce(Math.min(timeoutMs ?? leftMs / (retriesLeft + 1), leftMs), send);
       const isRefusal = Number(result.status) >= 400 || result.ok === false || result.result === 'refused';
-      if (doubt === undefined || !isRefusal) return result;
-      throw doubt;
+      if (uncertainError === undefined || !isRefusal) return result;
+      throw uncertainError;
     } catch (error) {
-      if (error === doubt || error instanceof ReplyLimitError) throw error;
-      if (!(error instanceof UnsentRequestError)) doubt = mergeErrors(doubt, error as AttemptError);
-      if (left === 0 || performance.now() + REQUEST_RETRY_PAUSE_MS >= deadline) throw doubt ?? error;
+      if (error === uncertainError || error instanceof ReplyLimitError) throw error;
+      if (!(error instanceof UnsentRequestError)) uncertainError = mergeErrors(uncertainError, error as AttemptError);
+      if (retriesLeft === 0 || performance.now() + REQUEST_RETRY_PAUSE_MS >= deadline) throw uncertainError ?? error;
     }
-    const due = start + (spread ? planRetry(retries - left, retries, spanMs) : 0);
+    const due = start + (spread ? planRetry(retries - retriesLeft, retries, spanMs) : 0);
     await sleep(Math.max(REQUEST_RETRY_PAUSE_MS, Math.ceil(due - performance.now())));
   }
 }
 
 /**
- * Returns the earliest time of a retry, in ms since the first attempt. The times grow by a constant factor, so that the first retry
- * may meet what is left of the first attempt, and the last one comes at the end of the span, when a service may be back.
+ * Returns the earliest time of a retry, in ms since the first attempt. The times grow by a constant factor. So the
+ * first retry may overlap with the work of the first attempt, and the last one comes at the end of the span, when a
+ * crashed service may be back.
  */
 export function planRetry(index: number, count: number, spanMs: number): number {
   if (index === count - 1) return spanMs;
   return REQUEST_RETRY_PAUSE_MS * (spanMs / REQUEST_RETRY_PAUSE_MS) ** (index / (count - 1));
 }
 
-/** Only the error of a reply has this key. */
+/** An error has the key `status` only if the server has replied. */
 type AttemptError = Error & { status?: number | undefined };
 
-/** A row of `errors` may declare that a reply had no effect, so a reply must not stand for an attempt that ended otherwise. */
+/**
+ * Returns one error that stands for two attempts. The system file's `errors` may declare that a certain reply has no
+ * effect. Such a reply must not hide another attempt that timed out or failed differently, and so may have had one.
+ */
 function mergeErrors(earlier: AttemptError | undefined, later: AttemptError): AttemptError {
   if (earlier === undefined) return later;
   const unanswered = [earlier, later].find((one) => !('status' in one));
@@ -65,7 +73,7 @@ async function sendOnce(timeoutMs: number, send: (signal: AbortSignal) => Promis
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
     controller.abort();
-    // reply-facts.ts knows a timeout by this name.
+    // reply-facts.ts recognizes a timeout by this name.
     throw Object.assign(error, { name: 'TimeoutError' });
   }
 }

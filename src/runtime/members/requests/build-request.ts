@@ -16,7 +16,14 @@ import {
 } from '../api/requests.js';
 import type { SessionCookie } from './cookies.js';
 
-/** Turns an operation into what is sent. Each value is encoded for its place, so that it cannot change the request's structure. */
+/**
+ * Builds the HTTP or NATS request for an operation from its template in the system file. For `POST /rooms/{room}/book`
+ * and the arguments `{room: 7, nights: 2}`, the path is `/rooms/7/book`, and the remaining argument `nights` goes into
+ * the body.
+ *
+ * A placeholder may also name a result of `given`, a setting or a cookie, as in `{login.token}`. Each value is encoded
+ * for its place, so that it cannot change the request's structure.
+ */
 
 type Fields = Record<string, unknown>;
 
@@ -26,12 +33,15 @@ export interface BuiltRequest {
   payload?: string;
 }
 
+/** What placeholders can refer to, apart from the operation's arguments. */
 export interface PlaceholderScope {
-  /** Undefined for a probe. */
+  /** Undefined for a probe, which only tests whether the service is up. */
   client: string | undefined;
   config: Fields;
   cookies: readonly SessionCookie[];
+  /** The results of the requests of `given`, by operation. */
   results: ReadonlyMap<string, unknown>;
+  /** Whether placeholders in the keys of a body are filled in too. */
   filledKeys: boolean;
 }
 
@@ -70,14 +80,19 @@ export function buildDeclaredRequest(
   );
   const { body: template = {}, keyPlaceholders = [] } = declared;
   const consumed = [...declared.consumed, ...(scope.filledKeys ? keyPlaceholders : [])];
-  const others = Object.fromEntries(Object.entries(args).filter(([name]) => !consumed.includes(name)));
+  const remainingArgs = Object.fromEntries(Object.entries(args).filter(([name]) => !consumed.includes(name)));
   const lookUpInKey = (name: string) => (keyPlaceholders.includes(name) ? lookUp(name) : `{${name}}`);
   const fillKey = (key: string) => (scope.filledKeys ? fillRequestText(key, lookUpInKey) : key);
   const filled = fillRequestBody(template, lookUp, fillKey);
-  const body = template?.constructor === Object ? { ...others, ...(filled as Fields) } : filled;
-  return (declared.method === undefined ? buildNats : buildHttp)(declared, lookUp, headers, body);
+  const body = template?.constructor === Object ? { ...remainingArgs, ...(filled as Fields) } : filled;
+  const build = declared.method === undefined ? buildNats : buildHttp;
+  return build(declared, lookUp, headers, body);
 }
 
+/**
+ * The value of a placeholder, or why it has none. With `omitsHeader`, a header that needs it is left out, and the
+ * request is still sent.
+ */
 type Found = ({ value: unknown } | { why: string }) & { omitsHeader?: boolean };
 
 function findValue(name: string, operation: string, args: Fields, scope: PlaceholderScope): Found {
@@ -87,8 +102,10 @@ function findValue(name: string, operation: string, args: Fields, scope: Placeho
   const key = name.slice(source.length + 1);
   if (key === '') return { why: 'it has no such argument', omitsHeader: true };
   if (results.has(source)) {
-    const end = followReference(results.get(source), name);
-    return end.isWhole ? { value: end.value } : { why: `the result of "${source}" has ${describeReachedPaths(end)}` };
+    const reached = followReference(results.get(source), name);
+    return reached.isWhole
+      ? { value: reached.value }
+      : { why: `the result of "${source}" has ${describeReachedPaths(reached)}` };
   }
   if (source === 'config' && Object.hasOwn(config, key)) return { value: config[key] };
   if (source === 'cookie') {
@@ -101,13 +118,20 @@ function findValue(name: string, operation: string, args: Fields, scope: Placeho
   return { why: `"${source}" has not run. Add it to the "given" of this scenario`, omitsHeader };
 }
 
+/**
+ * Fills in a path or a subject. An empty value is refused, because `DELETE /rooms/` is another request than `DELETE
+ * /rooms/7`.
+ */
 function fillAddress(template: string, lookUp: PlaceholderLookup, encode: (text: string) => string): string {
   const empty = listRequestPlaceholders(template).find((name) => lookUp(name) === '');
   if (empty === undefined) return fillRequestText(template, lookUp, encode);
   throw new UnsentRequestError(`{${empty}} is empty, so ${template} would lead elsewhere`);
 }
 
-/** The host of a URL is dropped. It often names the production site, and a request must never leave the system under test. */
+/**
+ * A path may begin with a placeholder that holds a URL from an earlier reply. Its host is dropped, because it often
+ * names the production site, and a request must never leave the system under test.
+ */
 function fillPath(template: string, lookUp: PlaceholderLookup): { path: string; query?: string } {
   const name = findLeadingPlaceholder(template);
   if (name === undefined) return { path: fillAddress(template, lookUp, encodeUrlPart) };
@@ -133,7 +157,7 @@ const buildNats: Builder = ({ target: subject, envelope }, lookUp, headers, data
   return { target, headers, payload: formatRequestJson(message) };
 };
 
-const buildHttp: Builder = (declared, lookUp, written, body) => {
+const buildHttp: Builder = (declared, lookUp, declaredHeaders, body) => {
   const [pathTemplate, ownQuery = ''] = declared.target.split(/\?(.*)/);
   const { path, query: urlQuery } = fillPath(pathTemplate, lookUp);
   const hasBody = declared.body !== undefined || !METHODS_WITHOUT_BODY.includes(declared.method!);
@@ -144,7 +168,7 @@ const buildHttp: Builder = (declared, lookUp, written, body) => {
   const headers: BuiltRequest['headers'] = {
     accept: 'application/json, */*;q=0.8',
     ...(hasBody && { 'content-type': declared.form ? FORM_TYPE : 'application/json' }),
-    ...Object.fromEntries(Object.entries(written).map(([name, value]) => [name.toLowerCase(), value])),
+    ...Object.fromEntries(Object.entries(declaredHeaders).map(([name, value]) => [name.toLowerCase(), value])),
   };
   if (typeof declared.body === 'string' && typeof body === 'string' && headers['content-type'].startsWith(FORM_TYPE))
     return { target, headers, payload: fillRequestText(declared.body, lookUp, encodeUrlPart) };

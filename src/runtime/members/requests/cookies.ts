@@ -10,12 +10,13 @@ export interface SessionCookie {
 }
 
 /**
- * `target` is that of the request. `Secure` and `Domain` describe the production site, so they are ignored. A later expiry is left to
- * the server.
+ * `target` is the path and query of the request. `Secure` and `Domain` describe the production site, so they are
+ * ignored. A cookie whose expiry lies in the future is kept for good, and the server must reject it if it has expired.
  */
 export function parseSetCookie(header: string, target: string, now: number): SessionCookie {
-  const [[name, value], ...others] = header.split(';').map((part) => part.split(/=(.*)/).map((text) => text.trim()));
-  const attributes = Object.fromEntries(others.map(([key, text]) => [key.toLowerCase(), text]));
+  const pairs = header.split(';').map((part) => part.split(/=(.*)/).map((text) => text.trim()));
+  const [name, value] = pairs[0];
+  const attributes = Object.fromEntries(pairs.slice(1).map(([key, text]) => [key.toLowerCase(), text]));
   const { path, expires = '', 'max-age': maxAge } = attributes;
   const isDeleted = maxAge ? Number(maxAge) <= 0 : Date.parse(expires) <= now;
   const scope = path?.startsWith('/') ? { path } : { path: findDefaultPath(target), hasDefaultPath: true };
@@ -40,7 +41,7 @@ export function listCookiePairs(cookies: readonly SessionCookie[], target: strin
     .map(({ name, value }) => `${name}=${value}`);
 }
 
-/** Returns the advice for a request that was turned away, if only its default path has kept a cookie from it. */
+/** Returns advice for a denied request, if a cookie was not sent with it only because the server had set no path. */
 export function explainWithheldCookie(cookies: readonly SessionCookie[], target: string): string | undefined {
   const withheld = cookies.find((cookie) => cookie.hasDefaultPath && !appliesTo(cookie, target));
   if (withheld === undefined) return undefined;

@@ -13,12 +13,22 @@ import { type BrokerConnections, sendNatsRequest } from './nats.js';
 import { toNatsResult, toStatusResult } from './replies.js';
 import type { RequestSessions } from './sessions.js';
 
+/**
+ * An adapter is the code that sends a client's operations to the system under test. This one needs no code from the
+ * user: it sends the operations that the system file declares, such as `book: {http: POST /bookings}`. It fills in the
+ * template, sends the request with retries, remembers cookies and the results of `given`, and turns the reply into a
+ * result.
+ */
+
 interface Connection {
   member: AdapterMember;
   brokers: BrokerConnections;
   /** What the user's adapter has opened. */
-  own: unknown;
-  /** Whether the latest request went to a group. */
+  userConnection: unknown;
+  /**
+   * Whether the latest request went to a member of another group, so that `route.asks` has announced that member
+   * instead of this one.
+   */
   isDiverted?: boolean;
 }
 
@@ -35,7 +45,7 @@ const DENYING_STATUSES = [401, 403];
 /** Returns the adapter for the operations with `http` or `nats`. The user's adapter, if there is one, supplies everything else. */
 export function createDeclaredAdapter(
   { requests, sessions, timeoutMs, conventions, notify }: DeclaredAdapterOptions,
-  own?: Adapter,
+  userAdapter?: Adapter,
 ): Adapter<Connection> {
   async function send(connection: Connection, request: AdapterRequest, cluster: AdapterCluster, route: AdapterRoute) {
     const { client } = route;
@@ -92,31 +102,41 @@ export function createDeclaredAdapter(
   }
 
   return {
-    ...(own && copyExports(own)),
+    ...(userAdapter && copyExports(userAdapter)),
     async prepare(cluster) {
       for (const declared of Object.values(requests).filter(isFirstAtItsPort))
         for (const member of cluster.members) await requireListener(chooseServer(declared, member, cluster), declared);
-      await own?.prepare?.(cluster);
+      await userAdapter?.prepare?.(cluster);
     },
-    open: async (member, ...rest) => ({ member, brokers: new Map(), own: await own?.open(member, ...rest) }),
+    open: async (member, ...rest) => ({
+      member,
+      brokers: new Map(),
+      userConnection: await userAdapter?.open(member, ...rest),
+    }),
     async invoke(connection, request, cluster, route) {
       if (connection.isDiverted) route.asks(connection.member);
       connection.isDiverted = false;
       if (Object.hasOwn(requests, request.type)) return send(connection, request, cluster, route);
-      const result = await own!.invoke(connection.own, request, cluster, route);
+      const result = await userAdapter!.invoke(connection.userConnection, request, cluster, route);
       remember(route, request, result);
       return result;
     },
     close: (connection) =>
-      Promise.all([...[...connection.brokers.values()].map((one) => one.close()), own?.close?.(connection.own)]),
+      Promise.all([
+        ...[...connection.brokers.values()].map((one) => one.close()),
+        userAdapter?.close?.(connection.userConnection),
+      ]),
   };
 }
 
-/** The functions may be the methods of a class. */
-function copyExports(own: Adapter): object {
-  const entries = [...Object.keys(own), 'recovered', 'leader', 'actions', 'leave', 'join'].map((name) => {
-    const value = Reflect.get(own, name);
-    return [name, typeof value === 'function' ? value.bind(own) : value];
+/**
+ * Copies the hooks of the user's adapter. They may be the methods of a class, which `Object.keys` does not list and
+ * which need their `this`.
+ */
+function copyExports(userAdapter: Adapter): object {
+  const entries = [...Object.keys(userAdapter), 'recovered', 'leader', 'actions', 'leave', 'join'].map((name) => {
+    const value = Reflect.get(userAdapter, name);
+    return [name, typeof value === 'function' ? value.bind(userAdapter) : value];
   });
   return Object.fromEntries(entries);
 }
@@ -129,7 +149,10 @@ function isFirstAtItsPort({ group, port }: DeclaredRequest, index: number, all: 
   return port !== undefined && index === all.findIndex((other) => other.group === group && other.port === port);
 }
 
-/** A system may have no read to probe with, and a probe reaches only one of its services. */
+/**
+ * Throws unless the port accepts connections. A probe would not suffice: a system may have no read to probe with, and a
+ * probe reaches only one of its services.
+ */
 async function requireListener({ name, host, ports }: AdapterMember, { port }: DeclaredRequest): Promise<void> {
   const socket = connect(ports[port!], host);
   try {

@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { decompressHttpBody } from '../../../history/traffic/http/content-encoding.js';
 import { ReplyLimitError } from '../adapter/adapter.js';
 
-/** Both as it is sent and after decompression. */
+/** The limit applies both before and after decompression. */
 export const MAX_HTTP_BODY_BYTES = 16 * 2 ** 20;
 
 export function createBodyLimitError(): ReplyLimitError {
@@ -15,10 +15,10 @@ export function createBodyLimitError(): ReplyLimitError {
 export function decodeHttpBody(body: Buffer, headers: IncomingHttpHeaders): string {
   if (body.length === 0) return '';
   const { 'content-encoding': encoding = 'identity', 'content-type': type = '' } = headers;
-  // Node.js 20 lacks it, and a result must not depend on the version.
+  // Node.js 20 cannot decompress zstd, and a result must not depend on the version.
   if (/\bzstd\b/i.test(encoding))
     throw new ReplyLimitError('it is compressed with zstd. Remove that from the header Accept-Encoding');
-  // Servers also send this header with a plain body, or put a charset there.
+  // A body that cannot be decompressed is used as it is. Some servers send Content-Encoding with a plain body, or put a charset there.
   const bytes = decompressHttpBody(body, encoding, { maxBytes: MAX_HTTP_BODY_BYTES }) ?? body;
   if (bytes === 'too large') throw createBodyLimitError();
   return chooseDecoder(bytes, type).decode(bytes);

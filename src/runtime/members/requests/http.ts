@@ -1,6 +1,10 @@
 /**
- * Uses node:http, because `fetch` resolves `%2E%2E`, refuses some ports and cannot set `Host`. Each request has its own
- * connection, so none fails because the server has just closed an idle one.
+ * Sends one HTTP request for a client, with its cookies. A redirect is followed if it asks for the same request at
+ * another path. A redirect to the login page is reported as 401, because the request would otherwise count as
+ * acknowledged.
+ *
+ * This uses node:http, because `fetch` resolves `%2E%2E`, refuses some ports and cannot set `Host`. Each request has
+ * its own connection, so none fails because the server has just closed an idle one.
  */
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { UnsentRequestError } from '../adapter/adapter.js';
@@ -14,6 +18,7 @@ export interface HttpCall extends BuiltRequest {
   method: string;
   host: string;
   port: number;
+  /** Whether the request is part of `given`, which prepares the state. */
   isGiven: boolean;
   signal: AbortSignal;
   conventions: RequestConventions;
@@ -31,12 +36,12 @@ export interface HttpReply {
 
 const MAX_REDIRECTS = 5;
 
-/** Follows the redirects that ask for the same request at another path. Others, such as a 302 after a form, are the answer. */
+/** Follows the redirects that ask for the same request at another path. Others, such as a 302 after a form, are returned. */
 export async function sendHttpRequest(call: HttpCall, redirects = 0): Promise<HttpReply> {
   // Frameworks that check the host accept this name in development.
   const { host = `localhost:${call.port}` } = call.headers;
   const cookie = [call.headers.cookie ?? [], listCookiePairs(call.listCookies(), call.target)].flat().join('; ');
-  const reply = await exchange({ ...call, headers: { ...call.headers, host, ...(cookie && { cookie }) } });
+  const reply = await fetchReply({ ...call, headers: { ...call.headers, host, ...(cookie && { cookie }) } });
   const { status } = reply;
   const { location, date = '', 'set-cookie': cookies = [] } = reply.headers;
   const cookieTarget = call.conventions.defaultCookiePaths ? call.target : '/';
@@ -61,10 +66,14 @@ const LOGIN_PAGE = /\/(?:(?:log|sign)[-_]?in|sessions?\/new)(?:\.\w+)?\/?$/i;
 /** These may lead to the login page when they succeed. */
 const ACCOUNT_PAGE = /\b(?:(?:log|sign)[-_]?(?:in|out)|sessions?\/new|confirm|verify|activate)/i;
 
-/** A form, as for signing up, may also end at the login page. But only a request that was turned away is named as the way back. */
+/**
+ * Returns whether a redirect means that the client must log in first. A form, as for signing up, may also end at the
+ * login page when it succeeds. But only a denied request is named there as the page to return to, as in
+ * `/login?next=/bookings`.
+ */
 function demandsLogin({ method, isGiven }: HttpCall, from: URL, to: URL): boolean {
   if (!LOGIN_PAGE.test(to.pathname) || LOGIN_PAGE.test(from.pathname)) return false;
-  // A GET of `given` may only be after a cookie.
+  // A GET of `given` may be sent only to obtain a cookie, so its redirect is no failure.
   if (method === 'GET' && isGiven) return false;
   const leadsBack = [...to.searchParams.values()].some(
     (value) => value.replace(from.origin, '').split('?')[0] === from.pathname,
@@ -83,7 +92,7 @@ export function pickReplyHeaders({ target, headers }: HttpReply, names: readonly
   return Object.fromEntries(present.map((name) => [name, all[name.toLowerCase()]]));
 }
 
-async function exchange(call: HttpCall): Promise<HttpReply> {
+async function fetchReply(call: HttpCall): Promise<HttpReply> {
   const { status, headers, bytes } = await transfer(call);
   const text = call.conventions.decodedReplies ? decodeHttpBody(bytes, headers) : bytes.toString();
   const isErrorPage = status >= 400 && /^\s*<(!doctype )?html/i.test(text);

@@ -3,7 +3,7 @@ import { UnsentRequestError } from '../adapter/adapter.js';
 import type { BuiltRequest } from './build-request.js';
 import type { ReceivedNatsReply } from './replies.js';
 
-/** The connection is never renewed, because the library would then send requests that their client has given up. */
+/** The library must not reconnect, because it would then send requests that their client has already given up. */
 export async function connectToNatsMember(url: string): Promise<NatsConnection> {
   const { connect } = await import('nats');
   const { host, username, password } = new URL(url);
@@ -19,6 +19,10 @@ export type BrokerConnections = Map<string, NatsConnection>;
 /** The caller's signal ends a request, so the library's own timer must not. */
 const LIBRARY_TIMEOUT_MS = 2 ** 30;
 
+/**
+ * Sends one request on the client's connection to `url`, which is opened if needed. Throws UnsentRequestError if no
+ * service can have received it.
+ */
 export async function sendNatsRequest(
   connections: BrokerConnections,
   url: string,

@@ -5,7 +5,11 @@ import { truncateText } from '../../../support/format-text.js';
 import { ENVELOPE_FIELDS } from '../adapter/adapter.js';
 import { type DeclaredRequest, formatRequestValue } from '../api/requests.js';
 
-/** Turns a reply into a result, or throws if it leaves the outcome unknown. classify-reply.ts reads the status of both. */
+/**
+ * Turns an HTTP or NATS reply into the result of an operation. A success or a refusal, such as 201 or 409, is returned.
+ * A reply that leaves the outcome unknown, such as 500, is thrown as an error. classify-reply.ts reads the `status` of
+ * both.
+ */
 
 type Fields = Record<string, unknown>;
 
@@ -24,7 +28,7 @@ export function parseReplyBody(text: string, contentType = 'json'): unknown {
   return truncateText(text, MAX_TEXT_LENGTH);
 }
 
-/** Reports quote the start of an error, which in a page is only markup. */
+/** Returns the text of an HTML page. Reports quote the start of an error, which would otherwise be only markup. */
 export function readErrorPage(html: string): string {
   const text = html.replace(/<(style|script)\b.*?(?:<\/\1>|$)|<[!/a-z][^<>]*>/gis, ' ');
   return text.replace(/\s+/g, ' ').trim();
@@ -47,6 +51,10 @@ export interface ReceivedNatsReply {
   errorText: string;
 }
 
+/**
+ * NATS has no status, so an error is recognized by the headers of the service API, by the envelope of NestJS, or by a
+ * field such as `error`. Its code counts as an HTTP status if it is one. An error without such a code is thrown.
+ */
 export function toNatsResult(
   { text, errorCode, errorText }: ReceivedNatsReply,
   envelope: DeclaredRequest['envelope'],
@@ -64,6 +72,7 @@ export function toNatsResult(
   if (typeof reply !== 'object' || reply === null || Array.isArray(reply)) return { [WHOLE_RESULT]: reply };
   const { error, ...fields } = reply as Fields;
   if ((error || fields.success === false) && fields.ok !== false) return toStatusResult(findErrorStatus(reply), reply);
+  // The adapter protocol gives some names a meaning of its own. A reply that has one is also recorded whole, so that none is lost.
   const hasReservedField = error !== undefined || ENVELOPE_FIELDS.some((name) => name in fields);
   return hasReservedField ? { ...fields, [WHOLE_RESULT]: reply } : fields;
 }

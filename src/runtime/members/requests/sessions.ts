@@ -1,7 +1,10 @@
 /**
- * What clients remember between requests. Each has the cookies that `given` has received, overlaid with its own, and all share
- * the results of `given`. In real time, each member's requests have a process of their own. Every change therefore goes
- * through a journal, which all processes apply in the same order.
+ * What clients remember between requests. If `given` logs in, every client gets its cookies and can refer to its
+ * result, such as a token. A client's own cookies take precedence over those. A session must match the stores, so it is
+ * saved and restored whenever they are.
+ *
+ * In real time, the requests to each member are sent by a separate process. Every change is therefore appended to a
+ * journal file, which all processes apply in the same order.
  */
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { GIVEN_CLIENT } from '../../../history/event.js';
@@ -17,7 +20,7 @@ export interface RequestSessions {
 }
 
 const createState = () => ({
-  jars: new Map<string | undefined, Record<string, SessionCookie>>(),
+  cookiesByClient: new Map<string | undefined, Record<string, SessionCookie>>(),
   results: new Map<string, unknown>(),
 });
 
@@ -25,12 +28,16 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
   let state = createState();
   let saved = createState();
   const marks: (typeof state)[] = [];
+  /** How many bytes of the journal have been applied. */
   let position = 0;
 
   function apply(change: Change): void {
     if ('cookie' in change) {
       const { client, cookie } = change;
-      state.jars.set(client, { ...state.jars.get(client), [`${cookie.name};${cookie.path}`]: cookie });
+      state.cookiesByClient.set(client, {
+        ...state.cookiesByClient.get(client),
+        [`${cookie.name};${cookie.path}`]: cookie,
+      });
     } else if ('operation' in change) state.results.set(change.operation, change.result);
     else if (change.hook === 'save-state') saved = structuredClone(state);
     else if (change.hook === 'restore-state') state = structuredClone(saved);
@@ -50,6 +57,7 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
     const bytes = Buffer.alloc(fstatSync(file).size - position);
     readSync(file, bytes, 0, bytes.length, position);
     closeSync(file);
+    // Another process may still be writing the last line.
     position += bytes.lastIndexOf('\n') + 1;
     for (const line of bytes.toString().split('\n').slice(0, -1)) apply(JSON.parse(line));
     return state;
@@ -61,8 +69,10 @@ export function createRequestSessions(journalFile?: string): RequestSessions {
       else appendFileSync(journalFile, `${JSON.stringify(change)}\n`, { mode: 0o600 });
     },
     cookiesOf(client) {
-      const { jars } = catchUp();
-      return Object.values({ ...jars.get(GIVEN_CLIENT), ...jars.get(client) }).filter(({ value }) => value !== null);
+      const { cookiesByClient } = catchUp();
+      return Object.values({ ...cookiesByClient.get(GIVEN_CLIENT), ...cookiesByClient.get(client) }).filter(
+        ({ value }) => value !== null,
+      );
     },
     givenResults: () => catchUp().results,
   };
