@@ -5,9 +5,10 @@ import { rowsOfKind } from './event-index.js';
 import { incarnationEndKindsOf, nodeAt } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 
-// A node is healthy if it is running and no fault acts on its process or its disk. A link is judged by its messages, so that
-// partitions, loss and a slow network need no rules of their own: it is down from a message that is lost or late until the next
-// one of that type arrives in time. Occasional loss thus leaves a link up most of the time, but dropping every vote does not.
+// A node is healthy if it is running and no fault acts on its process or its disk. The state of a link is derived from its
+// messages, so that partitions, loss and a slow network need no rules of their own: it is down from a message that is lost or late
+// until the next one of that type arrives in time. Occasional loss thus leaves a link up most of the time, but dropping every vote
+// does not.
 
 /** Follows the nodes of one cluster and the links between them. `onEvent` must be called for each event in order. */
 export interface ClusterHealth {
@@ -18,7 +19,10 @@ export interface ClusterHealth {
   reachesMajority(node: string): boolean;
   /** Whether some healthy node can exchange messages with a healthy majority. */
   hasHealthyMajority(): boolean;
-  /** Judges each link by its latest message only, because types that are no longer sent would keep it down forever. */
+  /**
+   * Lets only the latest message of each link count, because a lost type that is no longer sent would keep it down
+   * forever.
+   */
   forgetLostTypes(): void;
 }
 

@@ -51,7 +51,7 @@ test.each([
   [{ command: 'cd {folder} && . venv/bin/activate && serve' }, /.\/venv\/bin\/activate does not exist/],
   [{ command: 'set -e\nsh {folder}/seed.sh\nnode {folder}/server.js' }, /.\/seed.sh does not exist/],
   [{ env: { PORT: 8000, FRONT_END: 'http://localhost:3000' } }, /^ports: .*8000/],
-  [{ ports: ['http'] }, /^ports: nothing tells the server the number/],
+  [{ ports: ['http'] }, /^ports: the number of the port "http" is not passed to the server/],
   [{ env: { PORT: 8000 } }, /^ports: requests go to port 3000, but .* 8000/],
   [{ command: 'node {folder}/server.js --port 8000' }, /^ports: .*8000/],
   [{ command: 'node {folder}/server.js --host 127.0.0.1' }, /^command: a server on 127.0.0.1 cannot be reached/],

@@ -38,7 +38,7 @@ function findNumberProblem(group: MemberGroupSection, port: string): SetupProble
   if (Array.isArray(ports))
     return {
       path: ['ports'],
-      message: `nothing tells the server the number of the port "${port}"`,
+      message: `the number of the port "${port}" is not passed to the server`,
       expected: `"ports: {${port}: NUMBER}" with the port that it listens on, or "{port.${port}}" in "command" or "env"`,
     };
   const declared = Object.values(ports!).flat().map(String);
@@ -51,7 +51,7 @@ function findNumberProblem(group: MemberGroupSection, port: string): SetupProble
     return undefined;
   return {
     path: ['ports'],
-    message: `requests go to port ${ports![port]}, but the server is told to listen on ${named}`,
+    message: `requests go to port ${ports![port]}, but the server is configured to listen on ${named}`,
     expected: `"ports: {${port}: ${named}}"`,
   };
 }
