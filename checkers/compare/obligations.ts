@@ -40,7 +40,7 @@ export function listTrialObligations(history: History): Obligation[] {
 }
 
 /** One history cannot show this, so the code that repeats the run sets it. */
-export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its group', 'trials');
+export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
 const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');
 
