@@ -8,8 +8,12 @@ import type { ServiceModel } from './service-model.js';
 import { chooseMembers, createStepWriter } from './step-writer.js';
 
 /**
- * A check of a limit, such as three keys for each user, can only be raced by the last request that it admits and the first that it
- * refuses. So an update is repeated until it behaves differently. If it cannot be repeated as it is, one argument varies.
+ * Finds the state in which an update is about to reach a limit of the service. Suppose that a user may have three API
+ * keys. Two concurrent `create-key` requests can exceed that limit only if the user already has two keys.
+ *
+ * So the update is repeated until it behaves differently. The last request that was admitted and the first that was not
+ * are then raced. If the same request cannot succeed twice, one argument is varied between the repetitions, such as the
+ * key's name.
  */
 
 /** Finds limits up to 20. */
@@ -18,6 +22,7 @@ export const MAX_REPETITIONS = 21;
 export interface LimitState {
   /** The steps that leave room for one more request. */
   preparing: object[];
+  /** The last request within the limit, and the first beyond it. */
   together: object[];
 }
 
@@ -48,36 +53,44 @@ export async function findLimit(
   }
 
   const isRepeatable = alone.requests.every(({ effect }) => effect === 'done');
-  for (const purpose of isRepeatable ? [undefined] : drawArguments(name, at, 'c1').purposes) {
+  // A purpose names one of the random draws behind the arguments. Each is varied in turn, unless none needs to be.
+  const purposes = isRepeatable ? [undefined] : drawArguments(name, at, 'c1').purposes;
+  for (const purpose of purposes) {
     const all = Array.from({ length: MAX_REPETITIONS }, (_, i) =>
       request(name, at, 'c1', purpose === undefined ? undefined : { purpose, number: i / MAX_REPETITIONS }),
     );
     const requests = purpose ? [...new Map(all.map((one) => [canonicalJson(one), one])).values()] : all;
     const sent = requests.length > 2 ? await send(requests) : [];
-    const first = findFirstBeyondLimit(sent);
-    if (first === undefined) continue;
-    // A rate limit ends by itself, so that trials would not all start at it. Waiting for that is too slow in real time.
+    const beyond = findFirstBeyondLimit(sent);
+    if (beyond === undefined) continue;
+    // A rate limit ends by itself, so not all trials would start at it. The simulator tests for that with a long pause. In real
+    // time that is too slow, and only the status 429 identifies a rate limit.
     const pause = { wait: formatScenarioDuration(serviceWaitsOf().longest) };
     const isLasting = model.idle.isRealTime
-      ? sent[first].result.status !== 429
-      : findFirstBeyondLimit(await send([...requests.slice(0, first), pause, requests[first]])) === first;
+      ? sent[beyond].result.status !== 429
+      : findFirstBeyondLimit(await send([...requests.slice(0, beyond), pause, requests[beyond]])) === beyond;
     if (isLasting)
       return {
-        preparing: [...preparing, ...requests.slice(0, first - 1)],
-        together: [requests[first - 1], { ...requests[first], client: 'c2', at: other }],
+        preparing: [...preparing, ...requests.slice(0, beyond - 1)],
+        together: [requests[beyond - 1], { ...requests[beyond], client: 'c2', at: other }],
       };
   }
   return undefined;
 }
 
-/** The usual states already race the first two requests. A request beyond a limit is refused, or says something new, such as "waitlisted". */
+/**
+ * Returns the index of the first request beyond a limit. Either it is refused, or its reply and all later ones have a
+ * new wording, such as "waitlisted". A limit of one is ignored, because the ordinary races already cover the first two
+ * requests.
+ */
 function findFirstBeyondLimit(sent: readonly TracedRequest[]): number | undefined {
   if (sent.length < 3 || sent[1].effect !== 'done') return undefined;
   const refused = sent.findIndex(({ effect }, i) => i > 1 && effect !== 'done');
   if (refused >= 0) return refused;
-  const words = sent.map(({ result }) =>
+  // Numbers, and strings with a digit, differ between any two replies.
+  const wordings = sent.map(({ result }) =>
     canonicalJson(result).replace(/"[^"]*"|[\d.-]+/g, (part) => (/\d/.test(part) ? '' : part)),
   );
-  const changed = words.findIndex((text, i) => i > 1 && text !== words[1]);
-  return changed >= 0 && words.slice(changed).every((text) => text === words[changed]) ? changed : undefined;
+  const changed = wordings.findIndex((text, i) => i > 1 && text !== wordings[1]);
+  return changed >= 0 && wordings.slice(changed).every((text) => text === wordings[changed]) ? changed : undefined;
 }

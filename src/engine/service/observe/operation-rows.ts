@@ -11,12 +11,19 @@ import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } f
 import { hasWritten, readTracedRequest } from './request-effects.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
 
-/** Says what each operation has answered and written, so that the user can correct a request before any trial runs. */
+/**
+ * Builds the rows of the table that `conform` prints first: what each operation has returned and written without
+ * faults. The user can then correct a request before any trial runs. For example, the row of `book` may show status 201
+ * and `INSERT bookings`, and that of `cancel` that it was refused with 404.
+ */
 
-/** `reported` has the operations whose rows an earlier round of traces has given. */
+/**
+ * Passes each row to `inputs.onOperation`. The operations may be traced more than once, so `reported` holds the names
+ * of those that already have a row. This function adds to it.
+ */
 export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported: Set<string>) {
   const { updates, reads } = listScriptedOperations(inputs);
-  const listOpen = (names: string[]) =>
+  const listUnreported = (names: string[]) =>
     inputs.onOperation === undefined ? [] : names.filter((name) => isObserved(inputs, name) && !reported.has(name));
 
   function report(row: OperationRow): void {
@@ -38,7 +45,7 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     };
     if (request === undefined || (request.effect === 'refused' && !traced.isCheckedRefusal))
       return { row: withProblem(row, request ? 'refused' : 'unsent', traced), isCertain: true };
-    // A rate limiter or a session store may have written anyway.
+    // An error in the body is a refusal even if something was written, as by a rate limiter or a session store.
     if (row.kind === 'update' && request.effect !== 'refused' && traced.requests.every(hasOnlyError))
       return { row: withProblem(row, 'refused', traced), isCertain: true };
     const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
@@ -47,7 +54,11 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     return { row, isCertain };
   }
 
-  /** No traffic names what a function in a SELECT writes, or what a member keeps in its memory. */
+  /**
+   * Takes a closer look at an update whose traffic shows no stored write. The traffic does not show what a function in
+   * a SELECT writes, or what a member keeps in memory. So this checks the stores themselves, and then the results of
+   * the reads.
+   */
   async function reviewUnwritten(row: OperationRow, preparation?: Preparation): Promise<OperationRow> {
     // Without shared members, a further script would cost a start, and would not show the stores.
     if (!inputs.sharesMembers) return row;
@@ -66,13 +77,14 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
   return {
     /** Reports the updates that work alone, each as soon as it has been sent. */
     async reportWorking(): Promise<void> {
-      for (const name of listOpen(updates)) {
+      for (const name of listUnreported(updates)) {
         const found = await readRow(name);
         if (found?.isCertain && found.row.problem === undefined) report(found.row);
       }
     },
+    /** Reports the remaining operations, once the states in which they work are known. */
     async reportOthers({ needed, servedAfter, failingReads }: FoundPreparations): Promise<void> {
-      for (const name of listOpen([...updates, ...reads])) {
+      for (const name of listUnreported([...updates, ...reads])) {
         const preparation = needed.get(name) ?? servedAfter.get(name);
         const found = await readRow(name, preparation);
         if (found === undefined) continue;
@@ -97,7 +109,7 @@ function withProblem(row: OperationRow, cause: OperationProblem['cause'], traced
   return { ...row, problem: { cause, why: traced.unsent, exit: traced.exit, output: traced.output ?? [] } };
 }
 
-/** Leaves out the later requests, because a read may write too. */
+/** Cuts a script off after its first request under test, so that the changes in the stores are that request's alone. */
 function scriptFirstRequest(script: OperationScript, { waits }: ScriptInputs): OperationScript {
   const steps = [...script.steps.slice(0, script.preparingSteps! + 1), { wait: waits.last }];
   return { ...script, steps, listsChanges: true };
@@ -110,7 +122,8 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
   const isDone = (i: number) => operationClassesOf(log)[i].class === 'acknowledged';
   const shown = sent.filter((i) => isDone(i) || i === sent.at(-1)).slice(-count);
   return shown.map((i) => {
-    const [from, to = Infinity] = [log.time[invoke[i]], log.time[invoke[i + 1]]];
+    const from = log.time[invoke[i]];
+    const to = log.time[invoke[i + 1]] ?? Infinity;
     const caused = (traffic?.exchanges ?? []).filter(({ start }) => from <= start && start < to);
     const request = readTracedRequest(log, i, []);
     return {
@@ -133,7 +146,10 @@ function listWritten(caused: readonly TrafficExchange[]): string[] {
   return [...new Set(names)];
 }
 
-/** On NATS, replies and acknowledgements are writes too, but they have neither content nor a key. */
+/**
+ * Returns whether a member has written something with this exchange. On NATS, replies and acknowledgements look like
+ * writes too. They are recognized by having neither content nor a key.
+ */
 function isOwnWrite(exchange: TrafficExchange): boolean {
   const { from, protocol, content, resources } = exchange;
   return from !== ADAPTER_NAME && hasWritten(exchange) && (protocol !== 'nats' || (content ?? resources) !== undefined);

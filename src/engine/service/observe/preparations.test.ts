@@ -115,7 +115,7 @@ test('an update without a visible write counts if a read shows it', async () => 
   expect([...ineffective]).toEqual([['check', 'it wrote nothing']]);
 });
 
-test('a pair also meets with one argument changed', () => {
+test('a pair also races with one argument changed', () => {
   const [{ variants }] = scriptEachPair(inputsOf('tag: {args: {id: {int: [1, 3]}, tag: {oneOf: [a, b]}}}'));
   expect([variants[1].title, variants[1].steps[0]]).toMatchObject([
     'tag and tag at once, with another tag',

@@ -19,11 +19,17 @@ import { REQUEST_EFFECTS, type TracedRequest } from './request-effects.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
 
 /**
- * Finds a state in which each update does its work. One that is refused or writes nothing when alone is tried after the others,
- * and with other arguments. But a refusal may look like a success, such as a 200 from a member that keeps its state in memory. So
- * the remaining updates are tried after others too, and get both states if they behave differently there.
+ * Finds a state in which each operation does its work. A preparation is the way to such a state: the updates to send
+ * first, and a choice of arguments. For example, `cancel` is refused when it is sent alone, and works after `book`.
+ *
+ * An update that is refused or writes nothing is tried after the other updates, and with other arguments. But a refusal
+ * may look like a success, such as a 200 from a member that keeps its state in memory. So an update that seems to work
+ * is tried after the others too. If it behaves differently there, it is tested in both states.
+ *
+ * The outcomes are ranked by `REQUEST_EFFECTS`: refused, accepted without a write, and done.
  */
 
+/** What one run of a script without faults has shown. */
 export interface ScriptTrace {
   /** The requests under test. */
   requests: TracedRequest[];
@@ -40,124 +46,179 @@ export interface ScriptTrace {
 }
 
 export interface FoundPreparations {
-  /** These replace the initial state. */
+  /** For each update that does not work in the initial state, the state in which it works best. */
   needed: Map<string, Preparation>;
-  /** These are tried as well. With `hasOtherResult`, a step that looks the same is still on another path. */
+  /**
+   * For an update that works at once, a second state in which it behaves differently. If it returns another result
+   * there, it has taken another path, so its steps count as new even if they look the same.
+   */
   further: Map<string, Preparation & { hasOtherResult: boolean }>;
   /** The updates that never did anything, each with a clause on what happened. */
   ineffective: Map<string, string>;
   /** The states in which the reads succeed that fail alone. */
   servedAfter: Map<string, Preparation>;
-  /** The reads with `http` or `nats` that no state lets succeed, each with a clause on what happened. They would agree with every serial run. */
+  /**
+   * The reads declared with `http` or `nats` that succeed in no state, each with a clause on what happened. Such a read
+   * would agree with every serial run, and so test nothing.
+   */
   failingReads: Map<string, string>;
 }
 
-/** Returns undefined if the run is of no use. It must not run the same script twice. */
+/** Traces a script, or returns undefined if its run is unusable. It must cache its results, because scripts recur. */
 export type Tracer = (script: OperationScript) => Promise<ScriptTrace | undefined>;
 
+const REFUSED = REQUEST_EFFECTS.indexOf('refused');
+const UNWRITTEN = REQUEST_EFFECTS.indexOf('unwritten');
 const DONE = REQUEST_EFFECTS.indexOf('done');
-/** Ranges that differ tend to begin alike, and `given` tends to create their first value. */
+/**
+ * The choices that give each argument the lowest or highest value of its range. The lowest is the likeliest to work: different
+ * ranges tend to begin with the same value, and the requests under `given` tend to create it.
+ */
 const LOWEST = 0;
 const HIGHEST = 0.999;
 const MAX_REPLY_LENGTH = 120;
 const ID_OUTLINE = '<id>';
 
+/** The progress of the search for states in which the updates work. */
+interface UpdateSearch {
+  /** The trace with the highest rank so far, for each update that has been traced. */
+  best: Map<string, ScriptTrace>;
+  /** The preparation that gave that trace, if it took one. */
+  needed: Map<string, Preparation>;
+}
+
 export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Promise<FoundPreparations> {
-  const found: FoundPreparations = {
-    needed: new Map(),
-    further: new Map(),
-    servedAfter: new Map(),
-    ineffective: new Map(),
-    failingReads: new Map(),
-  };
-  const { updates, reads } = listScriptedOperations(inputs);
-  const attempt = (name: string, preparation?: Preparation) => trace(scriptAlone(inputs, name, preparation));
-  const best = new Map<string, ScriptTrace>();
-  const own = updates.filter((one) => isOwnOperation(inputs, one));
-  const sources = (inputs.observed ?? [])
-    .flatMap((name) => inputs.pilot.definition.operations[name].references ?? [])
-    .map(sourceOfReference);
-  const wanted = own.filter((name) => isObserved(inputs, name) || sources.includes(name));
-  // The other updates matter only if one of these needs them.
-  let needsOthers = false;
-  for (const name of wanted) needsOthers ||= rankOf(await attempt(name)) < DONE;
-  for (const name of needsOthers ? own : wanted) {
-    const alone = await attempt(name);
-    if (alone !== undefined) best.set(name, alone);
+  const search = await searchWorkingStates(inputs, trace);
+  const { needed, best } = search;
+  const further: FoundPreparations['further'] = new Map();
+  const ineffective = new Map<string, string>();
+  // A built-in check knows when an operation such as `cas` takes effect, and itself requires the workloads to achieve that.
+  const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
+  for (const [name, usual] of best) {
+    if (modelled.has(name) || !isObserved(inputs, name)) continue;
+    const furtherState = needed.has(name) ? undefined : await findFurtherState(inputs, name, usual, trace);
+    if (furtherState !== undefined) further.set(name, furtherState);
+    const states = [needed.get(name), furtherState ?? { after: listOtherUpdates(inputs, name) }];
+    const seemsIneffective = rankOf(usual) < DONE && !usual.isCheckedRefusal && !inputs.isComparedOnly;
+    if (seemsIneffective && !(await changesReads(inputs, name, states, trace)))
+      ineffective.set(name, describeIneffective(usual));
   }
-  const othersOf = (name: string) => updates.filter((other) => other !== name);
+  return { needed, further, ineffective, ...(await prepareReads(inputs, search, trace)) };
+}
 
-  function listCandidates(name: string): Preparation[] {
-    const working = othersOf(name).filter((other) => !best.has(other) || rankOf(best.get(other)) > 0);
-    const chains = working.map((other) => [...(found.needed.get(other)?.after ?? []), other]);
-    const lists = [...chains, updates.slice(0, updates.indexOf(name)), othersOf(name)];
-    return [
-      ...lists.map((after) => ({ after })),
-      ...[[], ...lists].map((after) => ({ after, choice: LOWEST })),
-      { after: [], choice: HIGHEST },
-    ];
-  }
-
+/** Sends each update alone. Those that do not work are tried in other states, until none improves any more. */
+async function searchWorkingStates(inputs: ScriptInputs, trace: Tracer): Promise<UpdateSearch> {
+  const search: UpdateSearch = { best: await traceUpdatesAlone(inputs, trace), needed: new Map() };
+  const { best, needed } = search;
   // Once `pay` works after `book`, `refund` may work after both.
   for (let hasImproved = true; hasImproved; ) {
     hasImproved = false;
     for (const name of best.keys())
-      for (const candidate of listCandidates(name)) {
+      for (const candidate of listCandidates(inputs, name, search)) {
         if (rankOf(best.get(name)) === DONE) break;
-        const traced = await attempt(name, candidate);
+        const traced = await trace(scriptAlone(inputs, name, candidate));
         if (rankOf(traced) <= rankOf(best.get(name))) continue;
         best.set(name, traced!);
-        found.needed.set(name, candidate);
+        needed.set(name, candidate);
         hasImproved = true;
       }
   }
+  return search;
+}
 
-  // A built-in check knows when an operation such as `cas` takes effect, and requires that of the workloads.
-  const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
-  for (const [name, usual] of best) {
-    if (modelled.has(name) || !isObserved(inputs, name)) continue;
-    const others = othersOf(name);
-    for (const after of found.needed.has(name) ? [] : [others.slice(0, 1), others]) {
-      const traced = await attempt(name, { after });
-      if (traced === undefined || rankOf(traced) < Math.max(1, rankOf(usual))) continue;
-      const differs = (from: ScriptTrace) => differsInResult(from, traced, inputs) || hasNewWrite(from, traced);
-      if (!differs(usual)) continue;
-      const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
-      if (!differs(reference)) continue;
-      const hasOtherResult = differsInResult(reference, traced, inputs);
-      found.further.set(name, { after, hasOtherResult });
-      break;
-    }
-    const states = [found.needed.get(name), found.further.get(name) ?? { after: others }];
-    const seemsIneffective = rankOf(usual) < DONE && !usual.isCheckedRefusal && !inputs.isComparedOnly;
-    if (seemsIneffective && !(await changesReads(inputs, name, states, trace)))
-      found.ineffective.set(name, describeIneffective(usual));
+/** Traces the observed updates, and those that supply their arguments. The others matter only if one of these fails alone. */
+async function traceUpdatesAlone(inputs: ScriptInputs, trace: Tracer): Promise<Map<string, ScriptTrace>> {
+  const own = listScriptedOperations(inputs).updates.filter((name) => isOwnOperation(inputs, name));
+  const sources = (inputs.observed ?? [])
+    .flatMap((name) => inputs.pilot.definition.operations[name].references ?? [])
+    .map(sourceOfReference);
+  const wanted = own.filter((name) => isObserved(inputs, name) || sources.includes(name));
+  let needsOthers = false;
+  for (const name of wanted) needsOthers ||= rankOf(await trace(scriptAlone(inputs, name))) < DONE;
+  const traces = new Map<string, ScriptTrace>();
+  for (const name of needsOthers ? own : wanted) {
+    const alone = await trace(scriptAlone(inputs, name));
+    if (alone !== undefined) traces.set(name, alone);
   }
+  return traces;
+}
 
+function listOtherUpdates(inputs: ScriptInputs, name: string): string[] {
+  return listScriptedOperations(inputs).updates.filter((other) => other !== name);
+}
+
+/** Returns the preparations to try for an operation, the likeliest first. */
+function listCandidates(inputs: ScriptInputs, name: string, { best, needed }: UpdateSearch): Preparation[] {
+  const { updates } = listScriptedOperations(inputs);
+  const others = listOtherUpdates(inputs, name);
+  const working = others.filter((other) => !best.has(other) || rankOf(best.get(other)) > REFUSED);
+  const chains = working.map((other) => [...(needed.get(other)?.after ?? []), other]);
+  const listedEarlier = updates.slice(0, updates.indexOf(name));
+  const sequences = [...chains, listedEarlier, others];
+  return [
+    ...sequences.map((after) => ({ after })),
+    ...[[], ...sequences].map((after) => ({ after, choice: LOWEST })),
+    { after: [], choice: HIGHEST },
+  ];
+}
+
+/** Tries an update after one other, and after all others. Returns the first state in which it behaves differently than `usual`. */
+async function findFurtherState(
+  inputs: ScriptInputs,
+  name: string,
+  usual: ScriptTrace,
+  trace: Tracer,
+): Promise<(Preparation & { hasOtherResult: boolean }) | undefined> {
+  const others = listOtherUpdates(inputs, name);
+  for (const after of [others.slice(0, 1), others]) {
+    const traced = await trace(scriptAlone(inputs, name, { after }));
+    if (traced === undefined || rankOf(traced) < Math.max(UNWRITTEN, rankOf(usual))) continue;
+    const differsFrom = (other: ScriptTrace) => differsInResult(other, traced, inputs) || hasNewWrite(other, traced);
+    if (!differsFrom(usual)) continue;
+    const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
+    if (differsFrom(reference)) return { after, hasOtherResult: differsInResult(reference, traced, inputs) };
+  }
+  return undefined;
+}
+
+/** Looks for a state in which each declared read succeeds, if it fails alone. */
+async function prepareReads(
+  inputs: ScriptInputs,
+  search: UpdateSearch,
+  trace: Tracer,
+): Promise<Pick<FoundPreparations, 'servedAfter' | 'failingReads'>> {
+  const servedAfter = new Map<string, Preparation>();
+  const failingReads = new Map<string, string>();
   const { cluster, spec } = inputs.pilot.definition;
-  for (const name of reads.filter((one) => cluster?.requests?.[one] && isObserved(inputs, one))) {
-    const alone = await attempt(name);
+  const { reads } = listScriptedOperations(inputs);
+  for (const name of reads.filter((read) => cluster?.requests?.[read] && isObserved(inputs, read))) {
+    const alone = await trace(scriptAlone(inputs, name));
     if (alone === undefined || alone.requests.length === 0) continue;
-    const ownRows = spec.errorClasses?.[name] ?? {};
+    // A refusal is a normal reply if a check asserts on it, or if the read lists it under its own `errors`.
+    const ownErrors = spec.errorClasses?.[name] ?? {};
     let isServed =
-      rankOf(alone) > 0 ||
+      rankOf(alone) > REFUSED ||
       alone.isCheckedRefusal ||
-      findErrorRow(spec, name, alone.requests[0].result, ownRows) !== undefined;
-    for (const candidate of listCandidates(name)) {
+      findErrorRow(spec, name, alone.requests[0].result, ownErrors) !== undefined;
+    for (const candidate of listCandidates(inputs, name, search)) {
       if (isServed) break;
-      isServed = rankOf(await attempt(name, candidate)) > 0;
-      if (isServed) found.servedAfter.set(name, candidate);
+      isServed = rankOf(await trace(scriptAlone(inputs, name, candidate))) > REFUSED;
+      if (isServed) servedAfter.set(name, candidate);
     }
-    if (!isServed) found.failingReads.set(name, describeIneffective(alone));
+    if (!isServed) failingReads.set(name, describeIneffective(alone));
   }
-  return found;
+  return { servedAfter, failingReads };
 }
 
+/** Returns the index in `REQUEST_EFFECTS` of the request that achieved the most. */
 function rankOf(traced: ScriptTrace | undefined): number {
-  return Math.max(0, ...(traced?.requests ?? []).map(({ effect }) => REQUEST_EFFECTS.indexOf(effect)));
+  return Math.max(REFUSED, ...(traced?.requests ?? []).map(({ effect }) => REQUEST_EFFECTS.indexOf(effect)));
 }
 
-/** A member may write where no traffic shows it, such as to a file or through a function in a SELECT. */
+/**
+ * Returns whether an update changes the result of some read, in any of the states. A member may write where no traffic
+ * shows it, such as to a file, or through a function in a SELECT.
+ */
 export async function changesReads(
   inputs: ScriptInputs,
   name: string,
@@ -166,11 +227,14 @@ export async function changesReads(
 ): Promise<boolean> {
   for (const preparation of states) {
     const script = scriptBetweenReads(inputs, name, preparation);
-    const results = (script.subjects.length > 0 && (await trace(script))?.requests.map(({ result }) => result)) || [];
-    const length = results.length / 3;
-    const [first, second, last] = [0, 1, 2].map((round) =>
-      listFields(results.slice(round * length, (round + 1) * length)),
-    );
+    const traced = script.subjects.length > 0 ? await trace(script) : undefined;
+    const results = traced?.requests.map(({ result }) => result) ?? [];
+    // The script sends all reads three times: twice before the update, and once after it.
+    const passLength = results.length / 3;
+    const fieldsOfPass = (pass: number) => listFields(results.slice(pass * passLength, (pass + 1) * passLength));
+    const first = fieldsOfPass(0);
+    const second = fieldsOfPass(1);
+    const last = fieldsOfPass(2);
     // A field such as the time changes without an update too.
     const hasChanged = (path: string) => first.get(path) === second.get(path) && second.get(path) !== last.get(path);
     if ([...second.keys(), ...last.keys()].some(hasChanged)) return true;
@@ -188,9 +252,12 @@ function listFields(results: readonly object[]): Map<string, string> {
 }
 
 /**
- * On shared members, two traces also differ in what has nothing to do with the state. `given` may have been repeated between them, with
- * other generated values. Or a member may do a chore, such as a cleanup, in the first request after some time. So the update is sent
- * alone once more, after a long pause. Another `attempt` gets a trace of its own.
+ * Returns `usual` merged with a control: one more trace of the update alone, after a long pause. On shared members, two
+ * traces may differ for reasons other than the state. `given` may have been repeated between them, with other generated
+ * values. Or a member may do periodic work, such as a cleanup, in the first request after some time. The control shows
+ * such differences too.
+ *
+ * `attempt` only makes the script unique, so that the tracer does not return an earlier control from its cache.
  */
 async function addControl(
   inputs: ScriptInputs,
@@ -219,7 +286,7 @@ function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
 /** Compares only the fields on which the usual requests agree, which leaves out IDs and times. */
 function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers }: ScriptInputs): boolean {
   const [first = [], ...rest] = usual.requests.map(({ result }) => outlineResult(result));
-  // After another `given`, an ID may happen to have no digit.
+  // An ID is recognized by its digits. If `given` is repeated, the new ID may happen to have none.
   const stable = first.filter(
     (field) => rest.every((fields) => fields.includes(field)) && !(sharesMembers && field.endsWith(ID_OUTLINE)),
   );
@@ -228,7 +295,10 @@ function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers
   );
 }
 
-/** Of a number or a list, only whether it is zero or empty counts. A text with a digit may be an ID. */
+/**
+ * Returns a rough description of each field: the sign of a number, whether a list is empty, the keys of a map, and a
+ * text itself unless it has a digit and so may be an ID.
+ */
 function outlineResult(value: unknown, path = ''): string[] {
   if (typeof value === 'number') return [`${path} ${Math.sign(value)}`];
   if (Array.isArray(value)) return outlineResult(value.length, path);

@@ -8,7 +8,9 @@ import {
 import { findReadEffects } from './read-effects.js';
 
 const INPUTS = createScriptInputs('add: {http: POST /add}, show: {http: GET /show}');
-const [SELECT, UPDATE, LOG] = ['SELECT totals', 'UPDATE totals', 'INSERT log'].map((label) => createStatement(label));
+const SELECT = createStatement('SELECT totals');
+const UPDATE = createStatement('UPDATE totals');
+const LOG = createStatement('INSERT log');
 
 interface Shop {
   total: number;

@@ -8,18 +8,29 @@ import type { ScriptInputs } from './script-inputs.js';
 import type { ServiceModel } from './service-model.js';
 import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
 
-/** A read may do more than read. It may fill a cache, create a row, use up a link, or answer from the member's memory. */
+/**
+ * Finds the reads that do more than read, because those need races of their own. A read may fill a cache, create a row,
+ * use up a one-time link, or answer from the member's memory. For example, the first `show-cart` may insert an empty
+ * cart. Sending the read twice reveals that: the first request has an INSERT, and the second has none.
+ *
+ * An access is a statement or command with which a request reads or writes a store.
+ */
 
 export interface ReadEffects {
   /** For each read, what it writes only the first time. */
   firstWrites: Map<string, TrafficExchange[]>;
-  /** The reads that write anything of their own, which a log of all requests is not. */
+  /**
+   * The reads that write something of their own. A write that other operations make too, as to a log, does not count.
+   */
   writers: string[];
-  /** For each update, the reads whose answers it changes through the member's memory. */
+  /** For each update, the reads that show its effect from the member's memory, and not from a store. */
   remembered: Map<string, string[]>;
 }
 
-/** `warming` is the read that the usual state begins with. */
+/**
+ * `warming` is the read that is sent before the trials. It is examined even if the user has not asked for its
+ * scenarios.
+ */
 export async function findReadEffects(
   inputs: ScriptInputs,
   model: ServiceModel,
@@ -28,33 +39,36 @@ export async function findReadEffects(
   const { updates } = listScriptedOperations(inputs);
   const reads = listAllReads(inputs).filter((name) => isObserved(inputs, name) || name === warming);
   const found: ReadEffects = { firstWrites: new Map(), writers: [], remembered: new Map() };
-  const stepsOf = (name: string) =>
+  const accessesOf = (name: string) =>
     model.found.flatMap(({ operation, accesses }) => (operation === name ? accesses : []));
-  const written = updates.flatMap(stepsOf).filter(mayWrite);
-  const suspects: string[] = [];
+  const updateWrites = updates.flatMap(accessesOf).filter(mayWrite);
+  const mayUseMemory: string[] = [];
   for (const name of reads) {
-    const [first = [], second = []] = (await sendInTurn(inputs, model, `${name} first`, [name, name])).map(
-      ({ accesses }) => accesses,
-    );
+    const sent = await sendInTurn(inputs, model, `${name} first`, [name, name]);
+    const first = sent[0]?.accesses ?? [];
+    const second = sent[1]?.accesses ?? [];
     const isRepeated = (exchange: TrafficExchange) =>
       second.some((one) => one.label === exchange.label && hasWritten(one) === hasWritten(exchange));
     const isCommon = ({ label }: TrafficExchange) =>
       model.found.some(({ operation, exchange }) => operation !== name && exchange.label === label);
-    const writes = [...first, ...stepsOf(name)].filter(hasWritten);
+    const writes = [...first, ...accessesOf(name)].filter(hasWritten);
     const once = first.filter((one) => hasWritten(one) && !isRepeated(one));
     found.firstWrites.set(name, once);
     if (once.length > 0 || !writes.every(isCommon)) found.writers.push(name);
     const isCached = once.length === 0 && !first.every(isRepeated);
-    if (isCached || !second.some((one) => written.some((write) => areInConflict(one, write)))) suspects.push(name);
+    const readsUpdatedData = second.some((one) => updateWrites.some((write) => areInConflict(one, write)));
+    if (isCached || !readsUpdatedData) mayUseMemory.push(name);
   }
-  for (const update of suspects.length > 0 ? updates.filter((name) => isObserved(inputs, name)) : [])
-    found.remembered.set(update, await listRememberedReads(inputs, model, update, suspects));
+  for (const update of mayUseMemory.length > 0 ? updates.filter((name) => isObserved(inputs, name)) : [])
+    found.remembered.set(update, await listRememberedReads(inputs, model, update, mayUseMemory));
   return found;
 }
 
 /**
- * Sends each read twice before the update, and twice after each of two updates. An answer comes from memory if a field changes with
- * an update and only then, although the second read of each round has got the same from the stores.
+ * Returns the reads that show an update from memory. The update is sent twice, and each read is sent twice before,
+ * between and after those. A reply comes from memory if one of its fields changes with the update and only then,
+ * although the stores return the same each time. Only the second read of each two is examined for that, because the
+ * first may fill a cache.
  */
 async function listRememberedReads(
   inputs: ScriptInputs,
@@ -62,41 +76,47 @@ async function listRememberedReads(
   update: string,
   reads: readonly string[],
 ): Promise<string[]> {
-  const round = [...reads, ...reads];
-  const sent = await sendInTurn(inputs, model, `${update} between reads`, [
-    ...round,
-    update,
-    ...round,
-    update,
-    ...round,
-  ]);
+  const readsTwice = [...reads, ...reads];
+  const names = [...readsTwice, update, ...readsTwice, update, ...readsTwice];
+  const sent = await sendInTurn(inputs, model, `${update} between reads`, names);
   const writes = sent.flatMap(({ name, accesses }) => (name === update ? accesses.filter(mayWrite) : []));
   return reads.filter((read) => {
     const own = sent.filter(({ name }) => name === read);
-    const [firsts, seconds] = [0, 1].map((parity) => own.filter((_, i) => i % 2 === parity));
-    const count = (texts: string[]) => new Set(texts).size;
-    function followsUpdates(column: string): boolean {
-      const [before, after] = [firsts, seconds].map((all) =>
-        all.map(({ answer }) =>
-          answer
-            .flatMap((cell) => (cell.column === column ? cell.value : []))
-            .sort()
-            .join(),
-        ),
-      );
-      return before.every((text, i) => text === after[i]) && count(after) > 1;
+    const firsts = own.filter((_, i) => i % 2 === 0);
+    const seconds = own.filter((_, i) => i % 2 === 1);
+    function changesOnlyWithUpdate(column: string): boolean {
+      const firstValues = firsts.map((request) => formatColumn(request, column));
+      const secondValues = seconds.map((request) => formatColumn(request, column));
+      return firstValues.every((text, i) => text === secondValues[i]) && new Set(secondValues).size > 1;
     }
-    const fromStores = seconds.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
-    return (
-      own.some(({ answer }) => answer.some(({ column }) => followsUpdates(column))) &&
-      count(fromStores.map((all) => all.map(({ reply, details }) => details ?? reply).join())) === 1 &&
-      !fromStores.flat().some((one) => writes.some((write) => areInConflict(one, write)))
-    );
+    const showsUpdate = own.some(({ cells }) => cells.some(({ column }) => changesOnlyWithUpdate(column)));
+    const storeReads = seconds.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
+    const storeReplies = storeReads.map((all) => all.map(({ reply, details }) => details ?? reply).join());
+    const readsUpdatedData = storeReads.flat().some((one) => writes.some((write) => areInConflict(one, write)));
+    return showsUpdate && new Set(storeReplies).size === 1 && !readsUpdatedData;
   });
 }
 
+interface SentRequest {
+  name: string;
+  /** Its result, flattened into the cells of a table. */
+  cells: ReturnType<typeof flattenReply>['cells'];
+  accesses: TrafficExchange[];
+}
+
+/** Returns all values of one field of a result as a text, regardless of their order. */
+function formatColumn({ cells }: SentRequest, column: string): string {
+  const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
+  return values.sort().join();
+}
+
 /** Sends the operations to one member. An update gets other arguments when it is sent again. Returns nothing if the run fails. */
-async function sendInTurn(inputs: ScriptInputs, model: ServiceModel, title: string, names: readonly string[]) {
+async function sendInTurn(
+  inputs: ScriptInputs,
+  model: ServiceModel,
+  title: string,
+  names: readonly string[],
+): Promise<SentRequest[]> {
   const { updates } = listScriptedOperations(inputs);
   const subjects = [...new Set(names)];
   const needed = subjects.flatMap((name) => inputs.preparations?.needed.get(name) ?? []);
@@ -111,7 +131,7 @@ async function sendInTurn(inputs: ScriptInputs, model: ServiceModel, title: stri
   if (typeof traced === 'string' || traced.requests.length !== names.length) return [];
   return traced.trace.windows.map(({ operation, from, to }, i) => ({
     name: operation,
-    answer: flattenReply(operation, traced.requests[i].result).cells,
+    cells: flattenReply(operation, traced.requests[i].result).cells,
     accesses: traced.steps.flatMap(({ time, accesses }) => (from <= time && time < to ? accesses : [])),
   }));
 }

@@ -10,8 +10,8 @@ import { serverKindOf } from '../../../history/traffic/protocols.js';
 import type { RequestEnding } from '../model/operation-row.js';
 
 /**
- * What a request has done, from least to most. `unwritten` needs evidence: its member asked a store, and changed nothing there.
- * Without any traffic, or with some that is not decoded, it counts as `done`.
+ * What a request has achieved, from least to most. It is `unwritten` only if there is evidence: its member contacted a
+ * store, and changed nothing there. If there is no such traffic, or some that is not decoded, it counts as `done`.
  */
 export const REQUEST_EFFECTS = ['refused', 'unwritten', 'done'] as const;
 
@@ -21,7 +21,7 @@ export interface TracedRequest extends RequestEnding {
   latencyMs: number;
 }
 
-/** `caused` are the steps that the operation with this index has caused, in order. */
+/** Reads how request number `i` of a history has ended. `caused` are the exchanges that it has caused, in order. */
 export function readTracedRequest(log: History, i: number, caused: readonly TrafficExchange[]): TracedRequest {
   const { invoke, ending, end, result: resultOf } = clientOperationsOf(log);
   const result = resultOf(i);
@@ -40,18 +40,24 @@ export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boo
   return role === 'write' && outcome !== 'error' && changedRows !== 0;
 }
 
+/**
+ * Decides from its traffic what an acknowledged request has achieved. The adapter is the client that sends the
+ * requests. If the adapter's own call was refused, that reply is returned too.
+ */
 export function classifyExchanges(
   caused: readonly TrafficExchange[],
 ): Pick<TracedRequest, 'effect'> & { reply?: string } {
-  // Redis's EXEC stands for the commands that it has queued.
+  // BEGIN and COMMIT do no work themselves. Redis's EXEC does, because it stands for the commands that were queued.
   const work = caused.filter(({ role, protocol }) => role !== 'transaction' || serverKindOf(protocol) === 'key-value');
   const calls = work.filter(({ from }) => from === ADAPTER_NAME);
-  // An adapter may log in first, and may return the body of a refusal without its status.
+  // The adapter may log in first, so its last call counts. It may also return the body of a refusal without the status.
   const call = calls.findLast(({ role }) => role !== 'read') ?? calls.at(-1);
   if (call?.outcome === 'error') return { effect: 'refused', reply: call.reply ?? '' };
-  // A POST only asks for a change.
-  const stored = work.filter(({ from, protocol }) => from !== ADAPTER_NAME || serverKindOf(protocol) !== 'service');
-  const mayWrite = ({ role, outcome, changedRows }: TrafficExchange) =>
+  // The adapter's call to the service, such as a POST, only asks for a change. It is no evidence of one.
+  const storeAccesses = work.filter(
+    ({ from, protocol }) => from !== ADAPTER_NAME || serverKindOf(protocol) !== 'service',
+  );
+  const mayHaveWritten = ({ role, outcome, changedRows }: TrafficExchange) =>
     role !== 'read' && outcome !== 'error' && changedRows !== 0;
-  return { effect: stored.length === 0 || stored.some(mayWrite) ? 'done' : 'unwritten' };
+  return { effect: storeAccesses.length === 0 || storeAccesses.some(mayHaveWritten) ? 'done' : 'unwritten' };
 }

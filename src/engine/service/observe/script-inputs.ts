@@ -6,14 +6,15 @@ import type { OperationRow } from '../model/operation-row.js';
 export interface Preparation {
   /** The updates to send first. */
   after: readonly string[];
-  /** A number in [0, 1) that replaces all of the script's shared draws. */
+  /** Chooses the arguments: 0 gives each the lowest value of its range, and a number just below 1 the highest. */
   choice?: number | undefined;
 }
 
 type Preparations = ReadonlyMap<string, Preparation>;
 
+/** What it takes to write a script: a short list of requests and waits that exercises operations without faults. */
 export interface ScriptInputs {
-  /** Names the system, its members and its mix. */
+  /** A scenario that serves as the template. It names the system, its members and its mix of operations. */
   pilot: Scenario;
   setup: SearchSetup;
   /** Whether only a leader may serve a request, so that each member must be tried. */
@@ -30,6 +31,8 @@ export interface ScriptInputs {
   isDryRun?: boolean | undefined;
   /** Gets the row of each operation, as soon as it is known. */
   onOperation?: ((row: OperationRow) => void) | undefined;
-  /** See `FoundPreparations`. Finding them takes the traffic. */
+  /**
+   * By update: the state that it needs, and a further one in which it behaves differently. Known only after tracing.
+   */
   preparations?: { needed: Preparations; further: Preparations } | undefined;
 }

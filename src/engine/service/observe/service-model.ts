@@ -4,23 +4,32 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { LEASE_MS } from '../../explore/generate/generate.js';
 import { createGroupLookup } from '../model/wire-steps.js';
+import type { ScriptRecorder, TraceProblem } from './recordings.js';
 import type { ScriptInputs } from './script-inputs.js';
-import { type ScriptRecorder, type TracedSteps, type TraceProblem, traceSteps } from './trace-steps.js';
+import { type TracedSteps, traceSteps } from './trace-steps.js';
+
+/**
+ * Builds the model of a service from runs without faults, and lists what those runs could not show.
+ *
+ * The model includes how long to wait. A worker may take a job, such as sending a receipt, under a lease. If it
+ * crashes, no other worker gets the job until the lease ends. A scenario with a fault must outlast the lease, or the
+ * receipt would seem to be lost.
+ */
 
 /** What a service does without faults: the steps of each operation, the states in which it works, and how long its work goes on. */
 export interface ServiceModel extends TracedSteps {
   /** How long members may take to do the work of a request, or to replicate its result. */
   lagMs: number;
-  /** What a scenario with a fault adds to its patience, because a job that a crashed worker had taken comes back late. */
+  /** The extra time that a scenario with a fault allows for recovery. It is 0 unless a worker leases jobs. */
   leaseMs: number;
-  /** How long a script waits for such a job, in case it then runs twice. */
+  /** How long a script waits for a leased job to be delivered again, in case the job then runs twice. */
   leaseWaitMs: number;
 }
 
 export interface ServiceObservation {
   /** Absent if even a run without requests did not finish. */
   model?: ServiceModel;
-  /** Sentences on what was not seen. */
+  /** For the report: sentences that say what was not observed. */
   omissions: string[];
   /** Why the steps of some operation are unknown, and the remedy. */
   whyUnknown: string | undefined;
@@ -55,16 +64,16 @@ export async function observeService(inputs: ScriptInputs, record: ScriptRecorde
   };
 }
 
+/** Returns the longest time from a request to one of its steps, or to the first periodic message between members. */
 function measureLag({ found, idle }: TracedSteps, { pilot }: ScriptInputs): number {
   const isServing = (machine: string) => pilot.nodes.some(({ id }) => id === machine);
-  // Periodic messages may carry an operation and still look idle.
+  // A periodic message, such as gossip, may replicate a request's result and still look like idle traffic.
   const periodic = idle.exchanges.find(
     ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
   );
-  return [...groupByKey(found, ({ id }) => id).values()].reduce(
-    (most, [step]) => Math.max(most, step.lagMs),
-    periodic ? (periodic.start - idle.start) / 1e6 : 0,
-  );
+  const periodicLagMs = periodic ? (periodic.start - idle.start) / 1e6 : 0;
+  const distinctSteps = [...groupByKey(found, ({ id }) => id).values()].map((same) => same[0]);
+  return distinctSteps.reduce((longest, step) => Math.max(longest, step.lagMs), periodicLagMs);
 }
 
 function describeLongLeases(worker: string, waitMs: number): string {
@@ -72,12 +81,17 @@ function describeLongLeases(worker: string, waitMs: number): string {
 }
 
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {
-  const [[name, why] = []] = preparations.ineffective;
-  const [[read, whyFailing] = []] = preparations.failingReads;
-  if (name === undefined && read !== undefined)
-    return `"${read}" never succeeded, alone or after the updates: ${whyFailing}. Check its path or subject, list the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}.`;
-  if (name === undefined) return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
-  return `"${name}" never did anything, alone or after the other updates: ${why}. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}. If it is not meant to change anything, set "readOnly: true".`;
+  const [ineffectiveUpdate] = preparations.ineffective;
+  if (ineffectiveUpdate !== undefined) {
+    const [name, why] = ineffectiveUpdate;
+    return `"${name}" never did anything, alone or after the other updates: ${why}. List the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}. If it is not meant to change anything, set "readOnly: true".`;
+  }
+  const [failingRead] = preparations.failingReads;
+  if (failingRead !== undefined) {
+    const [name, why] = failingRead;
+    return `"${name}" never succeeded, alone or after the updates: ${why}. Check its path or subject, list the requests that it needs under "given", or take an argument from an earlier result, as in {from: OPERATION.id}.`;
+  }
+  return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
 }
 
 const TRACE_PROBLEMS: Record<TraceProblem, { what: string; why: string }> = {
@@ -91,6 +105,7 @@ const TRACE_PROBLEMS: Record<TraceProblem, { what: string; why: string }> = {
   },
 };
 
+/** In the simulator, a script waits for a whole lease, unless idle members would send too many exchanges meanwhile. */
 function limitLeaseWait({ idle }: TracedSteps, waitedMs: number): number {
   if (idle.isRealTime) return waitedMs;
   const affordableMs = (MAX_IDLE_EXCHANGES * (idle.end - idle.start)) / 1e6 / idle.exchanges.length;

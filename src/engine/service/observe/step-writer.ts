@@ -8,20 +8,33 @@ import { createSharedDraw } from '../../run/drivers/requests.js';
 import { createRunHeader } from '../../run/header.js';
 import type { ScriptInputs } from './script-inputs.js';
 
+/**
+ * Writes the requests of a script as scenario steps, such as `{client: 'c1', at: 'n1', do: {transfer: {from: 2, amount:
+ * 5}}}`.
+ *
+ * An operation computes its arguments from draws: numbers in [0, 1), each with a name called its purpose. In a script,
+ * the draws are not random. Every request gets the same numbers, so two transfers applyChange the same account and can
+ * conflict. To make one request differ, such as in its amount, a caller changes the draw with that purpose. Values that
+ * must be unique differ anyway.
+ */
+
 const MAX_MEMBERS = 3;
-/** In place of a purpose, this changes every draw. The first argument then gets the first of a few values. */
+/** In place of a purpose, this changes every draw. If the first argument lists a few values, it then gets the first. */
 export const ALL_DRAWS = '*';
 
-/** The purpose of a draw that gets another number, or such a purpose with its number. */
+/** The draw to change. A purpose alone shifts its number by half of the range, and an object sets the number. */
 type ChangedDraw = string | { purpose: string; number: number };
 
-/** A second request may take another path, so a single member is named twice. */
+/**
+ * Returns the members that get a script's requests, at least two. A single member is listed twice, because a second
+ * request may take another path.
+ */
 export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): string[] {
   const members = nodes.slice(0, hasLeader ? undefined : MAX_MEMBERS).map(({ id }) => id);
   return members.length > 1 ? members : [members[0], members[0]];
 }
 
-/** Writes the operation steps of one script. Unique values differ between its steps. */
+/** Returns the functions that write one script. If `choice` is given, it is the number of every shared draw. */
 export function createStepWriter(inputs: ScriptInputs, choice?: number) {
   const { pilot, setup, hasLeader, waits, preparations } = inputs;
   const { operations } = pilot.definition;
@@ -34,30 +47,35 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
   const sent = new Set<string>();
   let count = given.length;
   // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
-  const mayMove = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
+  const mayChangeMember = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
 
+  /** Returns the arguments of the next request, and the purposes of the draws that they took. */
   function drawArguments(name: string, at: string, client: string, changed?: ChangedDraw) {
     const ordinal = count++;
     const drawShared = createSharedDraw();
     const purposes: string[] = [];
-    const use = (purpose: string, number: number) => {
+    const applyChange = (purpose: string, number: number) => {
       purposes.push(purpose);
       if (typeof changed === 'object') return changed.purpose === purpose ? changed.number : number;
       return changed === purpose || changed === ALL_DRAWS ? (number + 0.5) % 1 : number;
     };
     const args = operations[name].draw({
       ...shared,
-      ...{ at, client, ordinal, clientIndex: Number(client.slice(1)) - 1 },
-      draw: (purpose) => use(purpose, choice ?? drawShared(purpose)),
-      drawDistinct: (purpose) => use(purpose, keyedRandom(1, purpose, client)(ordinal)),
+      at,
+      client,
+      ordinal,
+      clientIndex: Number(client.slice(1)) - 1,
+      draw: (purpose) => applyChange(purpose, choice ?? drawShared(purpose)),
+      drawDistinct: (purpose) => applyChange(purpose, keyedRandom(1, purpose, client)(ordinal)),
     });
     return { args, purposes };
   }
 
+  /** Returns a step that sends an operation to the member `at`, or to another if that one does not hold the data. */
   function request(
     name: string,
     at: string,
-    client = `c${mayMove ? 1 : nodes.indexOf(at) + 1}`,
+    client = `c${mayChangeMember ? 1 : nodes.indexOf(at) + 1}`,
     changed?: ChangedDraw,
   ) {
     const { args } = drawArguments(name, at, client, changed);
@@ -70,14 +88,18 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
     };
   }
 
-  /** Sends a request to as many members as it takes for one to serve it. */
+  /** Sends a request to one member, or to every member if only the leader can serve it. */
   function requestEverywhere(name: string): object[] {
     return chooseMembers(inputs)
       .slice(0, hasLeader ? undefined : 1)
       .map((at) => request(name, at));
   }
 
-  /** Sends `after`, and then the operations whose results the subjects need, except those that are `done`. */
+  /**
+   * Returns the steps that prepare the `subjects`: the operations in `after`, and then the sources, whose results the
+   * subjects take as arguments. It skips the operations that are `done`, by default those that the script has already
+   * sent.
+   */
   function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
     const sourcesOf = (name: string) =>
       (operations[name].references ?? []).map(sourceOfReference).filter((source) => !given.includes(source));

@@ -13,9 +13,9 @@ import {
   isObserved,
   listOperationPairs,
   listScriptedOperations,
-  type Meeting,
-  scriptMeeting,
   scriptSingleRequests,
+  scriptTrial,
+  type TrialScript,
 } from '../observe/operation-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
@@ -31,8 +31,17 @@ import {
   type SuiteInputs,
 } from './suite.js';
 
-/** Writes the scenarios of the comparison: one for each pair of operations, and one for the faults of each update. */
+/**
+ * Writes the scenarios of the comparison, which checks that a race or a fault leaves the same state as some serial run.
+ *
+ * There is a scenario for each pair of operations that share data, such as `compare book + cancel`, and one for the
+ * faults of each update, such as `compare book + fault`. A scenario lists trial scripts: the requests to send together,
+ * and the steps that prepare their state. All trials of a scenario start from one state, so a pair that is tried in
+ * several states gets several scenarios. Each scenario has a rank, and lower ranks run first, because they are likelier
+ * to find a bug or cheaper to run.
+ */
 
+/** Decides from the system file whether the comparison runs, and whether other checks run beside it. */
 export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): ComparisonUse {
   const { spec, finalRead } = pilot.definition;
   const hasOwnCheck = hasAddedCheckers || spec.checks.some((name) => !BASIC_CHECKS.includes(name));
@@ -60,21 +69,22 @@ export function listNeededOperations(inputs: ScriptInputs, isWanted: SuiteInputs
   const candidates = [
     ...listOperationPairs(inputs),
     ...reads.map((name) => [name, name]),
-    ...listBrokenUpdates(inputs).map((name) => [name]),
+    ...listFaultedUpdates(inputs).map((name) => [name]),
   ];
   const wanted = candidates.filter((subjects) => TITLE_SUFFIXES.some((suffix) => isWanted(titleOf(subjects, suffix))));
   const needed = [...new Set(wanted.flat())];
   return needed.length > 0 && needed.length < updates.length + reads.length ? needed : undefined;
 }
 
-function listBrokenUpdates(inputs: ScriptInputs): string[] {
+/** Returns the updates that get trials with faults: all of them, if the system tolerates crashes or lost messages. */
+function listFaultedUpdates(inputs: ScriptInputs): string[] {
   const { crashes, loss } = faultModelOf(inputs.pilot);
   return crashes || loss ? listScriptedOperations(inputs).updates : [];
 }
 
 /**
- * The order of the queue. Each pair is tried in its first state before any gets a further one. Most faults, and data in memory,
- * come last, because they cost starts. Within a rank, scenarios with the same state follow each other, because they share its serial runs.
+ * Returns a function that turns a rank into a priority, by adding a fraction that identifies the starting state. Within
+ * a rank, scenarios with the same state thus follow each other, and can share its serial runs.
  */
 function createPriorities(): (rank: number, steps: object[]) => number {
   const states: string[] = [];
@@ -85,17 +95,30 @@ function createPriorities(): (rank: number, steps: object[]) => number {
   };
 }
 
-/** An update with several commits often fails a fault, so it follows the likeliest pairs although it costs starts. */
+/**
+ * The pairs in their first state have the lowest ranks: their index in `PAIR_KINDS`. Further states follow. Faults, and
+ * races for data in memory, come last, because they must restart members. The exception is an update with several
+ * commits, which a fault often leaves half done.
+ */
 const SEVERAL_COMMITS_RANK = 1;
 const FURTHER_STATE_RANK = PAIR_KINDS.length;
 const FAULT_RANK = FURTHER_STATE_RANK + 1;
 const MEMORY_RANK = FAULT_RANK + 1;
 
-interface ScenarioSettings {
+/** What decides one scenario of the comparison. */
+interface ScenarioPlan {
+  /** Two operations for a race, or one for faults. */
+  subjects: string[];
+  /** They all prepare the same state. */
+  trialScripts: readonly TrialScript[];
+  /** The end of the title, which distinguishes the scenarios that have the same subjects. */
   suffix?: string;
   rank: number;
+  /** See `DerivedScenario.since`. */
   since: number;
+  /** Set if no read is sent before the trials, so that caches are still empty. */
   isCold?: boolean;
+  /** Reads to send after each trial, which show data in a member's memory. */
   readsAfter?: object[] | undefined;
 }
 
@@ -106,93 +129,27 @@ export function scriptComparison(
   model: ServiceModel,
   special: SpecialStates,
 ): Pick<DerivedSuite, 'scenarios' | 'omissions' | 'unsharedTitles'> & Required<Pick<DerivedSuite, 'unobserved'>> {
-  const { pilot } = inputs;
-  const { shortest, unseenWork } = serviceWaitsOf(model.idle.isRealTime);
-  const leastWaitMs = (hasSavedStore(pilot) ? shortest : unseenWork) / 1e6;
+  // A read that is always served from a cache in memory sends nothing to a store, so its pairs seem to share no data.
+  const sharesMemory = ({ subjects: [update, read] }: OperationPair) => special.remembered.get(update)?.includes(read);
+  const racedPairs = pairs.filter((pair) => sharesData(pair) || sharesMemory(pair));
+  const faultedUpdates = listFaultedUpdates(inputs);
+  const onlyObserved = (names: readonly string[]) => names.filter((name) => isObserved(inputs, name));
+  const plans = [
+    ...racedPairs.flatMap((pair) => planPair(inputs, pair, model, special)),
+    ...onlyObserved(special.writers).map((name) => planWritingRead(inputs, name)),
+    ...onlyObserved(faultedUpdates).flatMap((name) =>
+      planEachState([name], scriptSingleRequests(inputs, name), rankFaults(model, name)),
+    ),
+  ];
   const prioritize = createPriorities();
 
-  /** The trials of one scenario start from one state. Unless that `isCold`, a read has warmed it. */
-  function scriptScenario(
-    subjects: string[],
-    meetings: readonly Meeting[],
-    { suffix, rank, since, isCold, readsAfter }: ScenarioSettings,
-  ): DerivedScenario {
-    const caused = model.found.filter(({ operation }) => subjects.includes(operation));
-    const wait = toDuration(leastWaitMs + estimateLagMs(caused, model.idle));
-    const [{ preparing, reads }] = meetings;
-    const requests = [...new Map(meetings.map(({ together }) => [canonicalJson(together), together])).values()];
-    const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
-    const steps = isCold ? preparing : [...preparing, ...reads];
-    const trials = {
-      ...tested,
-      ...(reads.length > 0 && { reads }),
-      ...(readsAfter && { readsAfter }),
-      wait,
-      maxSteps: suite.maxSteps,
-    };
-    const title = titleOf(subjects, suffix);
-    return {
-      ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
-      since,
-      priority: prioritize(rank, steps),
-      size: estimateSize(pilot, caused, requests, readsAfter !== undefined),
-    };
-  }
-
-  function scriptStates(subjects: string[], meetings: readonly Meeting[], rank: number, since = 2): DerivedScenario[] {
-    return [...groupByKey(meetings, ({ preparing }) => canonicalJson(preparing)).values()].map((own, i) =>
-      scriptScenario(subjects, own, {
-        suffix: nameState(i),
-        rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
-        since: Math.max(2, since),
-      }),
-    );
-  }
-
-  function scriptPair({ subjects, kind, script }: OperationPair): DerivedScenario[] {
-    const { listMeetings, since } = script();
-    const meetings = listMeetings();
-    return [
-      ...scriptStates(subjects, meetings, PAIR_KINDS.indexOf(kind), since),
-      ...listSpecialRaces(inputs, subjects, meetings, model, special).map((race) =>
-        scriptScenario(subjects, race.meetings, {
-          suffix: SPECIAL_RACES[race.kind],
-          rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
-          since: SPECIAL_SINCE,
-          isCold: race.kind === 'cold' || race.kind === 'memory',
-          readsAfter: race.readsAfter,
-        }),
-      ),
-    ];
-  }
-
-  /** A read that writes also races with itself. */
-  function scriptWritingRead(name: string): DerivedScenario {
-    const meeting = scriptMeeting(inputs, [name, name], chooseMembers(inputs), { after: [] });
-    return scriptScenario([name, name], [meeting], { rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true });
-  }
-
-  // A read that a cache in memory has served in all of its traces seems to share nothing.
-  const sharesMemory = ({ subjects: [update, read] }: OperationPair) => special.remembered.get(update)?.includes(read);
-  const unshared = pairs.flatMap((pair) => (pair.kind === 'unshared' && !sharesMemory(pair) ? [pair.subjects] : []));
-  const broken = listBrokenUpdates(inputs);
+  const unshared = pairs.filter((pair) => pair.kind === 'unshared' && !sharesMemory(pair)).map((pair) => pair.subjects);
   const unobserved = [
-    ...pairs.flatMap(({ subjects, kind }) => (kind === 'unobserved' ? [subjects] : [])),
-    ...broken.flatMap((name) => (isObserved(inputs, name) ? [] : [[name]])),
+    ...pairs.filter(({ kind }) => kind === 'unobserved').map(({ subjects }) => subjects),
+    ...faultedUpdates.filter((name) => !isObserved(inputs, name)).map((name) => [name]),
   ];
-  const dependent = listScriptedOperations(inputs).updates.filter(
-    (name) => pilot.definition.operations[name]?.references?.length,
-  );
   return {
-    scenarios: [
-      ...pairs.filter((pair) => sharesData(pair) || sharesMemory(pair)).flatMap(scriptPair),
-      ...special.writers.filter((name) => isObserved(inputs, name)).map(scriptWritingRead),
-      ...broken.flatMap((name) =>
-        isObserved(inputs, name)
-          ? scriptStates([name], scriptSingleRequests(inputs, name), rankFaults(model, name))
-          : [],
-      ),
-    ],
+    scenarios: plans.map((plan) => writeScenario(suite, model, plan, prioritize)),
     unobserved: unobserved.map((subjects) => ({
       name: titleOf(subjects),
       title: titleOf(subjects),
@@ -201,14 +158,83 @@ export function scriptComparison(
     unsharedTitles: unshared.map((subjects) => titleOf(subjects)),
     omissions: [
       ...describeUnshared(unshared.map(nameTrialSubject)),
-      ...(dependent.length === 0
-        ? []
-        : [
-            `Races of ${joinWithAnd(dependent)} with any background work of the request that supplies an argument: the comparison lets that work finish first.`,
-          ]),
-      ...describeFaultsOnMemory(broken, special),
-      ...describeUnseen(pilot, model),
+      ...describeDependentUpdates(inputs),
+      ...describeFaultsOnMemory(faultedUpdates, special),
+      ...describeUnseen(inputs.pilot, model),
     ],
+  };
+}
+
+function planPair(
+  inputs: ScriptInputs,
+  { subjects, kind, script }: OperationPair,
+  model: ServiceModel,
+  special: SpecialStates,
+): ScenarioPlan[] {
+  const { listTrialScripts, since } = script();
+  const trialScripts = listTrialScripts();
+  return [
+    ...planEachState(subjects, trialScripts, PAIR_KINDS.indexOf(kind), since),
+    ...listSpecialRaces(inputs, subjects, trialScripts, model, special).map((race) => ({
+      subjects,
+      trialScripts: race.trialScripts,
+      suffix: SPECIAL_RACES[race.kind],
+      rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
+      since: SPECIAL_SINCE,
+      isCold: race.kind === 'cold' || race.kind === 'memory',
+      readsAfter: race.readsAfter,
+    })),
+  ];
+}
+
+/** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
+function planEachState(subjects: string[], all: readonly TrialScript[], rank: number, since = 2): ScenarioPlan[] {
+  const byState = groupByKey(all, ({ preparing }) => canonicalJson(preparing));
+  return [...byState.values()].map((trialScripts, i) => ({
+    subjects,
+    trialScripts,
+    suffix: nameState(i),
+    rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
+    since: Math.max(2, since),
+  }));
+}
+
+/** A read that writes, for example to create a missing row, also races with itself. */
+function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
+  const subjects = [name, name];
+  const trialScripts = [scriptTrial(inputs, subjects, chooseMembers(inputs), { after: [] })];
+  return { subjects, trialScripts, rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true };
+}
+
+function writeScenario(
+  suite: SuiteInputs,
+  model: ServiceModel,
+  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter }: ScenarioPlan,
+  prioritize: ReturnType<typeof createPriorities>,
+): DerivedScenario {
+  const { shortest, unseenWork } = serviceWaitsOf(model.idle.isRealTime);
+  const minWaitMs = (hasSavedStore(suite.pilot) ? shortest : unseenWork) / 1e6;
+  const caused = model.found.filter(({ operation }) => subjects.includes(operation));
+  const wait = toDuration(minWaitMs + estimateLagMs(caused, model.idle));
+  const { preparing, reads } = trialScripts[0];
+  const distinct = new Map(trialScripts.map(({ together }) => [canonicalJson(together), together]));
+  const requests = [...distinct.values()];
+  // `breaks` is the scenario key for the requests that get faults.
+  const tested = subjects.length > 1 ? { races: requests } : { breaks: requests.flat() };
+  const steps = isCold ? preparing : [...preparing, ...reads];
+  const trials = {
+    ...tested,
+    ...(reads.length > 0 && { reads }),
+    ...(readsAfter && { readsAfter }),
+    wait,
+    maxSteps: suite.maxSteps,
+  };
+  const title = titleOf(subjects, suffix);
+  return {
+    ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
+    since,
+    priority: prioritize(rank, steps),
+    size: estimateSize(suite.pilot, caused, requests, readsAfter !== undefined),
   };
 }
 
@@ -217,7 +243,7 @@ function rankFaults({ found }: ServiceModel, name: string): number {
   return new Set(writes.map(({ id }) => id)).size > 1 ? SEVERAL_COMMITS_RANK : FAULT_RANK;
 }
 
-/** Each request runs alone a few times. A race holds each step of its requests, and a fault breaks each write in a few ways. */
+/** Each request runs alone a few times. Then a race is held at each step, or each write gets a few kinds of fault. */
 function estimateSize(
   pilot: Scenario,
   caused: ServiceModel['found'],
@@ -233,7 +259,7 @@ function estimateSize(
   return { trials, starts: needsFreshMembers || !hasSavedStore(pilot) ? trials : crashes };
 }
 
-/** A large API has hundreds of such pairs. They are all those that have no scenario. */
+/** A large API has hundreds of pairs that share no data, so a longer list is replaced by one example. */
 const MAX_NAMED_PAIRS = 12;
 
 function describeUnshared(pairs: readonly string[]): string[] {
@@ -243,8 +269,17 @@ function describeUnshared(pairs: readonly string[]): string[] {
     : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
 }
 
-function describeFaultsOnMemory(broken: readonly string[], { remembered }: SpecialStates): string[] {
-  return broken.flatMap((name) => {
+function describeDependentUpdates(inputs: ScriptInputs): string[] {
+  const { operations } = inputs.pilot.definition;
+  const dependent = listScriptedOperations(inputs).updates.filter((name) => operations[name]?.references?.length);
+  if (dependent.length === 0) return [];
+  return [
+    `Races of ${joinWithAnd(dependent)} with any background work of the request that supplies an argument: the comparison lets that work finish first.`,
+  ];
+}
+
+function describeFaultsOnMemory(faultedUpdates: readonly string[], { remembered }: SpecialStates): string[] {
+  return faultedUpdates.flatMap((name) => {
     const reads = remembered.get(name) ?? [];
     return reads.length > 0
       ? `Whether ${joinWithAnd(reads)} may answer from stale memory after a fault in ${name}.`
@@ -252,6 +287,7 @@ function describeFaultsOnMemory(broken: readonly string[], { remembered }: Speci
   });
 }
 
+/** Names the groups whose data cannot be read, and the routes whose protocol is not decoded. */
 function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {
   const called = new Set(found.flatMap(({ route, accesses }) => (accesses.length > 0 ? route.split(' ')[1] : [])));
   const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);

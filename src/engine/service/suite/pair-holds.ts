@@ -35,9 +35,9 @@ export async function holdEachRace(
   const omissions: string[] = [];
 
   // A request may take another path after the steps of a race than in its own script.
-  async function traceAlone({ name, title, subjects, firstRound }: RaceScript, i: number) {
+  async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
     const lagMs = accessing.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
-    const { preparing, together } = firstRound;
+    const { preparing, together } = firstRace;
     const steps = [
       ...preparing,
       together[i],
@@ -77,7 +77,7 @@ export async function holdEachRace(
 }
 
 function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {
-  const { preparing, together } = race.firstRound;
+  const { preparing, together } = race.firstRace;
   return {
     name: `hold ${race.name} ${step.name}`,
     title: `${race.title}: ${step.operation} is held at ${formatStepLabel(step.label, step.ordinal)}`,

@@ -19,7 +19,7 @@ export async function reviewOverlap(
 ): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
   // Declared requests are always sent concurrently.
   if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
-  const { preparing, together } = race.firstRound;
+  const { preparing, together } = race.firstRace;
   const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));
   const title = 'many requests at once';
   const { scenario } = createSuiteScenario(inputs, title, title, { steps: [...preparing, { together: burst }] });

@@ -21,14 +21,17 @@ function listRaces(
   const inputs = createScriptInputs(operations);
   const model = createStubbedModel(inputs, () => () => ({ accesses }));
   const none = { firstWrites: new Map(), writers: [], remembered: new Map(), limits: new Map() };
-  return listSpecialRaces(inputs, pair, scriptPairOf(inputs, pair, 1).listMeetings(), model, { ...none, ...states });
+  return listSpecialRaces(inputs, pair, scriptPairOf(inputs, pair, 1).listTrialScripts(), model, {
+    ...none,
+    ...states,
+  });
 }
 
 /** Returns the arguments of the two requests, by the kind of their race. */
 function listArguments(definition: string, accesses?: TrafficExchange[]) {
   const races = listRaces(`move: {http: POST /move, ${definition}}`, ['move', 'move'], {}, accesses);
   return Object.fromEntries(
-    races.map(({ kind, meetings }) => [kind, meetings[0].together.map((step) => Object(step).do.move)]),
+    races.map(({ kind, trialScripts }) => [kind, trialScripts[0].together.map((step) => Object(step).do.move)]),
   );
 }
 
@@ -50,7 +53,7 @@ test.each([
 test('only an update with itself is raced near its limit', () => {
   const limit = { preparing: [{ do: 'add' }], together: [{ do: 'add' }, { do: 'add' }] };
   const limits = new Map([['add', limit]]);
-  expect(listRaces(SHOP, ['add', 'add'], { limits })).toMatchObject([{ kind: 'limit', meetings: [limit] }]);
+  expect(listRaces(SHOP, ['add', 'add'], { limits })).toMatchObject([{ kind: 'limit', trialScripts: [limit] }]);
   expect(listRaces(SHOP, ['add', 'show'], { limits })).toEqual([]);
 });
 
@@ -103,8 +106,8 @@ describe('a read that answers from memory', () => {
   });
 
   test('follows updates with different arguments, which show whose value was kept', () => {
-    const [{ meetings }] = listRaces(SHOP, ['add', 'add'], { remembered });
-    for (const { together } of meetings) expect(Object(together[0]).do).not.toEqual(Object(together[1]).do);
+    const [{ trialScripts }] = listRaces(SHOP, ['add', 'add'], { remembered });
+    for (const { together } of trialScripts) expect(Object(together[0]).do).not.toEqual(Object(together[1]).do);
   });
 
   test.each([

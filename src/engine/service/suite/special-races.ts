@@ -10,8 +10,8 @@ import {
   findWarmingRead,
   isObserved,
   listScriptedOperations,
-  type Meeting,
-  scriptMeeting,
+  scriptTrial,
+  type TrialScript,
 } from '../observe/operation-scripts.js';
 import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
@@ -36,7 +36,7 @@ export const SPECIAL_RACES = {
 export interface SpecialRace {
   kind: keyof typeof SPECIAL_RACES;
   /** They have the same `preparing`. */
-  meetings: Meeting[];
+  trialScripts: TrialScript[];
   /** See the key of that name in a scenario's `trials`. */
   readsAfter?: object[];
 }
@@ -56,11 +56,11 @@ export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceM
   return { ...effects, limits, ...(!hasSavedStore(inputs.pilot) && { remembered: new Map() }) };
 }
 
-/** `usual` are the meetings of the pair's other scenarios. In a pair with a read, the update comes first. */
+/** `usual` are the trialScripts of the pair's other scenarios. In a pair with a read, the update comes first. */
 export function listSpecialRaces(
   inputs: ScriptInputs,
   [name, other]: readonly string[],
-  usual: readonly Meeting[],
+  usual: readonly TrialScript[],
   model: ServiceModel,
   { firstWrites, limits, remembered }: SpecialStates,
 ): SpecialRace[] {
@@ -70,18 +70,18 @@ export function listSpecialRaces(
   const alike = usual.filter(({ preparing }) => isDeepStrictEqual(preparing, first.preparing));
   const races: SpecialRace[] = [];
   const add = (kind: SpecialRace['kind'], together: object[] | undefined) =>
-    together && races.push({ kind, meetings: [{ ...first, together }] });
+    together && races.push({ kind, trialScripts: [{ ...first, together }] });
 
   const warming = findWarmingRead(inputs);
   const warmed = firstWrites.get(warming ?? '') ?? [];
   const writesWarmedData = warmed.some((one) => writes.some((write) => areInConflict(one, write)));
   const isAloneOrRead = other === name || listScriptedOperations(inputs).reads.includes(other);
   if (warmed.length > 0 && (other === warming || (isAloneOrRead && writesWarmedData)))
-    races.push({ kind: 'cold', meetings: alike });
+    races.push({ kind: 'cold', trialScripts: alike });
 
   if (other === name) {
     const limit = limits.get(name);
-    if (limit !== undefined) races.push({ kind: 'limit', meetings: [{ ...first, ...limit }] });
+    if (limit !== undefined) races.push({ kind: 'limit', trialScripts: [{ ...first, ...limit }] });
     add('swapped', swapArguments(inputs, name, first.together, writes));
     add(
       'sameKey',
@@ -163,14 +163,14 @@ function shareKey(
 function scriptMemoryRace(
   inputs: ScriptInputs,
   pair: string[],
-  alike: readonly Meeting[],
+  alike: readonly TrialScript[],
   reads: readonly string[],
 ): SpecialRace {
   const [at] = chooseMembers(inputs);
   const differing = alike.filter(({ together }) => !isDeepStrictEqual(Object(together[0]).do, Object(together[1]).do));
   const chosen = pair[0] === pair[1] && differing.length > 0 ? differing.slice(0, 2) : alike.slice(0, 1);
   const needed = inputs.preparations?.needed.get(pair[0]) ?? { after: [] };
-  const { preparing, together: readsAfter } = scriptMeeting(
+  const { preparing, together: readsAfter } = scriptTrial(
     inputs,
     [...pair, ...reads],
     Array(2 + reads.length).fill(at),
@@ -178,7 +178,7 @@ function scriptMemoryRace(
   );
   return {
     kind: 'memory',
-    meetings: chosen.map((one) => ({ ...one, preparing, together: one.together.map((step) => ({ ...step, at })) })),
+    trialScripts: chosen.map((one) => ({ ...one, preparing, together: one.together.map((step) => ({ ...step, at })) })),
     readsAfter: readsAfter.slice(2).map((step) => ({ ...step, client: 'c1' })),
   };
 }

@@ -1,0 +1,83 @@
+import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
+import type { Checker } from '../../../../checkers/core/checker.js';
+import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
+import { operationStepsOf } from '../../../../checkers/core/obligations/run-facts.js';
+import type { History } from '../../../history/history.js';
+import { readExitStatus } from '../../../history/recorded-why.js';
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { listConnections } from '../../explore/generate/member-pilot.js';
+import { workloadStartTime } from '../../explore/shrink/timeline.js';
+import { omitTimerWork } from '../model/timer-work.js';
+import type { TracedRun } from '../model/traced-run.js';
+import { findWireSteps, type WireTrace } from '../model/wire-steps.js';
+import type { GroupLookup } from '../plan/aim.js';
+import type { OperationScript } from './operation-scripts.js';
+import type { ScriptTrace } from './preparations.js';
+import { readTracedRequest } from './request-effects.js';
+
+/** Reads the recorded run of a script: how each request under test ended, and which statements and messages it caused. */
+
+export type TracedScript = ScriptTrace & { trace: WireTrace };
+
+/** `idle` and `timerWatch` are the traffic of members without requests. The second is longer, and shows slow timers. */
+export function readScriptTrace(
+  recording: TracedRun,
+  { subjects, preparingSteps = 0 }: OperationScript,
+  { idle, timerWatch, groupOf }: { idle: WireTrace; timerWatch?: WireTrace | undefined; groupOf: GroupLookup },
+  checkers: readonly Checker[] = [],
+): TracedScript {
+  const { log } = recording;
+  // The indexes, among all requests of the run, of those under test. The others only prepare or read the state.
+  const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
+    index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
+  );
+  const whole = readTrace(recording, tested);
+  const trace = timerWatch ? omitTimerWork(whole, timerWatch) : whole;
+  const steps = findWireSteps(trace, idle, groupOf);
+  const requests = trace.windows.map(({ from, to }, i) => {
+    const caused = steps.flatMap(({ exchange }) => (from <= exchange.start && exchange.start < to ? exchange : []));
+    return readTracedRequest(log, tested[i], caused);
+  });
+  const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
+  const isCheckedRefusal = checkers.some((checker) => examinesRefusals(log, checker, tested));
+  return {
+    requests,
+    steps,
+    trace,
+    isCheckedRefusal,
+    output: recording.output,
+    exit: describeExit(log),
+    unsent: unresolved === undefined ? undefined : log.why(unresolved),
+  };
+}
+
+function describeExit(log: History): string | undefined {
+  const exit = ['member-exit', 'member-restart'].flatMap((kind) => [...rowsOfKind(log, 'run', kind)]).at(0);
+  return exit === undefined ? undefined : `${log.body(exit).member} exited with ${readExitStatus(log.why(exit))}`;
+}
+
+/** Returns the traffic from the start of the workload on. `tested` are the indexes of the requests under test. */
+export function readTrace(
+  { log, traffic, window, connections = listConnections(log) }: TracedRun,
+  tested: readonly number[],
+): WireTrace {
+  const { start, end } = window ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
+  const { invoke, args } = clientOperationsOf(log);
+  const windows = tested.map((i) => ({
+    operation: String(args(i).do),
+    from: log.time[invoke[i]],
+    to: log.time[invoke[i + 1]] ?? Infinity,
+  }));
+  const outlastsStartup = (one: TrafficExchange) =>
+    (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
+  const exchanges = (traffic?.exchanges ?? []).filter((one) => window !== undefined || outlastsStartup(one));
+  return {
+    start,
+    end,
+    windows,
+    exchanges,
+    connections,
+    isRealTime: log.header.host !== 'sim',
+  };
+}
