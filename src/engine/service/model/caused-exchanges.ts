@@ -3,12 +3,20 @@ import { isBlockingRead, serverKindOf } from '../../../history/traffic/protocols
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 
 /**
- * Separates what requests cause from what members do anyway. The wire does not say why something was sent, so a run is compared
- * with one that has no requests. An exchange is caused if the idle run has none like it, with such a text and reply. One that
- * looks the same is still caused if it is out of the idle rhythm, if it follows caused work at once, or if it belongs to a caused
- * transaction. A doubt counts as caused, because a needless step only costs a run.
+ * Separates the exchanges that requests cause from those that members send anyway. An exchange is one statement,
+ * command or message with its reply. The traffic does not show why one was sent, so a run is compared with an idle run,
+ * which has no requests.
  *
- * In real time, no timer keeps its rhythm, and a needless step may never come again. So only the content counts there.
+ * Suppose that a worker polls a table of jobs every second, and gets no rows while idle. After `book`, one poll returns
+ * a row. That poll is caused, because the idle run has no such reply, and so is the rest of its transaction. The empty
+ * polls around it are not.
+ *
+ * Exchanges with the same sender, receiver and kind of message have the same signature, and may come from one timer. An
+ * exchange is caused if its text or its reply is new for its signature. One that looks the same as when idle is still
+ * caused if it is out of the signature's rhythm, if it follows caused work at once, or if it belongs to a caused
+ * transaction. In doubt it counts as caused, because a needless step only costs a run.
+ *
+ * In real time, no timer keeps its rhythm, and a needless step may never occur again. So timing is ignored there.
  */
 
 /** The traffic of a run without faults. Times are in ns. */
@@ -32,12 +40,12 @@ export interface CausedExchange {
 const REACTION_NS = 3e6;
 /** A server that takes longer to answer may have been waiting. */
 const WAIT_NS = 5e6;
-/** A reply that takes this long, and is the idle one, reports a timeout. */
+/** A reply that takes this long probably reports that a blocking read has timed out. */
 const TIMEOUT_NS = 500e6;
-/** What is sent this often follows everything at once. */
+/** An exchange that recurs this often follows any work at once by chance, so that is no evidence of a cause. */
 const BUSY_GAP_NS = 10e6;
-/** Bounds the inputs of a machine that are compared with each exchange. */
-const MAX_RECENT_INPUTS = 64;
+/** How many of a machine's latest caused events are compared with each exchange. */
+const MAX_RECENT_ACTIVITY = 64;
 
 /** `sideOf` returns the same name for all members of a group. The result is in the order of `time`. */
 export function findCausedExchanges(
@@ -45,61 +53,74 @@ export function findCausedExchanges(
   idle: TracedTraffic,
   sideOf: (machine: string) => string,
 ): CausedExchange[] {
-  const signatureOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
-  const routine = new Set(idle.exchanges.map(signatureOf));
-  const idleWaits = new Set(idle.exchanges.filter(waitsInVain).map(signatureOf));
-  const rhythms = new Map([...groupByKey(idle.exchanges, seriesOf)].map(([key, all]) => [key, learnRhythm(all, idle)]));
+  const isCaused = createCauseTest(trace, idle, sideOf);
   const wasWoken = createWakeTest(trace);
-  const hasNewText = createNewTextTest(idle);
-  const ticks = findTimerTicks(trace, idle);
-  const latestDue = new Map<string, TrafficExchange>();
   /** When each machine sent or received something that was caused. */
-  const inputs = new Map<string, number[]>();
-  /** Whether the open transaction of a connection has been caused. */
+  const activityTimes = new Map<string, number[]>();
+  /** For each connection with an open transaction, whether that has been caused. */
   const transactions = new Map<number, boolean>();
 
-  function followsWork({ from, start }: TrafficExchange): boolean {
-    const recent = inputs.get(from)?.slice(-MAX_RECENT_INPUTS) ?? [];
+  function followsCausedWork({ from, start }: TrafficExchange): boolean {
+    const recent = activityTimes.get(from)?.slice(-MAX_RECENT_ACTIVITY) ?? [];
     return recent.some((time) => time <= start && start - time <= REACTION_NS);
   }
 
-  function isCaused(one: TrafficExchange): boolean {
-    if (hasNewText(one) && one.start >= trace.start && !waitsInVain(one)) return true;
-    const series = seriesOf(one);
-    const time = one.start - trace.start;
-    const rhythm = rhythms.get(series);
-    const previous = latestDue.get(series);
-    const isDue =
-      time < 0 ||
-      (rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previous && previous.start - trace.start)));
-    // A real poll takes long enough for the end of the trace to cut off its reply.
-    if (trace.isRealTime && isDue && one.outcome === 'unanswered') return false;
-    if (isDue) latestDue.set(series, one);
-    // A poll goes on to return what a request has changed.
-    const isRepeated =
-      isDue && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
-    if (!routine.has(signatureOf(one)) && !isRepeated) return true;
-    if (waitsInVain(one) && idleWaits.has(signatureOf(one))) return false;
-    if (!isDue || transactions.get(one.connection)) return true;
-    return !trace.isRealTime && rhythm?.isBusy === false && followsWork(one) && !ticks.has(one);
-  }
-
-  const caused = trace.exchanges.filter((one) => {
+  const caused: TrafficExchange[] = [];
+  for (const one of trace.exchanges) {
     const { from, to, connection, transaction } = one;
-    const result = isCaused(one);
+    const isOneCaused = isCaused(one, transactions.get(connection) === true, followsCausedWork);
     if (transaction === 'end') transactions.delete(connection);
-    else if (transaction === 'begin') transactions.set(connection, result && one.role !== 'transaction');
-    else if (result && transactions.has(connection)) transactions.set(connection, true);
-    if (result) {
-      getOrCreate(inputs, from, () => []).push(one.start, one.end ?? one.start);
-      getOrCreate(inputs, to, () => []).push(one.arrival ?? one.start);
-    }
-    return result;
-  });
+    // A bare BEGIN does not show what the transaction is for.
+    else if (transaction === 'begin') transactions.set(connection, isOneCaused && one.role !== 'transaction');
+    else if (isOneCaused && transactions.has(connection)) transactions.set(connection, true);
+    if (!isOneCaused) continue;
+    caused.push(one);
+    getOrCreate(activityTimes, from, () => []).push(one.start, one.end ?? one.start);
+    getOrCreate(activityTimes, to, () => []).push(one.arrival ?? one.start);
+  }
   return caused
     .map((exchange) => ({ exchange, wasWoken: wasWoken(exchange) }))
     .map((one) => ({ ...one, time: one.wasWoken ? one.exchange.replied! : one.exchange.start }))
     .sort((a, b) => a.time - b.time);
+}
+
+/** Returns a test that must be called once for each exchange of the trace, in order, because it follows the timers. */
+function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (machine: string) => string) {
+  const contentOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
+  const idleContents = new Set(idle.exchanges.map(contentOf));
+  const idleTimeouts = new Set(idle.exchanges.filter(isTimedOutWait).map(contentOf));
+  const idleBySignature = groupByKey(idle.exchanges, signatureOf);
+  const rhythms = new Map([...idleBySignature].map(([signature, all]) => [signature, learnRhythm(all, idle)]));
+  const hasNewText = createNewTextTest(idle);
+  const ticks = findTimerTicks(trace, idle);
+  /** For each signature, the latest exchange that came when its timer was expected to fire. */
+  const latestExpected = new Map<string, TrafficExchange>();
+
+  return (
+    one: TrafficExchange,
+    isInCausedTransaction: boolean,
+    followsCausedWork: (exchange: TrafficExchange) => boolean,
+  ): boolean => {
+    if (hasNewText(one) && one.start >= trace.start && !isTimedOutWait(one)) return true;
+    const signature = signatureOf(one);
+    const time = one.start - trace.start;
+    const rhythm = rhythms.get(signature);
+    const previous = latestExpected.get(signature);
+    const isExpected =
+      time < 0 ||
+      (rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previous && previous.start - trace.start)));
+    // In real time, the end of the trace may cut off the reply to an ordinary poll.
+    if (trace.isRealTime && isExpected && one.outcome === 'unanswered') return false;
+    if (isExpected) latestExpected.set(signature, one);
+    // Once a request has changed some data, every later poll returns it. Only the first of those is caused.
+    const repeatsPreviousPoll =
+      isExpected && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
+    if (!idleContents.has(contentOf(one)) && !repeatsPreviousPoll) return true;
+    // A worker goes back to waiting whenever it has finished a job, so such a wait has no rhythm.
+    if (isTimedOutWait(one) && idleTimeouts.has(contentOf(one))) return false;
+    if (!isExpected || isInCausedTransaction) return true;
+    return !trace.isRealTime && rhythm?.isBusy === false && followsCausedWork(one) && !ticks.has(one);
+  };
 }
 
 /** Numbers and UUIDs. The digits in `stage2` are part of a name. */
@@ -109,37 +130,44 @@ export function withoutCounters(request: string): string {
   return request.replace(COUNTED_VALUE, '0');
 }
 
-/** If a series of idle members repeats a few texts, the first exchange with any other text is new. */
+/**
+ * If idle members repeat only a few texts under a signature, the first exchange with any other text is new. The
+ * returned test remembers each text that it is given.
+ */
 function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => boolean {
   const known = new Map<string, Set<string>>();
-  for (const [series, all] of groupByKey(idle.exchanges, seriesOf)) {
+  for (const [signature, all] of groupByKey(idle.exchanges, signatureOf)) {
     const texts = new Set(all.map(({ request }) => withoutCounters(request)));
-    if (2 * texts.size <= all.length) known.set(series, texts);
+    if (2 * texts.size <= all.length) known.set(signature, texts);
   }
   return (one) => {
-    const texts = known.get(seriesOf(one));
-    const count = texts?.size;
-    return texts?.add(withoutCounters(one.request)).size !== count;
+    const texts = known.get(signatureOf(one));
+    if (texts === undefined) return false;
+    const text = withoutCounters(one.request);
+    const isNew = !texts.has(text);
+    texts.add(text);
+    return isNew;
   };
 }
 
 /**
- * Returns the exchanges that come from a timer even if they follow work at once. In the idle run, their series usually
- * follows nothing. In this run, each is the idle run's mean period away from both of its neighbours.
+ * Returns the exchanges that come from a timer, even if they happen to follow work at once. In the idle run, most
+ * exchanges with their signature follow no other activity. In this run, each is one idle period away from both of its
+ * neighbours.
  */
 function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficExchange> {
   const lastActive = new Map<string, number>();
   const unprompted = new Set<TrafficExchange>();
   for (const one of idle.exchanges) {
     if (one.start - (lastActive.get(one.from) ?? -Infinity) > REACTION_NS) unprompted.add(one);
-    lastActive.set(one.from, waitsInVain(one) ? one.start : (one.end ?? one.start));
+    lastActive.set(one.from, isTimedOutWait(one) ? one.start : (one.end ?? one.start));
     lastActive.set(one.to, one.arrival ?? one.start);
   }
-  const idleSeries = groupByKey(idle.exchanges, seriesOf);
-  const ticks = [...groupByKey(trace.exchanges, seriesOf)].flatMap(([series, all]) => {
-    const usual = idleSeries.get(series) ?? [];
-    if (usual.length < 3 || all.length < 2 || 2 * usual.filter((one) => unprompted.has(one)).length <= usual.length)
-      return [];
+  const idleBySignature = groupByKey(idle.exchanges, signatureOf);
+  const ticks = [...groupByKey(trace.exchanges, signatureOf)].flatMap(([signature, all]) => {
+    const usual = idleBySignature.get(signature) ?? [];
+    const isMostlyUnprompted = 2 * usual.filter((one) => unprompted.has(one)).length > usual.length;
+    if (usual.length < 3 || all.length < 2 || !isMostlyUnprompted) return [];
     const period = (usual.at(-1)!.start - usual[0]!.start) / (usual.length - 1);
     const isInPeriod = ({ start }: TrafficExchange, other: TrafficExchange | undefined) =>
       other === undefined || Math.abs(Math.abs(start - other.start) - period) <= slackOf(period);
@@ -148,36 +176,41 @@ function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficE
   return new Set(ticks);
 }
 
-/** Returns how far a timer may deviate from a pause of this length. */
+/** Returns how far a timer may deviate from a gap of this length. */
 function slackOf(gap: number): number {
   return 2e6 + Math.min(gap / 10, 10e6 + gap / 100);
 }
 
-/** A worker goes back to waiting whenever it has finished something. */
-function waitsInVain({ outcome, start, replied = Infinity }: TrafficExchange): boolean {
+/** Returns whether the exchange seems to be a blocking read that got nothing: its reply came very late, or never. */
+function isTimedOutWait({ outcome, start, replied = Infinity }: TrafficExchange): boolean {
   return outcome !== 'sent' && replied - start >= TIMEOUT_NS;
 }
 
-/** The exchanges of a series may come from one timer. */
-function seriesOf({ from, to, message = '' }: TrafficExchange): string {
+function signatureOf({ from, to, message = '' }: TrafficExchange): string {
   return `${from} ${to} ${message}`;
 }
 
-/** A poll that finds work has another reply than an idle one. Of an unknown protocol, only the sizes are known. */
+/**
+ * Returns the kind of message and its reply, in which every number but 0 becomes 1. A poll that finds work (`UPDATE 3`)
+ * thus differs from an idle one (`UPDATE 0`), but not from another that finds work. For an unknown protocol, it returns
+ * the sizes.
+ */
 export function outlineExchange({ message, request, reply }: TrafficExchange): string {
   return message === undefined ? `${request} ${reply}` : `${message} ${reply?.replace(/[1-9]\d*/g, '1')}`;
 }
 
-/** When idle members send the exchanges of a series. Times count from the start of the workload. */
+/** When idle members send the exchanges with one signature. Times count from the start of the workload. */
 interface Rhythm {
-  /** `previous` is the time of the last one that was expected. */
+  /** Returns whether the timer may fire at `time`. `previous` is the time of the last exchange that was expected. */
   expects(time: number, previous: number | undefined): boolean;
+  /** Whether the gaps are all shorter than `BUSY_GAP_NS`. */
   isBusy: boolean;
 }
 
-function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedTraffic): Rhythm {
-  const times = series.map((one) => one.start - start);
+function learnRhythm(exchanges: readonly TrafficExchange[], { start, end }: TracedTraffic): Rhythm {
+  const times = exchanges.map((one) => one.start - start);
   const gaps = times.slice(1).map((time, i) => time - times[i]!);
+  // The distinct gaps, rounded to milliseconds.
   const usual = [...new Set(gaps.map((gap) => Math.round(gap / 1e6) * 1e6))].sort((a, b) => a - b);
   // The silence at the end distinguishes a timer from what happens once, while a member starts.
   const longest = Math.max(times[0]!, usual.at(-1) ?? 0, end - start - times.at(-1)!);
@@ -191,15 +224,19 @@ function learnRhythm(series: readonly TrafficExchange[], { start, end }: TracedT
       if (previous === undefined) return Math.abs(time - times[0]!) <= slack;
       const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);
       if (similar.length === 0) return false;
-      // If pauses are random, the idle run has not seen the extremes.
-      const least = similar[0]!;
-      const most = similar.at(-1)!;
-      return Math.abs(gap - (least + most) / 2) <= most - least + slack;
+      // If the gaps are random, the idle run has not seen their extremes, so twice the range that it has seen is
+      // accepted.
+      const min = similar[0]!;
+      const max = similar.at(-1)!;
+      return Math.abs(gap - (min + max) / 2) <= max - min + slack;
     },
   };
 }
 
-/** An exchange is woken if it was open before the workload, or if another connection's request lets its server answer. */
+/**
+ * Returns a test for whether an exchange waited at its server until something woke it, as a BLPOP waits for an LPUSH.
+ * It did if it was sent before the workload, or if its late reply closely follows a request on another connection.
+ */
 function createWakeTest({ exchanges, start, isRealTime }: TracedTraffic): (exchange: TrafficExchange) => boolean {
   const byServer = groupByKey(exchanges, ({ to }) => to);
   return (one) => {

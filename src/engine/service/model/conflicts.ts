@@ -3,9 +3,15 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { mayWrite } from './wire-steps.js';
 
-/** What the traffic shows about whether two requests can race. */
+/**
+ * Decides from recorded traffic whether two requests can race. An exchange is one statement, command or message with
+ * its reply, and the adapter is the client that sends the requests under test.
+ */
 
-/** A request that names no table or key, or that calls a function, may touch any. */
+/**
+ * Two exchanges conflict if they use the same table or key, and at least one may write. One that names no table or key,
+ * or a statement whose role is unknown because it calls a function, may use any.
+ */
 export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
   if ([a, b].some(({ protocol, role }) => serverKindOf(protocol) === 'database' && role === undefined)) return true;
@@ -17,8 +23,9 @@ export function isAdapterRequest({ from, role }: TrafficExchange): boolean {
 }
 
 /**
- * Returns whether the adapter certainly never had two requests on the wire. Undecoded traffic may be multiplexed, and an adapter
- * that queries a database itself can interleave two operations on one connection, so neither shows that.
+ * Returns whether the adapter certainly sent its requests one at a time, so that they did not race. The traffic cannot
+ * prove that if it is not decoded, because it may be multiplexed. Nor can it if the adapter queries a database itself,
+ * because the statements of two operations may alternate on one connection.
  */
 export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequests = 2): boolean {
   const own = exchanges.filter(isAdapterRequest);
@@ -27,7 +34,10 @@ export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequest
   return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));
 }
 
-/** Which rows such a statement gets depends on what the other request has locked, and the service accepts any. */
+/**
+ * Returns the tables that are read with SKIP LOCKED. Which rows such a statement gets depends on what a concurrent
+ * request has locked, and the service accepts any of them.
+ */
 export function listTablesReadSkippingLocks(exchanges: readonly TrafficExchange[]): string[] {
   const statements = exchanges.filter(({ request, topic = request }) => /\bSKIP LOCKED\b/i.test(topic));
   return [...new Set(statements.flatMap(({ resources = [] }) => resources))];

@@ -1,20 +1,22 @@
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 
-/** What an operation has answered and written without faults. */
+/** A row of the table that `conform` prints first: what an operation has returned and written without faults. */
 export interface OperationRow {
   operation: string;
+  /** `given` is a request that the system file lists to set up the initial state. */
   kind: 'given' | 'update' | 'read';
   /** The updates that had to be sent first, other than those that supply its arguments. */
   after: readonly string[];
   /** Absent if it was never sent. */
   request?: RequestEnding;
-  /** The tables, keys, subjects and calls. */
+  /** The tables and keys that it wrote, the subjects to which it published, and its calls to other services. */
   wrote: string[];
   /** Set if it did nothing. */
   problem?: OperationProblem;
 }
 
 export interface OperationProblem {
+  /** The request could not be sent, the service refused it, or the service accepted it and wrote nothing. */
   cause: 'unsent' | 'refused' | 'unwritten';
   /** Why it was not sent. */
   why?: string | undefined;

@@ -4,20 +4,22 @@ import { outlineExchange, type TracedTraffic } from './caused-exchanges.js';
 import type { WireTrace } from './wire-steps.js';
 
 /**
- * Shared members get old, so a timer that is slower than the idle run may fire in the middle of a trace. Its work would look like
- * that of the last request, and every trial of that request would wait for it. A longer watch of the idle members shows such timers.
+ * Removes the work of slow timers from a trace. What members do without requests is learned from a short idle run. But
+ * shared members, which serve many scripts, live much longer than that. A cleanup that runs every minute may then fire
+ * in the middle of a trace. It would look like work of the latest request, and every trial of that request would wait
+ * for it. A longer recording of the idle members, the watch, shows such timers.
  */
 
-/** What follows a request this closely, in ns, is left to the usual rules of caused-exchanges.ts. */
+/** An exchange within this many ns of a request's reply is kept. caused-exchanges.ts decides whether it was caused. */
 export const PROMPT_WORK = 1e9;
 
 /** Returns a trace without the late exchanges that the members also had in the watch. */
 export function omitTimerWork<Trace extends WireTrace>(trace: Trace, watch: TracedTraffic): Trace {
   const signatureOf = (one: TrafficExchange) => `${one.from} ${one.to} ${outlineExchange(one)}`;
-  const routine = new Set(watch.exchanges.map(signatureOf));
+  const watched = new Set(watch.exchanges.map(signatureOf));
   const requests = trace.exchanges.filter(({ from }) => from === ADAPTER_NAME);
   const isPrompt = ({ start: time }: TrafficExchange) =>
     requests.some(({ start, end = start }) => start <= time && time <= end + PROMPT_WORK);
-  const isKept = (one: TrafficExchange) => one.start < trace.start || isPrompt(one) || !routine.has(signatureOf(one));
+  const isKept = (one: TrafficExchange) => one.start < trace.start || isPrompt(one) || !watched.has(signatureOf(one));
   return { ...trace, exchanges: trace.exchanges.filter(isKept) };
 }

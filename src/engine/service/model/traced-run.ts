@@ -2,15 +2,18 @@ import type { History } from '../../../history/history.js';
 import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 
-/** A run without faults, or a script's part of one, with its traffic. */
+/**
+ * The recording of a script (a list of requests and waits) that ran without faults. If the members are shared, they
+ * keep running from one script to the next, and this is only the script's part of their run.
+ */
 export interface TracedRun {
   log: History;
   traffic?: CapturedTraffic | undefined;
-  /** The pairs of machines of which the first has connected to the second. A simulated history shows them too. */
+  /** Who has connected to whom, as pairs of client and server. If absent, they are read from the simulated history. */
   connections?: readonly (readonly [string, string])[] | undefined;
   /** Set if the members were shared: when the script began and ended, in ns. */
   window?: { start: number; end: number } | undefined;
-  /** Set if the members were shared: the tables, keys and streams that it has changed. */
+  /** Set if the members were shared: the tables, keys and streams that the script has changed. */
   changed?: string[] | undefined;
   /** Set if the members were shared: what they have printed since the previous script. */
   output?: readonly NodeOutput[] | undefined;
@@ -18,8 +21,8 @@ export interface TracedRun {
 
 /** How to run a script. */
 export interface TraceSettings {
-  /** Set if the suite does not need it. */
+  /** Set if the suite can do without this run, so that it is no error if the run does not finish. */
   isOptional?: boolean;
-  /** The first step whose changes count for `TracedRun.changed`. */
+  /** The index of the script's first step whose changes count for `TracedRun.changed`. */
   changesFrom?: number | undefined;
 }

@@ -5,30 +5,39 @@ import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { aimWithTrigger, type GroupLookup } from '../plan/aim.js';
+import { createRealTimeTrigger, type GroupLookup } from '../plan/aim.js';
 import {
-  aimAtRequest,
-  type BreakableTrace,
+  type ConnectedTraffic,
+  createSimulatedTrigger,
   isSentByServer,
-  listStepBreaks,
+  listStepFaults,
   type StepBreak,
 } from '../plan/step-breaks.js';
-import { type CausedExchange, findCausedExchanges, type TracedTraffic, withoutCounters } from './caused-exchanges.js';
+import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
+import { findMiddleIterations } from './loops.js';
 
 /**
- * A step is one exchange that an operation causes, directly or in the background. It is identified by its place: it is the nth
- * request of its kind between two groups since the operation began. The same step therefore has one ID, whichever member serves
- * the operation, and two steps with one label have two.
+ * Turns a trace, the recorded traffic of a run without faults, into the steps of each request. An exchange is one
+ * statement, command or message with its reply. A step is an exchange that a request causes, directly or in the
+ * background. For example, the steps of `transfer` may be the client's POST, then BEGIN, two UPDATEs and a COMMIT, and
+ * later a worker's call to a mail server.
+ *
+ * A step is identified by its position: it is the nth exchange of its kind between two groups of members since the
+ * request began. The second UPDATE therefore has the same ID whichever member serves the transfer, and another ID than
+ * the first.
  */
 
-export interface WireTrace extends BreakableTrace {
+export interface WireTrace extends ConnectedTraffic {
   /** For each request under test, the time until the next request or the end of the workload. */
   windows: readonly { operation: string; from: number; to: number }[];
 }
 
 /**
- * What a step does, in the order in which a limit keeps steps. A `lasting` one outlives a crash of its caller. A `pending` one is
- * a delivery, or a write that is not committed yet. `repeated` is any step of a loop's middle turns.
+ * What a step does. If the number of steps is limited, they are chosen in this order.
+ * - `lasting`: a write or commit whose effect survives a crash of its caller.
+ * - `pending`: a delivery, or a write that is not committed yet.
+ * - `none`: anything else, such as a read.
+ * - `repeated`: any step in the middle iterations of a loop.
  */
 export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
@@ -40,9 +49,11 @@ export interface WireStep extends CausedExchange {
   operation: string;
   /** Whether the first request of its trace has caused it. */
   isOfFirstRequest: boolean;
-  /** The requests to a group with which it reads or writes data: itself, or the writes that it commits. */
+  /**
+   * The exchanges with which it reads or writes a store: the step itself, or for a commit the writes that it commits.
+   */
   accesses: readonly TrafficExchange[];
-  /** The groups of its two ends. */
+  /** The groups of its sender and its receiver, such as `members db`. */
   route: string;
   /** Such as `COMMIT`. */
   label: string;
@@ -53,110 +64,160 @@ export interface WireStep extends CausedExchange {
   isRead: boolean;
   /** How long after the request it began, in ms. */
   lagMs: number;
-  /** The same after the client's last reply. It is negative for a step before that. */
+  /** How long after the reply to the client it began, in ms. It is negative for a step before that reply. */
   afterReplyMs: number;
-  /** Whether its caller may hold the lease of a job, which is tried again only when that ends. */
+  /** Whether its caller may hold the lease of a job. After a crash, such a job is retried only when the lease ends. */
   isLeased: boolean;
+  /** The faults that can be injected at this step. */
   breaks: StepBreak[];
-  /** Returns the `when` that matches only this step, which must have a `message`. */
-  aim(): Readonly<Record<string, unknown>>;
-  /** Whether a version that tried fewer steps may have dropped it, or broken it at another moment. */
+  /** Returns the `when` of a scenario's fault that matches only this step. Its exchange must have a `message`. */
+  toTrigger(): Readonly<Record<string, unknown>>;
+  /** Whether an earlier version of the suite may have skipped this step, so that an old baseline lacks its findings. */
   mayBeNew: boolean;
 }
 
-/** The turns of a loop between these and the last are taken to be like them. */
-const FIRST_TURNS = 3;
-const MAX_TURN_LENGTH = 30;
 /** Earlier versions kept this many steps with one label. */
 const FORMER_MAX_REPEATS = 3;
-/** They took these requests for housekeeping, or gave many of them one label. */
+/** Earlier versions ignored the exchanges with these labels, or did not distinguish them. */
 const NEW_LABEL = /^(?:CALL |notification |message |PUB \$JS\.)/;
 
+/** What the steps of all requests in one trace are read from. */
+interface TraceAnalysis {
+  trace: WireTrace;
+  idle: TracedTraffic;
+  groupOf: GroupLookup;
+  /** Maps each exchange of a transaction to all of them. */
+  transactions: ReadonlyMap<TrafficExchange, TrafficExchange[]>;
+  isSentWhileIdle(exchange: TrafficExchange): boolean;
+  /** Earlier versions counted the commands that Redis queues as steps, so the steps of such a trace had other numbers. */
+  hasQueuedCommands: boolean;
+}
+
 export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: GroupLookup): WireStep[] {
-  const sideOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : (groupOf(machine) ?? 'members'));
+  const work = keepWork(trace, groupOf);
+  const idleWork = keepWork(idle, groupOf);
+  const transactions = listTransactions(work.exchanges);
+  // Redis only queues the commands after MULTI, so EXEC is the only step.
+  const isQueued = (one: TrafficExchange) =>
+    serverKindOf(one.protocol) === 'key-value' && transactions.has(one) && one.transaction !== 'end';
+  const caused = findCausedExchanges(work, idleWork, (machine) => sideOf(machine, groupOf)).filter(
+    ({ exchange }) => !isQueued(exchange),
+  );
+  const idleKinds = new Set(idleWork.exchanges.map((one) => kindOf(one, groupOf)));
+  const analysis: TraceAnalysis = {
+    trace,
+    idle,
+    groupOf,
+    transactions,
+    isSentWhileIdle: (one) => idleKinds.has(kindOf(one, groupOf)),
+    hasQueuedCommands: work.exchanges.some(isQueued),
+  };
+  return trace.windows.flatMap((window, index) => {
+    const own = caused.filter(({ time }) => window.from <= time && time < window.to);
+    return listRequestSteps(own, window, index === 0, analysis);
+  });
+}
+
+/** Returns the name that a machine shares with its equals: that of its group, or one for all clients or all serving members. */
+function sideOf(machine: string, groupOf: GroupLookup): string {
+  return machine === ADAPTER_NAME ? ALL_CLIENTS : (groupOf(machine) ?? 'members');
+}
+
+/** Returns a text such as `members COMMIT db`. */
+function kindOf({ from, label, to }: TrafficExchange, groupOf: GroupLookup): string {
+  return `${sideOf(from, groupOf)} ${label ?? 'data'} ${sideOf(to, groupOf)}`;
+}
+
+/** Drops the exchanges that cannot be steps, such as pings, replication, and those that never arrived. */
+function keepWork(traffic: TracedTraffic, groupOf: GroupLookup): TracedTraffic {
   // What the servers of one group send each other is no step of the user's program.
   const isInternal = ({ from, to }: TrafficExchange) => groupOf(from) !== undefined && groupOf(from) === groupOf(to);
   // The members' own protocol may only resemble a known one, in which its commands would be housekeeping.
   const isHousekeeping = ({ role, label, from, to }: TrafficExchange) =>
-    role === 'housekeeping' && (label === undefined || sideOf(from) !== sideOf(to));
-  const keepWork = <Traffic extends TracedTraffic>(traffic: Traffic): Traffic => ({
-    ...traffic,
-    exchanges: traffic.exchanges.filter(
-      (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
-    ),
-  });
-  const work = keepWork(trace);
-  const idleWork = keepWork(idle);
-  const transactions = listTransactions(work.exchanges);
-  // Redis only queues the commands after MULTI, so that EXEC is the one step.
-  const isQueued = (one: TrafficExchange) =>
-    serverKindOf(one.protocol) === 'key-value' && transactions.has(one) && one.transaction !== 'end';
-  const caused = findCausedExchanges(work, idleWork, sideOf).filter(({ exchange }) => !isQueued(exchange));
-  const labelOf = ({ label, from, to }: TrafficExchange) =>
-    label ?? `data from ${from === ADAPTER_NAME ? 'a client' : from} to ${to}`;
-  const kindOf = ({ from, label, to }: TrafficExchange) => `${sideOf(from)} ${label ?? 'data'} ${sideOf(to)}`;
-  const idleKinds = new Set(idleWork.exchanges.map(kindOf));
-  // Queued commands used to be steps, which shifted the counts and used up the limit.
-  const hasQueued = work.exchanges.some(isQueued);
+    role === 'housekeeping' && (label === undefined || sideOf(from, groupOf) !== sideOf(to, groupOf));
+  const exchanges = traffic.exchanges.filter(
+    (one) => !isHousekeeping(one) && one.arrival !== undefined && one.to !== ADAPTER_NAME && !isInternal(one),
+  );
+  return { ...traffic, exchanges };
+}
 
-  return trace.windows.flatMap(({ operation, from, to }, index) => {
-    const own = caused.filter(({ time }) => from <= time && time < to);
-    const replied = own.findLast(({ exchange }) => exchange.from === ADAPTER_NAME)?.exchange.end ?? from;
-    const repeated = findMiddleTurns(own);
-    const leased = findLeasedWork(
-      own,
-      transactions,
-      (one) => groupOf(one.to) !== undefined && idleKinds.has(kindOf(one)),
-    );
-    const countLabel = createCounter();
-    const countName = createCounter();
-    const countPlace = createCounter();
-    const named = own.map((one) => {
-      const label = labelOf(one.exchange);
-      const ordinal = countLabel(label);
-      return { ...one, label, ordinal, title: formatStepLabel(label, ordinal) };
-    });
-    /** Each machine's steps that are still to come, the next one last. */
-    const upcoming = groupByKey(named.toReversed(), ({ exchange }) => exchange.from);
-    const findNext = (member: string) => upcoming.get(member)?.at(-1)?.title;
-    return named.flatMap((step): WireStep | [] => {
-      const { exchange, label, ordinal, time } = step;
-      const caller = sideOf(exchange.from);
-      const server = sideOf(exchange.to);
-      const writes = (exchange.transaction === 'end' ? (transactions.get(exchange) ?? []) : []).filter(mayWrite);
-      // Two paths of an operation may each end with a COMMIT, but of different writes.
-      const kind = [exchange.label, exchange.message ?? exchange.request, ...writes.map(({ label }) => label)].join();
-      const place = `${operation} ${caller} ${kind} ${server}`;
-      const name = `${operation} ${kindOf(exchange)}`;
-      const id = `${place} ${countPlace(place)}`;
-      const count = countName(name);
-      upcoming.get(exchange.from)!.pop();
-      const aim = () => (trace.isRealTime ? aimWithTrigger(step, trace, idle, groupOf) : aimAtRequest(exchange, trace));
-      const breaks = listStepBreaks({ ...step, aim }, findNext, trace, groupOf(exchange.to) === undefined);
-      if (breaks.length === 0) return [];
-      const isCall = caller !== ALL_CLIENTS && groupOf(exchange.to) !== undefined && !isSentByServer(exchange, trace);
-      return {
-        ...{ id, name: count > 1 ? `${name} ${count}` : name, operation, route: `${caller} ${server}`, label, ordinal },
-        exchange,
-        time,
-        wasWoken: step.wasWoken,
-        accesses: !isCall || step.wasWoken ? [] : exchange.role === 'transaction' ? writes : [exchange],
-        effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transactions.get(exchange)),
-        isRead: exchange.role === 'read',
-        lagMs: (time - from) / 1e6,
-        afterReplyMs: (time - replied) / 1e6,
-        isOfFirstRequest: index === 0,
-        isLeased: leased.has(exchange),
-        breaks,
-        aim,
-        mayBeNew:
-          count > FORMER_MAX_REPEATS ||
-          step.wasWoken ||
-          hasQueued ||
-          idleKinds.has(kindOf(exchange)) ||
-          NEW_LABEL.test(label),
-      };
-    });
+/** `caused` are the exchanges of one request, in order. One at which no fault is possible is not listed. */
+function listRequestSteps(
+  caused: readonly CausedExchange[],
+  { operation, from: requestTime }: WireTrace['windows'][number],
+  isOfFirstRequest: boolean,
+  { trace, idle, groupOf, transactions, isSentWhileIdle, hasQueuedCommands }: TraceAnalysis,
+): WireStep[] {
+  const exchanges = caused.map(({ exchange }) => exchange);
+  const replyTime = exchanges.findLast(({ from }) => from === ADAPTER_NAME)?.end ?? requestTime;
+  const repeated = findMiddleIterations(exchanges);
+  const pollsStore = (one: TrafficExchange) => groupOf(one.to) !== undefined && isSentWhileIdle(one);
+  const leased = findLeasedWork(exchanges, transactions, pollsStore);
+  const labelled = labelExchanges(caused);
+  // Each machine's steps that are still to come, with the next one last.
+  const upcoming = groupByKey(labelled.toReversed(), ({ exchange }) => exchange.from);
+  const findNextTitle = (member: string) => upcoming.get(member)?.at(-1)?.title;
+  const countName = createCounter();
+  const countPlace = createCounter();
+
+  return labelled.flatMap((step): WireStep | [] => {
+    const { exchange, label, ordinal, time, wasWoken } = step;
+    const caller = sideOf(exchange.from, groupOf);
+    const server = sideOf(exchange.to, groupOf);
+    const transaction = transactions.get(exchange);
+    const committedWrites = exchange.transaction === 'end' ? (transaction ?? []).filter(mayWrite) : [];
+    // Two paths of an operation may each end with a COMMIT, but of different writes.
+    const content = [exchange.label, exchange.message ?? exchange.request, ...committedWrites.map((one) => one.label)];
+    const place = `${operation} ${caller} ${content.join()} ${server}`;
+    const id = `${place} ${countPlace(place)}`;
+    const name = `${operation} ${kindOf(exchange, groupOf)}`;
+    const nameCount = countName(name);
+    upcoming.get(exchange.from)!.pop();
+
+    const toTrigger = () =>
+      trace.isRealTime ? createRealTimeTrigger(step, trace, idle, groupOf) : createSimulatedTrigger(exchange, trace);
+    const isToServingMember = groupOf(exchange.to) === undefined;
+    const faults = listStepFaults({ ...step, toTrigger }, findNextTitle, trace, isToServingMember);
+    if (faults.length === 0) return [];
+    const isAccess = caller !== ALL_CLIENTS && !isToServingMember && !isSentByServer(exchange, trace) && !wasWoken;
+    const accesses = exchange.role === 'transaction' ? committedWrites : [exchange];
+    return {
+      id,
+      name: nameCount > 1 ? `${name} ${nameCount}` : name,
+      operation,
+      route: `${caller} ${server}`,
+      label,
+      ordinal,
+      exchange,
+      time,
+      wasWoken,
+      accesses: isAccess ? accesses : [],
+      effect: repeated.has(exchange) ? 'repeated' : effectOf(exchange, transaction),
+      isRead: exchange.role === 'read',
+      lagMs: (time - requestTime) / 1e6,
+      afterReplyMs: (time - replyTime) / 1e6,
+      isOfFirstRequest,
+      isLeased: leased.has(exchange),
+      breaks: faults,
+      toTrigger,
+      mayBeNew:
+        nameCount > FORMER_MAX_REPEATS ||
+        wasWoken ||
+        hasQueuedCommands ||
+        isSentWhileIdle(exchange) ||
+        NEW_LABEL.test(label),
+    };
+  });
+}
+
+/** Gives each exchange of a request a label, such as `COMMIT`, and a title that is unique, such as `COMMIT #2`. */
+function labelExchanges(caused: readonly CausedExchange[]) {
+  const countLabel = createCounter();
+  return caused.map((one) => {
+    const { from, to } = one.exchange;
+    const label = one.exchange.label ?? `data from ${from === ADAPTER_NAME ? 'a client' : from} to ${to}`;
+    const ordinal = countLabel(label);
+    return { ...one, label, ordinal, title: formatStepLabel(label, ordinal) };
   });
 }
 
@@ -169,6 +230,7 @@ export function formatStepLabel(label: string, ordinal: number): string {
   return ordinal > 1 ? `${label} #${ordinal}` : label;
 }
 
+/** Returns a function that counts how often it has been called with each key, from 1. */
 function createCounter(): (key: string) => number {
   const counts = new Map<string, number>();
   return (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!;
@@ -185,11 +247,12 @@ function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchan
 }
 
 /**
- * A worker takes a job with a lasting write that it also sends while idle, or in a transaction with such a poll. It holds the job
- * until its last step. JetStream is left out, because its traffic shows when a message comes back.
+ * Returns the exchanges during which a worker holds the lease of a job. It takes the job with a lasting write that it
+ * also sends while idle, or in a transaction with such a poll. It holds the job until its last step. Brokers such as
+ * JetStream are left out, because their traffic shows when a message will be delivered again.
  */
 function findLeasedWork(
-  caused: readonly CausedExchange[],
+  exchanges: readonly TrafficExchange[],
   transactions: ReadonlyMap<TrafficExchange, TrafficExchange[]>,
   isSentWhileIdle: (exchange: TrafficExchange) => boolean,
 ): Set<TrafficExchange> {
@@ -197,10 +260,7 @@ function findLeasedWork(
     serverKindOf(one.protocol) !== 'broker' && one.role !== 'transaction' && isSentWhileIdle(one);
   const takesJob = (one: TrafficExchange) =>
     effectOf(one, transactions.get(one)) === 'lasting' && (transactions.get(one) ?? [one]).some(isPoll);
-  const bySender = groupByKey(
-    caused.map(({ exchange }) => exchange),
-    ({ from }) => from,
-  );
+  const bySender = groupByKey(exchanges, ({ from }) => from);
   return new Set(
     [...bySender.values()].flatMap((sent) => (sent.some(takesJob) ? sent.slice(sent.findIndex(takesJob), -1) : [])),
   );
@@ -212,55 +272,33 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
   const transactions = new Map<TrafficExchange, TrafficExchange[]>();
   for (const one of exchanges) {
     const all = one.transaction === 'begin' ? getOrCreate(open, one.connection, () => []) : open.get(one.connection);
-    if (all?.push(one)) transactions.set(one, all);
+    if (all !== undefined) {
+      all.push(one);
+      transactions.set(one, all);
+    }
     if (one.transaction === 'end') open.delete(one.connection);
   }
   return transactions;
 }
 
 /**
- * In a loop, a machine sends the same requests again and again with nothing in between, and only their numbers change. The size
- * of a request that is not decoded is no such evidence.
+ * Returns how long to wait for these steps after a request: twice the longest lag that was seen. If a step is a poll,
+ * it may by chance have found its work at once in every trace. So the poll's period is added instead, if that is
+ * longer.
  */
-function findMiddleTurns(caused: readonly CausedExchange[]): Set<TrafficExchange> {
-  const exchanges = caused.map(({ exchange }) => exchange);
-  const middle = new Set<TrafficExchange>();
-  for (const sent of groupByKey(exchanges, ({ from }) => from).values()) {
-    const shapes = sent.map(({ to, label, request }, i) =>
-      label === undefined ? `${i}` : `${to} ${label} ${withoutCounters(request)}`,
-    );
-    for (let at = 0; at < sent.length; ) {
-      const { length, turns } = findLoopAt(shapes, at);
-      for (const one of sent.slice(at + FIRST_TURNS * length, at + (turns - 1) * length)) middle.add(one);
-      at += turns * length;
-    }
-  }
-  return middle;
-}
-
-/** Returns the longest loop with middle turns that begins here, or else one turn of one step. */
-function findLoopAt(shapes: readonly string[], at: number): { length: number; turns: number } {
-  let longest = { length: 1, turns: 1 };
-  for (let length = 1; length <= MAX_TURN_LENGTH; length++) {
-    let end = at + length;
-    while (end < shapes.length && shapes[end] === shapes[end - length]) end++;
-    const turns = Math.floor((end - at) / length);
-    if (turns > FIRST_TURNS + 1 && turns * length > longest.turns * longest.length) longest = { length, turns };
-  }
-  return longest;
-}
-
-/** A poll may have found the work at once in every trace, so its whole period is added. */
 export function estimateLagMs(steps: readonly WireStep[], idle: TracedTraffic): number {
-  const seriesOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
+  const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
   const polled = new Set(
-    steps.flatMap(({ exchange, wasWoken }) => (wasWoken || exchange.role === 'transaction' ? [] : seriesOf(exchange))),
+    steps.flatMap(({ exchange, wasWoken }) =>
+      wasWoken || exchange.role === 'transaction' ? [] : signatureOf(exchange),
+    ),
   );
-  const gaps = [...groupByKey(idle.exchanges, seriesOf)].flatMap(([series, all]) =>
-    polled.has(series) ? all.slice(1).map(({ start }, i) => (start - all[i].start) / 1e6) : [],
+  const pollGapsMs = [...groupByKey(idle.exchanges, signatureOf)].flatMap(([signature, all]) =>
+    polled.has(signature) ? all.slice(1).map(({ start }, i) => (start - all[i].start) / 1e6) : [],
   );
   const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
-  // A real request may be slow for passing reasons, and its client waits for it anyway.
+  // In real time, only the lag after the reply counts. A request may be slow by chance, and its client waits for it
+  // anyway.
   const lagMs = longest(steps.map((step) => (idle.isRealTime ? step.afterReplyMs : step.lagMs)));
-  return lagMs + Math.max(lagMs, longest(gaps));
+  return lagMs + Math.max(lagMs, longest(pollGapsMs));
 }

@@ -72,7 +72,7 @@ test.each([{ changedRows: 0 }, { outcome: 'error' } as const])(
   },
 );
 
-describe('an answer', () => {
+describe('a reply', () => {
   test('comes from memory if a second read gives it without a query', async () => {
     const { remembered } = await observe((shop) => {
       const accesses = shop.cached === undefined ? [select(shop.total)] : [];

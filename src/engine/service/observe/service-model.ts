@@ -26,7 +26,7 @@ export interface ServiceModel extends TracedSteps {
   leaseWaitMs: number;
 }
 
-export interface ServiceObservation {
+export interface ObservedService {
   /** Absent if even a run without requests did not finish. */
   model?: ServiceModel;
   /** For the report: sentences that say what was not observed. */
@@ -38,7 +38,7 @@ export interface ServiceObservation {
 /** Bounds the cost of waiting for a lease, if idle members poll often. */
 const MAX_IDLE_EXCHANGES = 5000;
 
-export async function observeService(inputs: ScriptInputs, record: ScriptRecorder): Promise<ServiceObservation> {
+export async function observeService(inputs: ScriptInputs, record: ScriptRecorder): Promise<ObservedService> {
   const traced = await traceSteps(inputs, record, createGroupLookup(inputs.pilot));
   if (typeof traced === 'string') {
     const { what, why } = TRACE_PROBLEMS[traced];

@@ -53,9 +53,9 @@ function findSteps(sent: Sent[], idle: Sent[] = [], requestsMs = [0]): WireStep[
   return findWireSteps({ ...createTraffic(sent), windows, connections }, createTraffic(idle), groupOf);
 }
 
-const listBreaks = (steps: WireStep[]) =>
+const listFaults = (steps: WireStep[]) =>
   steps.flatMap(({ breaks }) =>
-    breaks.flatMap(({ kind, title, aim }) => (kind === 'restart' ? [] : { title, ...aim() })),
+    breaks.flatMap(({ kind, title, toFaultEntry }) => (kind === 'restart' ? [] : { title, ...toFaultEntry() })),
   );
 const listLags = (steps: WireStep[]) => steps.map(({ lagMs }) => lagMs);
 
@@ -66,9 +66,9 @@ describe('idle traffic', () => {
     sql(ms + 30, 'COMMIT'),
   ];
 
-  test('aims at the poll that finds work, and at its COMMIT', () => {
+  test('injects faults at the poll that finds work, and at its COMMIT', () => {
     const polls = every(1000, 500, (ms) => poll(ms, Number(ms === 1500)));
-    expect(listBreaks(findSteps(polls, every(1000, 500, poll)))).toMatchObject([
+    expect(listFaults(findSteps(polls, every(1000, 500, poll)))).toMatchObject([
       { title: 'crash of n1 after DELETE jobs and before COMMIT', when: { message: 'DELETE FROM jobs', nth: 2 } },
       { title: 'lost reply of db1 to DELETE jobs', to: 'n1', only: { message: 'DELETE FROM jobs' }, nth: 2 },
       { title: 'crash of n1 after COMMIT', when: { message: 'COMMIT', nth: 2 } },
@@ -123,7 +123,7 @@ describe('idle traffic', () => {
   });
 });
 
-test('breaks a blocking read when its reply is sent', () => {
+test('injects the faults of a blocking read when its reply is sent', () => {
   const waiting = {
     connection: 2,
     outcome: 'unanswered',
@@ -142,22 +142,22 @@ test('breaks a blocking read when its reply is sent', () => {
   ];
   const steps = findSteps(sent, [redis(-50, 'BRPOP jobs', waiting)], [0, 2000]);
   expect(listLags(steps)).toEqual([10, 11, 10, 11]);
-  expect(listBreaks(chooseSteps(steps).chosen).slice(2)).toMatchObject([
+  expect(listFaults(chooseSteps(steps).chosen).slice(2)).toMatchObject([
     { title: 'crash of n1 after BRPOP jobs returns', at: '11.000001ms' },
     { title: 'lost reply of cache1 to BRPOP jobs', nth: 1 },
   ]);
 });
 
 test('crashes the receiver of a delivery, and ignores replication', () => {
-  const [delivery] = listBreaks(findSteps([sql(0, 'NOTIFY', { from: 'db1', to: 'n1' })]));
+  const [delivery] = listFaults(findSteps([sql(0, 'NOTIFY', { from: 'db1', to: 'n1' })]));
   expect(delivery.title).toBe('crash of n1 at NOTIFY');
   expect(findSteps([sql(0, 'COPY t FROM STDIN', { from: 'db2' })])).toEqual([]);
 });
 
-test('aims by time at every exchange of an unknown protocol, under a title of its own', () => {
+test('selects each exchange of an unknown protocol by time, under a title of its own', () => {
   const sent = Array.from({ length: 10 }, (_, i): Sent => ({ protocol: 'tcp', request: '12 bytes', start: i * MS }));
-  const breaks = listBreaks(chooseSteps(findSteps(sent)).chosen);
-  expect([new Set(breaks.map(({ title }) => title)).size, breaks.every((one) => 'at' in one)]).toEqual([20, true]);
+  const faults = listFaults(chooseSteps(findSteps(sent)).chosen);
+  expect([new Set(faults.map(({ title }) => title)).size, faults.every((one) => 'at' in one)]).toEqual([20, true]);
 });
 
 test('marks the steps that an older baseline cannot know', () => {
@@ -173,7 +173,7 @@ test('the same COMMIT after other writes is another step', () => {
   expect(chosen.map(({ label }) => label)).toEqual(['BEGIN', 'DELETE a', 'COMMIT', 'DELETE b', 'COMMIT']);
 });
 
-test('thins out only a real loop, keeps its last turn, and names the rest', () => {
+test('thins out only a real loop, keeps its last iteration, and names the rest', () => {
   const send = (values: unknown[]) =>
     findSteps(
       inTurn(
@@ -271,7 +271,7 @@ describe('generated services', () => {
     });
   }
 
-  test('have their true total, and each step is aimed at or listed', () => {
+  test('have their true total, and each step gets a fault or is listed', () => {
     const check = fc.property(service, ({ blocks, timers, limit }) => {
       const program = blocks
         .flatMap(({ body, turns, pauseMs }) =>
@@ -295,7 +295,7 @@ describe('generated services', () => {
       const { total, chosen, omissions } = chooseSteps(found, limit);
       expect([total, listLags(found)]).toEqual([program.length, [...truth, ...truth].map(({ start }) => start / MS)]);
       const { exchanges } = createTraffic(sent);
-      const hits = chosen.map(({ breaks }) => findHit(breaks[0].aim(), exchanges)!.start % (4000 * MS));
+      const hits = chosen.map(({ breaks }) => findHit(breaks[0].toFaultEntry(), exchanges)!.start % (4000 * MS));
       const tried = truth.map(({ start }) => hits.includes(start));
       expect(found.slice(0, total).map((step) => !isListed(step, omissions))).toEqual(tried);
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);

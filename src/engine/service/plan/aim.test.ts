@@ -1,8 +1,8 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import type { CausedExchange } from '../model/caused-exchanges.js';
-import { aimWithTrigger } from './aim.js';
-import { aimBreakInRealTime, type StepBreak } from './step-breaks.js';
+import { createRealTimeTrigger } from './aim.js';
+import { createRealTimeFaultEntry, type StepBreak } from './step-breaks.js';
 
 let time = 0;
 function send(from: string, connection: number, message: string, to = 'db1'): TrafficExchange {
@@ -35,28 +35,28 @@ const [wait, request, push, , increment, , commit] = exchanges.map((exchange) =>
   wasWoken: false,
 }));
 const trafficOf = (all: TrafficExchange[]) => ({ exchanges: all, start: 0, end: time });
-const aimAtStep = (step: CausedExchange) =>
-  aimWithTrigger(step, trafficOf(exchanges), trafficOf(idle), (member) => member.slice(0, -1));
-const aimBreak = (step: CausedExchange, how: StepBreak) =>
-  aimBreakInRealTime({ ...step, aim: () => aimAtStep(step) }, how);
+const createTrigger = (step: CausedExchange) =>
+  createRealTimeTrigger(step, trafficOf(exchanges), trafficOf(idle), (member) => member.slice(0, -1));
+const createFaultEntry = (step: CausedExchange, how: StepBreak) =>
+  createRealTimeFaultEntry({ ...step, toTrigger: () => createTrigger(step) }, how);
 const SECOND_INCREMENT = { message: 'INCR total', from: 'worker', to: 'db', nth: 2 };
 
 test('counts a request among those of its whole group', () => {
-  expect(aimAtStep(increment)).toEqual(SECOND_INCREMENT);
+  expect(createTrigger(increment)).toEqual(SECOND_INCREMENT);
 });
 
 test('counts the end of a transaction from its own statement, and skips that of a poller', () => {
-  expect(aimAtStep(commit)).toMatchObject({ message: 'EXEC', nth: 1, following: SECOND_INCREMENT });
+  expect(createTrigger(commit)).toMatchObject({ message: 'EXEC', nth: 1, following: SECOND_INCREMENT });
 });
 
 test('a blocking read follows the request that wakes it', () => {
   const woken = { ...wait, wasWoken: true, time: push.time + 0.5 };
   const waking = { message: 'LPUSH jobs', nth: 1 };
-  expect(aimBreak(woken, { kind: 'crash', member: 'worker1', moment: 'reply' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(woken, { kind: 'crash', member: 'worker1', moment: 'reply' } as StepBreak)).toMatchObject({
     when: { message: 'BLPOP jobs', replied: true, following: waking },
     crash: 'sender',
   });
-  expect(aimBreak(woken, { kind: 'lose-reply', member: 'db1' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(woken, { kind: 'lose-reply', member: 'db1' } as StepBreak)).toMatchObject({
     when: { message: 'BLPOP jobs', replied: true, following: waking },
     'lose-reply': 'receiver',
     to: 'sender',
@@ -65,7 +65,7 @@ test('a blocking read follows the request that wakes it', () => {
 });
 
 test('names the adapter "clients"', () => {
-  expect(aimBreak(request, { kind: 'lose-reply', member: 'api1' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(request, { kind: 'lose-reply', member: 'api1' } as StepBreak)).toMatchObject({
     when: { from: 'clients' },
     'lose-reply': 'receiver',
     to: 'clients',

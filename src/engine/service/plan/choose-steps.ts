@@ -2,7 +2,11 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-steps.js';
 
-/** Decides which steps get scenarios. A limit never changes the total, and each step that it leaves out is named. */
+/**
+ * Decides which steps (the statements, commands and messages that requests cause) get faults, if there are more than
+ * the limit allows. Steps with lasting effects come first. The report names each step that is left out, and counts it
+ * in the total.
+ */
 
 export const DEFAULT_MAX_STEPS = 150;
 /** Thirty updates have 465 pairs. */
@@ -17,35 +21,42 @@ export interface ChosenSteps<Step> {
 }
 
 /**
- * `found` may have a step once for each request that caused it. A step without breaks does not use up the limit, and the caller
- * says why it has none. The middle turns of loops are chosen only under a limit that the user has set.
+ * `found` may list a step several times, once for each request that caused it. A step without possible faults does not
+ * use up the limit, and the caller explains why it has none. The middle iterations of loops are chosen only if the user
+ * has set `maxSteps`.
  */
 export function chooseSteps<Step extends WireStep>(found: readonly Step[], maxSteps?: number): ChosenSteps<Step> {
   const isRepeated = ({ effect }: Step) => effect === 'repeated';
   const steps = [...groupByKey(found, ({ id }) => id).values()].map(
     (same) => same.find((one) => one.breaks.length > 0 && !isRepeated(one)) ?? same[0]!,
   );
-  const breakable = steps.filter(({ breaks }) => breaks.length > 0);
-  const thinned = maxSteps === undefined ? breakable.filter(isRepeated) : [];
-  const wanted = maxSteps === undefined ? breakable.filter((step) => !isRepeated(step)) : breakable;
+  const withFaults = steps.filter(({ breaks }) => breaks.length > 0);
+  const skippedInLoops = maxSteps === undefined ? withFaults.filter(isRepeated) : [];
+  const wanted = maxSteps === undefined ? withFaults.filter((step) => !isRepeated(step)) : withFaults;
   const limit = maxSteps ?? DEFAULT_MAX_STEPS;
   const chosen = new Set(rankSteps(wanted).slice(0, limit));
   const describe = (omitted: readonly Step[], why: string) =>
     omitted.length === 0
       ? []
-      : `${pluralize(omitted.length, 'step')} ${why} (--max-steps ${breakable.length} tries all): ${listSteps(omitted)}.`;
+      : `${pluralize(omitted.length, 'step')} ${why} (--max-steps ${withFaults.length} tries all): ${listSteps(omitted)}.`;
   const beyond = wanted.filter((step) => !chosen.has(step));
   return {
     total: steps.length,
     chosen: wanted.filter((step) => chosen.has(step)),
-    omissions: [describe(beyond, `beyond the limit of ${limit}`), describe(thinned, 'in the middle of loops')].flat(),
+    omissions: [
+      describe(beyond, `beyond the limit of ${limit}`),
+      describe(skippedInLoops, 'in the middle of loops'),
+    ].flat(),
   };
 }
 
-/** Operations and their routes take turns, so that neither a long operation nor a talkative library uses up the limit. */
+/**
+ * Orders the steps by their effect. Among equal effects, each operation and route (a pair of groups) contributes one
+ * step in turn, so that neither a long operation nor a library with much traffic uses up the limit.
+ */
 function rankSteps<Step extends WireStep>(steps: readonly Step[]): Step[] {
   return [...groupByKey(steps, ({ operation, route, effect }) => `${operation} ${route} ${effect}`).values()]
-    .flatMap((lane) => lane.map((step, turn) => ({ step, turn, rank: STEP_EFFECTS.indexOf(step.effect) })))
+    .flatMap((alike) => alike.map((step, turn) => ({ step, turn, rank: STEP_EFFECTS.indexOf(step.effect) })))
     .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
     .map(({ step }) => step);
 }

@@ -4,13 +4,18 @@ import { mayWrite, type WireStep } from '../model/wire-steps.js';
 import type { ServiceWaits } from '../waits.js';
 
 /**
- * Two requests that are sent at once interleave in only one way. A hold stops the first before one of its statements, and lets
- * all of the second run there. Only the statements that conflict with the second matter, and holding the first of those would
- * give a serial order.
+ * Plans the holds of a race. Two requests that are sent at once tend to interleave in the same way each time. A hold
+ * forces another way: it stops one request before one of its statements, and lets the other request run from start to
+ * end meanwhile.
+ *
+ * Suppose that a withdrawal does `SELECT balance` and then `UPDATE balance`. Holding it before the UPDATE, while a
+ * second withdrawal runs, shows a lost update. Only statements that conflict with the other request are worth holding.
+ * The first of those is skipped, because holding it would give a serial order.
  */
 
 /** What one request does when it runs alone. */
 export interface LoneRequest {
+  /** The statements, commands and messages that it causes, in order. */
   steps: readonly WireStep[];
   latencyMs: number;
 }
@@ -23,11 +28,14 @@ export interface PlannedHold {
   limitMs: number;
   /** Whether the limit was shortened so much that the hold misses background work of the other request. */
   endsEarly: boolean;
-  /** Set for the first conflict, which is held only if the other request would queue behind it. Both then go on together. */
+  /**
+   * Set for the first conflict. It is held only if both requests use its connection, so that the other request queues
+   * behind it. Both then continue at the same moment.
+   */
   isOnSharedConnection: boolean;
 }
 
-/** By default, `steps` are those that `listHeldSteps` returns. */
+/** Returns a hold for each of `steps`, by default the conflicting ones. No hold lasts longer than `longestMs`. */
 export function planHolds(
   held: LoneRequest,
   other: LoneRequest,
@@ -35,11 +43,12 @@ export function planHolds(
   longestMs = Infinity,
   steps = listHeldSteps(held, other),
 ): PlannedHold[] {
-  const lastLagMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
+  const lastConflictMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
   const marginMs = (waits.connecting + 2 * waits.scheduling) / 1e6;
-  const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastLagMs)) + marginMs);
-  const kind = lastLagMs > other.latencyMs ? 'delay' : 'hold';
+  const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastConflictMs)) + marginMs);
+  const kind = lastConflictMs > other.latencyMs ? 'delay' : 'hold';
   return steps.map((step) => {
+    // While its client waits for the reply, a long hold would make the request time out.
     const isAwaited = step.afterReplyMs < 0;
     const limitMs = isAwaited ? Math.min(usualMs, other.latencyMs + waits.awaitedHold / 1e6) : usualMs;
     const endsEarly = kind === 'delay' && limitMs < usualMs && other.steps.some(({ lagMs }) => lagMs > limitMs);
@@ -52,8 +61,9 @@ function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {
 }
 
 /**
- * What follows the last conflict in a database may be out of a hold's reach: it may go to the member's memory, or to a connection
- * on which the other request would queue behind it. Holding the database's reply stops the request just before that.
+ * Returns the step whose reply should be held, if any. After its last conflict in a database, a request may do
+ * something that no hold can stop. It may fill a cache in the member's memory, or use a connection on which the other
+ * request would queue behind it. Holding the database's reply stops the request just before that.
  */
 export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCompared: boolean): WireStep | undefined {
   const conflicts = listConflicts(held, other);
@@ -78,13 +88,17 @@ export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireS
   return lock < 0 ? undefined : writes[lock + 1];
 }
 
-/** A connection to a database serves one request at a time. */
+/**
+ * Returns whether the other request uses the step's connection too. A database connection serves one request at a time,
+ * so a concurrent request would take another.
+ */
 function sharesConnection({ exchange: { protocol, connection } }: WireStep, other: LoneRequest): boolean {
   return (
     serverKindOf(protocol) !== 'database' && other.steps.some(({ exchange }) => exchange.connection === connection)
   );
 }
 
+/** Returns the steps of `request` that conflict with any step of `other`. */
 function listConflicts(request: LoneRequest, other: LoneRequest): WireStep[] {
   const others = other.steps.flatMap(({ accesses }) => accesses);
   return request.steps.filter(({ accesses }) => accesses.some((a) => others.some((b) => areInConflict(a, b))));

@@ -7,15 +7,21 @@ import type { CausedExchange, TracedTraffic } from '../model/caused-exchanges.js
 import { serviceWaitsOf } from '../waits.js';
 
 /**
- * Lists the ways to break a step, each with its entry for a scenario's `faults`. A simulated run with one fault is identical to the
- * traced run up to that fault, so a count or a time from the trace hits exactly that exchange. In real time, see aim.ts.
+ * Lists the faults that can be injected at a step, which is one statement, command or message that a request causes. At
+ * the COMMIT of a booking, for example, the member that sent it may crash or restart, or the database's reply may be
+ * lost.
+ *
+ * Each fault can be written as an entry of a scenario's `faults`. A simulated run with one fault is identical to the
+ * recorded run (the trace) up to that fault, so a count or a time from the trace selects exactly that step. In real
+ * time, runs differ, and the step is recognized as aim.ts describes.
  */
 
-export interface BreakableTrace extends TracedTraffic {
-  /** The pairs of machines of which the first has connected to the second. */
+export interface ConnectedTraffic extends TracedTraffic {
+  /** Who has connected to whom, as pairs of client and server. */
   connections: readonly (readonly [string, string])[];
 }
 
+/** One fault at one step. */
 export interface StepBreak {
   /** A `restart` is a graceful one, with work in flight. */
   kind: 'crash' | 'restart' | 'lose-reply';
@@ -24,38 +30,39 @@ export interface StepBreak {
   /** What sets it off: a request that leaves, a message that arrives, or a reply that leaves. */
   moment: 'request' | 'delivery' | 'reply';
   title: string;
-  /** Reads the whole trace, so it is left until the step has been chosen. */
-  aim(): Readonly<Record<string, unknown>>;
+  /**
+   * Returns its entry for a scenario's `faults`. That searches the whole trace, so it is only done for chosen steps.
+   */
+  toFaultEntry(): Readonly<Record<string, unknown>>;
 }
 
-type TitledExchange = CausedExchange & { title: string; aim(): Readonly<Record<string, unknown>> };
+/** `toTrigger` returns the `when` that matches only this exchange. */
+type TitledExchange = CausedExchange & { title: string; toTrigger(): Readonly<Record<string, unknown>> };
 
 const downtimeOf = ({ isRealTime }: TracedTraffic) => formatScenarioDuration(serviceWaitsOf(isRealTime).downtime);
 
 /** `findNext` returns the title of a member's next step. `isServing` is true if the receiver is a member that serves clients. */
-export function listStepBreaks(
+export function listStepFaults(
   step: TitledExchange,
   findNext: (member: string) => string | undefined,
-  trace: BreakableTrace,
+  trace: ConnectedTraffic,
   isServing: boolean,
 ): StepBreak[] {
-  const stops =
-    step.exchange.from !== ADAPTER_NAME
-      ? stopCaller(step, findNext, trace)
-      : isServing
-        ? crashAfterReply(step, trace)
-        : [];
-  const breaks = [...stops, ...loseReply(step, trace)];
-  return trace.isRealTime ? breaks.map((one) => ({ ...one, aim: () => aimBreakInRealTime(step, one) })) : breaks;
+  const faults: StepBreak[] = [];
+  if (step.exchange.from !== ADAPTER_NAME) faults.push(...stopCaller(step, findNext, trace));
+  else if (isServing) faults.push(...crashAfterReply(step, trace));
+  faults.push(...loseReply(step, trace));
+  if (!trace.isRealTime) return faults;
+  return faults.map((fault) => ({ ...fault, toFaultEntry: () => createRealTimeFaultEntry(step, fault) }));
 }
 
-/** Any member of a group may do the work, so the victim is named by its part in the exchange. */
-export function aimBreakInRealTime(
-  { exchange: { message, from }, wasWoken, aim }: Omit<TitledExchange, 'title'>,
+/** In real time, any member of a group may do the work, so the entry names its target as the sender or the receiver. */
+export function createRealTimeFaultEntry(
+  { exchange: { message, from }, wasWoken, toTrigger }: Omit<TitledExchange, 'title'>,
   { kind, member, moment }: Pick<StepBreak, 'kind' | 'member' | 'moment'>,
 ): Record<string, unknown> {
   if (kind === 'lose-reply') {
-    const when = wasWoken ? { ...aim(), replied: true } : aim();
+    const when = wasWoken ? { ...toTrigger(), replied: true } : toTrigger();
     return {
       when,
       'lose-reply': 'receiver',
@@ -65,77 +72,88 @@ export function aimBreakInRealTime(
     };
   }
   return {
-    when: { ...aim(), [moment === 'reply' ? 'replied' : 'arrived']: true },
+    when: { ...toTrigger(), [moment === 'reply' ? 'replied' : 'arrived']: true },
     for: formatScenarioDuration(serviceWaitsOf(true).downtime),
     [kind]: member === from ? 'sender' : 'receiver',
   };
 }
 
 /**
- * Stops the caller as its request leaves. A subscriber stops as a delivery arrives, and so does the caller of a blocking read
- * as its reply leaves the server, because only then is there something to lose.
+ * Crashes or restarts the caller as its request leaves. A subscriber stops as a delivery arrives, and the caller of a
+ * blocking read as the reply leaves the server, because only then does either have work to lose.
  */
 function stopCaller(
   { exchange, wasWoken, time, title }: TitledExchange,
   findNext: (member: string) => string | undefined,
-  trace: BreakableTrace,
+  trace: ConnectedTraffic,
 ): StepBreak[] {
   const { from, to, message, role } = exchange;
   const isDelivery = isSentByServer(exchange, trace);
   const member = isDelivery ? to : from;
   const next = findNext(member);
-  const place = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}${next ? ` and before ${next}` : ''}`;
+  const thisStep = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}`;
+  const place = next ? `${thisStep} and before ${next}` : thisStep;
   const findTiming = () => {
     if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
-    return { when: { ...aimAtRequest(exchange, trace), arrived: true } };
+    return { when: { ...createSimulatedTrigger(exchange, trace), arrived: true } };
   };
-  return (role === 'read' ? (['crash'] as const) : (['crash', 'restart'] as const)).map((kind) => ({
+  const kinds: StepBreak['kind'][] = role === 'read' ? ['crash'] : ['crash', 'restart'];
+  return kinds.map((kind) => ({
     kind,
     member,
     title: `${kind} of ${member} ${place}`,
     moment: wasWoken ? 'reply' : isDelivery ? 'delivery' : 'request',
-    aim: () => ({ ...findTiming(), for: downtimeOf(trace), [kind]: member }),
+    toFaultEntry: () => ({ ...findTiming(), for: downtimeOf(trace), [kind]: member }),
   }));
 }
 
-function crashAfterReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
+/** Crashes a member just after it has replied to a client. */
+function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepBreak[] {
   const { to: member, replied } = exchange;
   if (replied === undefined) return [];
-  const aim = () => ({ at: formatScenarioDuration(replied + 1 - trace.start), for: downtimeOf(trace), crash: member });
-  return [{ kind: 'crash', member, moment: 'reply', title: `crash of ${member} after its reply to ${title}`, aim }];
+  const toFaultEntry = () => ({
+    at: formatScenarioDuration(replied + 1 - trace.start),
+    for: downtimeOf(trace),
+    crash: member,
+  });
+  return [
+    { kind: 'crash', member, moment: 'reply', title: `crash of ${member} after its reply to ${title}`, toFaultEntry },
+  ];
 }
 
-function loseReply({ exchange, title }: TitledExchange, trace: BreakableTrace): StepBreak[] {
+function loseReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepBreak[] {
   const { from, to: member, message, start, replied } = exchange;
-  // Without a name, a reply can be lost only if its request falls within the fault.
+  // An exchange that is not decoded is selected by the time of its request, which must not precede the workload.
   if (replied === undefined || exchange.protocol === 'udp' || (message === undefined && start < trace.start)) return [];
   const countReplies = () =>
     listAlike(exchange, trace)
       .filter((one) => one.replied !== undefined)
       .sort((a, b) => a.replied! - b.replied!)
       .indexOf(exchange) + 1;
-  const aim = () => ({
+  const toFaultEntry = () => ({
     at: formatScenarioDuration(message === undefined ? Math.max(0, start - 1 - trace.start) : 0),
     'lose-reply': member,
     to: from === ADAPTER_NAME ? ALL_CLIENTS : from,
     ...(message === undefined ? { nth: 1 } : { only: { message }, nth: countReplies() }),
   });
-  return [{ kind: 'lose-reply', member, moment: 'request', title: `lost reply of ${member} to ${title}`, aim }];
+  return [
+    { kind: 'lose-reply', member, moment: 'request', title: `lost reply of ${member} to ${title}`, toFaultEntry },
+  ];
 }
 
-/** Returns the `when` that matches only this exchange, which has a `message`. */
-export function aimAtRequest(exchange: TrafficExchange, trace: BreakableTrace) {
+/** Returns the `when` that matches only this exchange in a simulated run. The exchange must have a `message`. */
+export function createSimulatedTrigger(exchange: TrafficExchange, trace: ConnectedTraffic) {
   const { message, from, to } = exchange;
   const sent = listAlike(exchange, trace).filter(({ start }) => start >= trace.start);
   return { message, from, to, nth: sent.indexOf(exchange) + 1 };
 }
 
 /** Returns whether a server has sent the exchange to its client. */
-export function isSentByServer({ protocol, from, to }: TrafficExchange, { connections }: BreakableTrace): boolean {
+export function isSentByServer({ protocol, from, to }: TrafficExchange, { connections }: ConnectedTraffic): boolean {
   return protocol !== 'udp' && !connections.some(([client, server]) => client === from && server === to);
 }
 
-/** Returns the exchanges that a fault counts if it aims at this one, which has a `message`. */
-function listAlike({ from, to, message }: TrafficExchange, { exchanges }: BreakableTrace): TrafficExchange[] {
+/** Returns the exchanges that match the same `when` as this one, apart from its `nth`. */
+function listAlike({ from, to, message }: TrafficExchange, { exchanges }: ConnectedTraffic): TrafficExchange[] {
   return exchanges.filter((one) => one.from === from && one.to === to && matchesExchange(message!, one));
 }

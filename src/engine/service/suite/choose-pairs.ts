@@ -15,9 +15,20 @@ import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
 
-/** Decides which pairs of operations race. The limit counts only those that share data, because a large API has far more that do not. */
+/**
+ * Decides which pairs of operations race, from the tables and keys that each has used when it ran alone. `book` and
+ * `cancel` race if both use the table `seats`. `book` and `rename-user` need not, if they have no table in common. The
+ * limit on pairs counts only those that share data, because a large API has far more that do not.
+ */
 
-/** How two operations meet in the stores, the likeliest to show a bug first. A lost update needs a read before a write. */
+/**
+ * How two operations conflict in the stores, the likeliest to show a bug first.
+ * - `reads-and-writes`: both write some data, and at least one also reads it, as in a lost update.
+ * - `writes`: both write some data.
+ * - `shared`: one reads what the other writes, or a conflict cannot be ruled out.
+ * - `unshared`: they have no data in common that either writes.
+ * - `unobserved`: one was not traced, because the user has asked only for other scenarios.
+ */
 export const PAIR_KINDS = ['reads-and-writes', 'writes', 'shared', 'unshared', 'unobserved'] as const;
 
 export interface OperationPair {
@@ -30,7 +41,10 @@ export interface ChosenPairs {
   /** In the order of the system file, without those beyond the limit. */
   all: OperationPair[];
   omissions: string[];
-  /** A rule may also see what two operations share in a member's memory, so it also gets the other pairs among the first. */
+  /**
+   * The pairs for the user's rules. A rule may detect a conflict in a member's memory, which the traffic does not show.
+   * So these include pairs that share no stored data, up to a lower limit.
+   */
   forRules: OperationPair[];
   omissionsForRules: string[];
 }
@@ -75,7 +89,10 @@ function describeOmitted(pairs: readonly OperationPair[], why: string): string[]
   return names.length === 0 ? [] : [`${pluralize(names.length, 'pair')} of operations ${why}: ${names.join(', ')}.`];
 }
 
-/** An operation whose accesses are unknown may share anything. What even the reads write, such as a last login, is no conflict. */
+/**
+ * An operation whose accesses to the stores are unknown may share anything. A write that every operation makes, even
+ * the reads, is no conflict. An example is the time of the user's last login.
+ */
 function createPairClassifier(
   inputs: ScriptInputs,
   { found }: ServiceModel,
@@ -86,30 +103,26 @@ function createPairClassifier(
   const isUniversal = ({ message }: TrafficExchange) =>
     message !== undefined && reads.length > 0 && everyOperation.every((messages) => messages.has(message));
   const data = new Map<string, TrafficExchange[]>();
-  // Each trace has its own IDs.
+  // A key such as `cart:17` has another ID in each trace, so the IDs are removed.
   const dataOf = (name: string) =>
     getOrCreate(data, name, () =>
       accessesOf(name)
         .filter((one) => !(one.role === 'write' && isUniversal(one)))
         .map((one) => (one.resources ? { ...one, resources: one.resources.map((key) => generalizeIds(key)) } : one)),
     );
-  const meet = (some: TrafficExchange[], others: TrafficExchange[]) =>
+  const anyConflict = (some: TrafficExchange[], others: TrafficExchange[]) =>
     some.some((one) => others.some((other) => areInConflict(one, other)));
   return ([a, b]) => {
     if (!isObserved(inputs, a) || !isObserved(inputs, b)) return 'unobserved';
-    const both = [dataOf(a), dataOf(b)];
-    const [first, second] = both.map((all) => all.filter(mayWrite));
-    const contested = first.filter((write) => meet([write], second));
-    if (
-      meet(
-        contested,
-        both.flat().filter(({ role }) => role === 'read'),
-      )
-    )
-      return 'reads-and-writes';
-    if (contested.length > 0) return 'writes';
-    const isUnknown = both.some((all) => all.every(({ resources }) => resources === undefined));
+    const dataOfA = dataOf(a);
+    const dataOfB = dataOf(b);
+    const writesOfB = dataOfB.filter(mayWrite);
+    const conflictingWrites = dataOfA.filter((one) => mayWrite(one) && anyConflict([one], writesOfB));
+    const readsOfBoth = [...dataOfA, ...dataOfB].filter(({ role }) => role === 'read');
+    if (anyConflict(conflictingWrites, readsOfBoth)) return 'reads-and-writes';
+    if (conflictingWrites.length > 0) return 'writes';
+    const isUnknown = [dataOfA, dataOfB].some((all) => all.every(({ resources }) => resources === undefined));
     const hasUnseenWrite = [a, b].some((name) => updates.includes(name) && !dataOf(name).some(mayWrite));
-    return a === b || isUnknown || hasUnseenWrite || meet(both[0], both[1]) ? 'shared' : 'unshared';
+    return a === b || isUnknown || hasUnseenWrite || anyConflict(dataOfA, dataOfB) ? 'shared' : 'unshared';
   };
 }

@@ -5,7 +5,11 @@ import type { FaultEntry } from '../../explore/generate/ingredient.js';
 import { restrictSerialOperations, thinkTimeFor } from '../../explore/generate/load.js';
 import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInputs } from './suite.js';
 
-/** The faults that a derived suite applies to one member of each group, under a light load. */
+/**
+ * Writes the scenarios in which one member of each group gets a fault under a light load, such as a crash of `db1` or a
+ * partition of `n1`. A group is a set of members of one kind, such as the database servers or the workers. Unlike the
+ * faults of step-faults.ts, these happen at a fixed time, whatever the service is doing then.
+ */
 
 const FAULT_LOAD_MS = 5000;
 const FAULT_LOAD_OPERATIONS = 30;
@@ -13,16 +17,19 @@ const OUTAGE_MS = 2500;
 const DURING = { at: '1s', for: toDuration(OUTAGE_MS) };
 const THROUGHOUT = { at: '0ms', for: '4s' };
 
-/** The member's group, unless it serves clients, and all members of its kind. */
+/** A member's group, which is undefined if it serves clients, and all members of its kind. */
 interface MemberPlace {
   group: string | undefined;
   peers: readonly string[];
 }
 
-type Surroundings = MemberPlace & { extraMs: number };
+/** `extraMs` prolongs a partition. */
+type FaultContext = MemberPlace & { extraMs: number };
 
-/** Each row is one scenario. Mild faults share one, because every scenario costs a start-up. */
-const ROWS: readonly ((member: string, surroundings: Surroundings) => Partial<Record<FaultKind, FaultEntry>>)[] = [
+/**
+ * Each entry returns the faults of one scenario. Mild faults share one, because every scenario must start the members.
+ */
+const FAULT_SETS: readonly ((member: string, context: FaultContext) => Partial<Record<FaultKind, FaultEntry>>)[] = [
   (member) => ({ pause: { ...DURING, pause: member } }),
   (member, { extraMs }) => ({
     partition: { ...DURING, for: toDuration(OUTAGE_MS + extraMs), partition: { isolate: member } },
@@ -55,7 +62,7 @@ const ROWS: readonly ((member: string, surroundings: Surroundings) => Partial<Re
 ];
 
 interface GroupFaults {
-  /** The first kind. */
+  /** The kind of the first fault, which names the scenario. */
   kind: string;
   title: string;
   faults: FaultEntry[];
@@ -64,7 +71,10 @@ interface GroupFaults {
   detectionMs?: number;
 }
 
-/** `lagMs` is how long members may take to tell each other of an operation. A shorter partition could miss them. */
+/**
+ * `lagMs` is how long members may take to replicate an operation. A partition lasts at least twice as long, or it could
+ * fall between two of their messages. `actions` are the operator's commands that the system file defines.
+ */
 function listGroupFaults(
   member: string,
   place: MemberPlace,
@@ -73,13 +83,13 @@ function listGroupFaults(
   lagMs: number,
 ): GroupFaults[] {
   const extraMs = Math.max(0, 2000 * Math.ceil(lagMs / 1000) - OUTAGE_MS);
-  const usual = ROWS.flatMap((createRow) => {
-    const row = createRow(member, { ...place, extraMs });
-    const durationMs = FAULT_LOAD_MS + (row.partition ? extraMs : 0);
-    const kinds = (Object.keys(row) as FaultKind[]).filter(allows);
-    const prefix = row.restart?.rolling ? 'rolling ' : '';
+  const usual = FAULT_SETS.flatMap((createSet) => {
+    const byKind = createSet(member, { ...place, extraMs });
+    const durationMs = FAULT_LOAD_MS + (byKind.partition ? extraMs : 0);
+    const kinds = (Object.keys(byKind) as FaultKind[]).filter(allows);
+    const prefix = byKind.restart?.rolling ? 'rolling ' : '';
     const title = `${prefix}${kinds.map((kind) => FAULT_KINDS[kind].label).join(', ')} at ${member}`;
-    const faults = kinds.map((kind) => row[kind]!);
+    const faults = kinds.map((kind) => byKind[kind]!);
     const detectionMs = Math.max(...kinds.map((kind) => FAULT_KINDS[kind].detectionTime ?? 0)) / 1e6;
     return kinds.length === 0 ? [] : { kind: prefix + kinds[0], title, durationMs, detectionMs, faults };
   });
@@ -100,6 +110,7 @@ export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: numb
   return restrictSerialOperations({ ...load, route, ...(setup.amount && { amount: setup.amount }) }, setup, hasFaults);
 }
 
+/** `leaseMs` is the extra time for recovery if a crashed worker's job is retried only after its lease has ended. */
 export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: number): DerivedScenario[] {
   const { pilot, setup, profile } = inputs;
   const loadFor = (ms: number) => ({
@@ -116,14 +127,14 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
   const [shard] = Object.keys(pilot.definition.spec.members!.shards ?? {});
   const leaders = 'lead' in profile.events && setup.nodes > 1 ? [shard ? `leader of ${shard}` : 'leader'] : [];
   const first = pilot.nodes[0].id;
-  const suits = (kind: FaultKind, member: string): boolean => {
+  const appliesTo = (kind: FaultKind, member: string): boolean => {
     if (kind === 'replace' || kind === 'wipe') return member === first && hasSpare;
     if (kind === 'failover') return failoverGroups.includes(placeOf(member).group ?? '');
     if (kind === 'action') return member === first;
     return !leaders.includes(member) || ['pause', 'partition', 'crash'].includes(kind);
   };
   return [first, ...leaders, ...groups.flatMap(([, members]) => members.slice(0, 1))].flatMap((member) => {
-    const allows = (kind: FaultKind) => suits(kind, member) && isToleratedAt(inputs, kind, member);
+    const allows = (kind: FaultKind) => appliesTo(kind, member) && isToleratedAt(inputs, kind, member);
     return listGroupFaults(member, placeOf(member), allows, profile.operator?.actions ?? [], lagMs).map(
       ({ kind, title, faults, durationMs, detectionMs = 0 }) =>
         createSuiteScenario(

@@ -8,10 +8,14 @@ import type { RaceScript } from '../observe/operation-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
 import { type LoneRequest, planHolds } from '../plan/holds.js';
-import type { BreakableTrace } from '../plan/step-breaks.js';
+import type { ConnectedTraffic } from '../plan/step-breaks.js';
 import { serviceWaitsOf } from '../waits.js';
 
-/** Writes a scenario for each hold of a race. See plan/holds.ts. */
+/**
+ * Writes a scenario for each hold of a race, for a system that has rules of its own. A hold stops one request before
+ * one of its statements while the other request runs, as in "book and cancel at once: book is held at UPDATE seats".
+ * Each of the two requests first runs alone to record its statements, and plan/holds.ts chooses among them.
+ */
 
 export interface HeldRace {
   name: string;
@@ -21,22 +25,25 @@ export interface HeldRace {
   since: number;
 }
 
-/** The races take turns under the limit. Like steps, the middle turns of loops count only under a limit that the user has set. */
+/**
+ * If there are more holds than `maxSteps` allows, every race gets its first hold before any gets a second. Statements
+ * in the middle iterations of a loop are held only if the user has set `maxSteps`.
+ */
 export async function holdEachRace(
   races: readonly RaceScript[],
   { found, idle, trace }: TracedSteps,
   maxSteps: number | undefined,
 ): Promise<{ chosen: HeldRace[]; omissions: string[] }> {
-  const accessing = groupByKey(
+  const storeStepsOf = groupByKey(
     found.filter(({ accesses }) => accesses.length > 0),
     ({ operation }) => operation,
   );
-  const all: (HeldRace & { turn: number })[] = [];
+  const all: (HeldRace & { position: number })[] = [];
   const omissions: string[] = [];
 
-  // A request may take another path after the steps of a race than in its own script.
+  // A request may take another path in the state of a race than in its own script, so it is traced again.
   async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
-    const lagMs = accessing.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
+    const lagMs = storeStepsOf.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
     const { preparing, together } = firstRace;
     const steps = [
       ...preparing,
@@ -54,20 +61,23 @@ export async function holdEachRace(
     return typeof traced === 'string' ? [] : traced.requests.map(({ latencyMs }) => ({ ...traced, latencyMs }));
   }
 
-  for (const race of races.filter(({ subjects }) => subjects.every((name) => accessing.has(name)))) {
+  for (const race of races.filter(({ subjects }) => subjects.every((name) => storeStepsOf.has(name)))) {
     const requests = [...(await traceAlone(race, 0)), ...(await traceAlone(race, 1))];
-    if (requests.length < 2) omissions.push(`The holds of "${race.title}": one of its requests could not be traced.`);
-    else
-      for (const held of race.subjects[0] === race.subjects[1] ? [0] : [0, 1]) {
-        const points = findHoldPoints(requests[held], requests[1 - held]);
-        const wanted = points.filter(({ step }) => step.effect !== 'repeated' || maxSteps !== undefined);
-        if (wanted.some(({ endsEarly }) => endsEarly))
-          omissions.push(`In "${race.title}": background work that outlasts a hold in real time.`);
-        for (const [turn, point] of wanted.entries()) all.push({ ...scriptHold(race, held, point), turn });
-      }
+    if (requests.length < 2) {
+      omissions.push(`The holds of "${race.title}": one of its requests could not be traced.`);
+      continue;
+    }
+    const heldIndexes = race.subjects[0] === race.subjects[1] ? [0] : [0, 1];
+    for (const held of heldIndexes) {
+      const points = findHoldPoints(requests[held], requests[1 - held]);
+      const wanted = points.filter(({ step }) => step.effect !== 'repeated' || maxSteps !== undefined);
+      if (wanted.some(({ endsEarly }) => endsEarly))
+        omissions.push(`In "${race.title}": background work that outlasts a hold in real time.`);
+      for (const [position, point] of wanted.entries()) all.push({ ...scriptHold(race, held, point), position });
+    }
   }
   const limit = maxSteps ?? DEFAULT_MAX_STEPS;
-  const beyond = new Set(all.toSorted((a, b) => a.turn - b.turn).slice(limit));
+  const beyond = new Set(all.toSorted((a, b) => a.position - b.position).slice(limit));
   const titles = all.flatMap((one) => (beyond.has(one) ? one.title : []));
   if (titles.length > 0)
     omissions.push(
@@ -76,6 +86,7 @@ export async function holdEachRace(
   return { chosen: all.filter((one) => !beyond.has(one)), omissions: [...new Set(omissions)] };
 }
 
+/** `held` is the index of the request that is held, 0 or 1. It is sent first. */
 function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {
   const { preparing, together } = race.firstRace;
   return {
@@ -103,7 +114,7 @@ interface HoldPoint {
   fault: FaultEntry;
 }
 
-export function findHoldPoints(held: LoneRequest & { trace: BreakableTrace }, other: LoneRequest): HoldPoint[] {
+export function findHoldPoints(held: LoneRequest & { trace: ConnectedTraffic }, other: LoneRequest): HoldPoint[] {
   const { isRealTime } = held.trace;
   const waits = serviceWaitsOf(isRealTime);
   return planHolds(held, other, waits)
@@ -112,10 +123,11 @@ export function findHoldPoints(held: LoneRequest & { trace: BreakableTrace }, ot
       const limit = toDuration(limitMs);
       const { from, to, message, start } = step.exchange;
       const since = formatScenarioDuration(start - held.trace.start);
+      // An exchange that is not decoded has no `message`, so its first packet is selected by time.
       const fault =
         message === undefined
           ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
-          : { when: step.aim(), [kind]: limit };
+          : { when: step.toTrigger(), [kind]: limit };
       const after = toDuration(Math.ceil(step.lagMs) + Math.max(1, waits.scheduling / 1e6));
       return { step, after, limit, endsEarly, fault };
     });

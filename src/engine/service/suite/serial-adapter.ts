@@ -5,8 +5,10 @@ import type { RaceScript } from '../observe/operation-scripts.js';
 import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
 
 /**
- * An adapter with a lock or a blocking call sends one request at a time, so every race passes without having happened. Trials
- * record that themselves. A history with rules does not show it, so one run sends many requests at once, and its traffic is examined.
+ * Checks that the adapter, the user's code that sends requests to the service, can send two at once. One with a lock or
+ * a blocking call cannot, so every race would pass without having happened. The trials of the comparison detect that
+ * themselves. The scenarios for rules do not, so one extra run sends many requests at once, and its traffic is
+ * examined.
  */
 
 /** With so many requests, at least two overlap even if the service is fast. */
@@ -17,7 +19,7 @@ export async function reviewOverlap(
   race: RaceScript,
   trace: ScriptTracer,
 ): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
-  // Declared requests are always sent concurrently.
+  // Without an adapter, the system file declares the requests, and those are always sent concurrently.
   if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
   const { preparing, together } = race.firstRace;
   const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));

@@ -20,8 +20,16 @@ import { chooseMembers, createStepWriter } from '../observe/step-writer.js';
 import { hasIdempotencyHeader } from '../perform/stub-calls.js';
 
 /**
- * Some bugs need a state or arguments that a pair's usual scenarios lack. Each kind below gets a scenario of its own, but only where
- * the traces show that it can matter, so that their number grows with the operations and not with the pairs.
+ * Some bugs need a state or arguments that the usual races of a pair of operations lack. There are five special kinds:
+ * - `cold`: no read precedes the race, so a row that the first read creates, such as an empty cart, is still missing.
+ * - `limit`: there is room for only one more request, as for the last of three API keys.
+ * - `swapped`: a transfer from A to B races with one from B to A.
+ * - `sameKey`: both requests have the same idempotency key.
+ * - `memory`: reads follow the race, and show what a member has cached in its memory.
+ *
+ * Each kind gets a scenario only where the recorded runs show that it can matter. Their number thus grows with the
+ * operations, and not with the pairs. A trial script holds the requests to send `together`, and the steps `preparing`
+ * their state.
  */
 
 /** How the title of each kind ends. */
@@ -37,10 +45,11 @@ export interface SpecialRace {
   kind: keyof typeof SPECIAL_RACES;
   /** They have the same `preparing`. */
   trialScripts: TrialScript[];
-  /** See the key of that name in a scenario's `trials`. */
+  /** Reads to send after each trial, whose replies are compared too. */
   readsAfter?: object[];
 }
 
+/** What further runs without faults have shown about the reads, and the limit of each update that has one. */
 export interface SpecialStates extends ReadEffects {
   limits: Map<string, LimitState>;
 }
@@ -67,35 +76,30 @@ export function listSpecialRaces(
   const [first] = usual;
   const own = model.found.filter(({ operation }) => operation === name);
   const writes = own.flatMap(({ accesses }) => accesses).filter(mayWrite);
-  const alike = usual.filter(({ preparing }) => isDeepStrictEqual(preparing, first.preparing));
+  const inFirstState = usual.filter(({ preparing }) => isDeepStrictEqual(preparing, first.preparing));
   const races: SpecialRace[] = [];
-  const add = (kind: SpecialRace['kind'], together: object[] | undefined) =>
-    together && races.push({ kind, trialScripts: [{ ...first, together }] });
+  function add(kind: SpecialRace['kind'], together: object[] | undefined): void {
+    if (together !== undefined) races.push({ kind, trialScripts: [{ ...first, together }] });
+  }
 
+  // The usual races follow this read, which may create data that the race would otherwise have to create.
   const warming = findWarmingRead(inputs);
-  const warmed = firstWrites.get(warming ?? '') ?? [];
-  const writesWarmedData = warmed.some((one) => writes.some((write) => areInConflict(one, write)));
-  const isAloneOrRead = other === name || listScriptedOperations(inputs).reads.includes(other);
-  if (warmed.length > 0 && (other === warming || (isAloneOrRead && writesWarmedData)))
-    races.push({ kind: 'cold', trialScripts: alike });
+  const warmingWrites = firstWrites.get(warming ?? '') ?? [];
+  const writesWarmedData = warmingWrites.some((one) => writes.some((write) => areInConflict(one, write)));
+  const isWithItselfOrRead = other === name || listScriptedOperations(inputs).reads.includes(other);
+  if (warmingWrites.length > 0 && (other === warming || (isWithItselfOrRead && writesWarmedData)))
+    races.push({ kind: 'cold', trialScripts: inFirstState });
 
   if (other === name) {
     const limit = limits.get(name);
     if (limit !== undefined) races.push({ kind: 'limit', trialScripts: [{ ...first, ...limit }] });
     add('swapped', swapArguments(inputs, name, first.together, writes));
-    add(
-      'sameKey',
-      shareKey(
-        inputs,
-        name,
-        first.together,
-        own.some(({ exchange }) => hasIdempotencyHeader(exchange)),
-      ),
-    );
+    const hasKeyHeader = own.some(({ exchange }) => hasIdempotencyHeader(exchange));
+    add('sameKey', shareKey(inputs, name, first.together, hasKeyHeader));
   }
 
   const reads = (remembered.get(name) ?? []).filter((read) => other === name || other === read);
-  if (reads.length > 0) races.push(scriptMemoryRace(inputs, [name, other], alike, reads));
+  if (reads.length > 0) races.push(scriptMemoryRace(inputs, [name, other], inFirstState, reads));
   return races;
 }
 
@@ -107,16 +111,22 @@ function withArguments(steps: readonly object[], name: string, all: readonly Arg
   return steps.map((step, i) => ({ ...step, do: { [name]: all[i] } }));
 }
 
-/** Opposite transfers may deadlock. Two arguments are swapped if they seem to name the same kind of thing. */
+/**
+ * Opposite transfers may deadlock. Two arguments are swapped if they seem to name the same kind of thing: both come
+ * from the same field of an earlier result, both have the same range, or both are constants of one type and the request
+ * writes a table twice.
+ */
 function swapArguments(
   inputs: ScriptInputs,
   name: string,
   together: readonly object[],
   writes: readonly TrafficExchange[],
 ): object[] | undefined {
-  const [lowest, highest] = [0, 0.999].map(
-    (choice) => createStepWriter(inputs, choice).drawArguments(name, chooseMembers(inputs)[0], 'c1').args,
-  );
+  const drawArguments = (choice: number) =>
+    createStepWriter(inputs, choice).drawArguments(name, chooseMembers(inputs)[0], 'c1').args;
+  // Each argument at the lowest value of its range, and at the highest.
+  const lowest = drawArguments(0);
+  const highest = drawArguments(0.999);
   const writesTableTwice =
     new Set(writes.map(({ request }) => request)).size > new Set(writes.map(({ label }) => label)).size;
   const fieldOf = (value: unknown) => readReference(value)?.split('.').at(-1);
@@ -130,7 +140,9 @@ function swapArguments(
   const keys = Object.keys(drawn);
   for (const [i, a] of keys.entries())
     for (const b of keys.slice(i + 1).filter((key) => areAlike(a, key))) {
-      const [x, y] = isDeepStrictEqual(drawn[a], drawn[b]) ? [lowest[a], highest[b]] : [drawn[a], drawn[b]];
+      const areEqual = isDeepStrictEqual(drawn[a], drawn[b]);
+      const x = areEqual ? lowest[a] : drawn[a];
+      const y = areEqual ? highest[b] : drawn[b];
       if (isDeepStrictEqual(x, y)) continue;
       const second = argumentsOf(together[1], name);
       return withArguments(together, name, [
@@ -144,7 +156,11 @@ function swapArguments(
 /** It has the form of the keys that other trials get. */
 const SHARED_KEY = 'tx-10000000';
 
-/** A client that retries early has two requests with one key in flight. */
+/**
+ * A client that retries early has two requests with one idempotency key in flight. The key is an argument of the kind
+ * `tx`. Or it is sent in a header and derived from the arguments, and then two requests with equal arguments have the
+ * same key.
+ */
 function shareKey(
   inputs: ScriptInputs,
   name: string,
@@ -159,26 +175,28 @@ function shareKey(
   return withArguments(together, name, [args, args]);
 }
 
-/** Each trial costs a start, so only a few arguments are tried. Equal ones would hide which of two values was kept. */
+/**
+ * Sends the pair and then the reads to one member. Each such trial needs fresh members, so only one or two sets of
+ * arguments are tried. Different ones are preferred, because equal ones would hide which of the two values was kept.
+ */
 function scriptMemoryRace(
   inputs: ScriptInputs,
   pair: string[],
-  alike: readonly TrialScript[],
+  inFirstState: readonly TrialScript[],
   reads: readonly string[],
 ): SpecialRace {
   const [at] = chooseMembers(inputs);
-  const differing = alike.filter(({ together }) => !isDeepStrictEqual(Object(together[0]).do, Object(together[1]).do));
-  const chosen = pair[0] === pair[1] && differing.length > 0 ? differing.slice(0, 2) : alike.slice(0, 1);
-  const needed = inputs.preparations?.needed.get(pair[0]) ?? { after: [] };
-  const { preparing, together: readsAfter } = scriptTrial(
-    inputs,
-    [...pair, ...reads],
-    Array(2 + reads.length).fill(at),
-    needed,
+  const differing = inFirstState.filter(
+    ({ together }) => !isDeepStrictEqual(Object(together[0]).do, Object(together[1]).do),
   );
+  const chosen = pair[0] === pair[1] && differing.length > 0 ? differing.slice(0, 2) : inFirstState.slice(0, 1);
+  const needed = inputs.preparations?.needed.get(pair[0]) ?? { after: [] };
+  // The pair and the reads are scripted together, so that the preparation supplies the arguments of both.
+  const names = [...pair, ...reads];
+  const { preparing, together: requests } = scriptTrial(inputs, names, Array(names.length).fill(at), needed);
   return {
     kind: 'memory',
     trialScripts: chosen.map((one) => ({ ...one, preparing, together: one.together.map((step) => ({ ...step, at })) })),
-    readsAfter: readsAfter.slice(2).map((step) => ({ ...step, client: 'c1' })),
+    readsAfter: requests.slice(pair.length).map((step) => ({ ...step, client: 'c1' })),
   };
 }

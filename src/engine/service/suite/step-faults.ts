@@ -17,14 +17,25 @@ import {
   type SuiteInputs,
 } from './suite.js';
 
-/** Writes a scenario for each fault at each step of the operations. */
+/**
+ * Writes a scenario for each fault at each step, for a system that has rules of its own. A step is a statement, command
+ * or message that a request causes. The scenario repeats the script in which the step was found, with one fault, such
+ * as "book: crash of n1 after COMMIT and before PUBLISH".
+ */
 
+/** The limit on steps in the first version of the suite. See `DerivedScenario.since`. */
 const FORMER_MAX_STEPS = 40;
 
-/** Returns the steps with only the breaks that the system tolerates and the host can aim, and sentences on the others. */
-export function selectBreaks(inputs: SuiteInputs, { found, idle }: ServiceModel) {
+type FoundStep = TracedSteps['found'][number];
+
+/**
+ * Returns the steps with only the faults that the system tolerates and the host can inject, and sentences on the
+ * others.
+ */
+export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceModel) {
   const omissions: string[] = [];
-  // A search in real time loses no replies, but a step can.
+  // The profile lists the faults of a random search, which cannot lose replies in real time. At a known step, that
+  // works.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
   const withLostReplies = idle.isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
   const isAllowed = ({ kind, member }: StepBreak): boolean => {
@@ -36,56 +47,69 @@ export function selectBreaks(inputs: SuiteInputs, { found, idle }: ServiceModel)
     );
     return false;
   };
-  const canAim = ({ exchange, route }: TracedSteps['found'][number]): boolean => {
+  const isRecognizable = ({ exchange, route }: FoundStep): boolean => {
     if (!idle.isRealTime || exchange.message !== undefined) return true;
     omissions.push(
       `Faults at the steps from ${route.replace(' ', ' to ')}, which are not decoded: that needs rules and --sim.`,
     );
     return false;
   };
-  const allowed = found.map((step) => ({ ...step, breaks: canAim(step) ? step.breaks.filter(isAllowed) : [] }));
+  const allowed = found.map((step) => ({ ...step, breaks: isRecognizable(step) ? step.breaks.filter(isAllowed) : [] }));
   return { allowed, omissions: [...new Set(omissions)] };
 }
 
-export function breakEveryStep(
+export function faultEachStep(
   inputs: SuiteInputs,
   model: ServiceModel,
 ): { scenarios: DerivedScenario[]; steps: number; omissions: string[] } {
-  const { found, idle, leaseMs, leaseWaitMs } = model;
-  const groupOf = createGroupLookup(inputs.pilot);
-  const { allowed, omissions } = selectBreaks(inputs, model);
-  const furtherMs = leaseWaitMs - parseDuration(model.waits.last)! / 1e6;
+  const { allowed, omissions } = selectStepFaults(inputs, model);
   const { total, chosen, omissions: leftOut } = chooseSteps(allowed, inputs.maxSteps);
-  // The paths of an operation used to share the steps that have one name.
-  const byName = groupByKey(found, ({ name }) => name);
+  const byName = groupByKey(model.found, ({ name }) => name);
   const makeDistinct = createTitleNumbering();
-  const ordered = chosen.toSorted((a, b) => Number(a.isRead) - Number(b.isRead));
-  const scenarios = [...ordered, ...(hasFinalRead(inputs.pilot) ? ordered.flatMap(withoutRepeats) : [])].flatMap(
-    ({ id, name, operation, script, breaks, isLeased, mayBeNew }) =>
-      breaks.map(({ kind, member, title, aim }) => {
-        const probed = groupOf(member) ? inputs.pilot.nodes[0].id : member;
-        const lease = isLeased && furtherMs > 0 ? [{ wait: toDuration(furtherMs) }] : [];
-        const paced = script.steps.flatMap((one) =>
-          idle.isRealTime && 'wait' in one ? [one, { until: 'settled' }] : one,
-        );
-        const steps = [...paced, ...lease, ...(hasFinalRead(inputs.pilot) ? [] : script.probe!(probed))];
-        const distinct = makeDistinct(`${operation}: ${title}`);
-        const created = createSuiteScenario(inputs, `${kind} ${name}`, distinct, { steps, faults: [aim()] }, leaseMs);
-        const isLater = mayBeNew || lease.length > 0 || total > FORMER_MAX_STEPS || byName.get(name)?.[0].id !== id;
-        return { ...created, step: id, since: isLater ? 2 : 1 };
-      }),
-  );
+  const readsLast = chosen.toSorted((a, b) => Number(a.isRead) - Number(b.isRead));
+  const unrepeated = hasFinalRead(inputs.pilot) ? readsLast.flatMap(withoutRepeats) : [];
+  const scenarios = [...readsLast, ...unrepeated].flatMap((step) => {
+    const { id, name, operation } = step;
+    const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
+    // The first version of the suite tested only the first of the steps that have the same name.
+    const isFirstOfName = byName.get(name)?.[0].id === id;
+    const mayBeNew = step.mayBeNew || leaseWaitMs > 0 || total > FORMER_MAX_STEPS || !isFirstOfName;
+    return step.breaks.map(({ kind, member, title, toFaultEntry }) => {
+      const steps = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
+      const distinctTitle = makeDistinct(`${operation}: ${title}`);
+      const fields = { steps, faults: [toFaultEntry()] };
+      const created = createSuiteScenario(inputs, `${kind} ${name}`, distinctTitle, fields, model.leaseMs);
+      return { ...created, step: id, since: mayBeNew ? 2 : 1 };
+    });
+  });
   return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };
 }
 
+/** Extends a script for a fault at `member`. It waits for a leased job to be retried, and then checks that the service works. */
+function scriptFault(
+  { pilot }: SuiteInputs,
+  script: FoundStep['script'],
+  member: string,
+  leaseWaitMs: number,
+  isRealTime: boolean | undefined,
+): object[] {
+  const paced = script.steps.flatMap((one) => (isRealTime && 'wait' in one ? [one, { until: 'settled' }] : one));
+  const leaseWait = leaseWaitMs > 0 ? [{ wait: toDuration(leaseWaitMs) }] : [];
+  // A member of a group, such as a database, serves no clients.
+  const probed = createGroupLookup(pilot)(member) ? pilot.nodes[0].id : member;
+  return [...paced, ...leaseWait, ...(hasFinalRead(pilot) ? [] : script.probe!(probed))];
+}
+
 /** A repeated request shows work that is done twice, but hides work that is lost. So a crash is also tried without it. */
-function withoutRepeats(step: TracedSteps['found'][number]): TracedSteps['found'] {
+function withoutRepeats(step: FoundStep): FoundStep[] {
   const { name, script, effect, isOfFirstRequest } = step;
   if (script.unrepeated === undefined || !isOfFirstRequest || effect === 'none') return [];
-  const breaks = step.breaks
+  const crashes = step.breaks
     .filter(({ kind }) => kind === 'crash')
     .map((one) => ({ ...one, title: `${one.title}, with no second request` }));
-  return [{ ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, breaks, mayBeNew: true }];
+  return [
+    { ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, breaks: crashes, mayBeNew: true },
+  ];
 }
 
 /** Steps on different paths of an operation may have the same title, and so may two titles that are cut. */

@@ -10,12 +10,24 @@ import type { Scenario } from '../../scenario/scenario.js';
 import type { OperationRow } from '../model/operation-row.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 
-/** `alone` means that the system has no other safety check, and `possible` that `compare: true` would turn it on. */
+/**
+ * The types and helpers that all parts of a derived suite share. A derived suite is the set of scenarios that is
+ * written for a service from runs without faults. Its checks are the user's rules, the comparison with serial runs, or
+ * both.
+ */
+
+/**
+ * Whether the comparison runs.
+ * - `alone`: it runs, and the system has no other safety check.
+ * - `added`: it runs beside the user's checks.
+ * - `possible`: it does not run, but `compare: true` would turn it on.
+ * - `off`: it is turned off, or there is no state to compare.
+ */
 export type ComparisonUse = 'alone' | 'added' | 'possible' | 'off';
 
 /** The conformance suite of a system with members. It depends only on the system file and on runs with a fixed seed. */
 export interface DerivedSuite {
-  /** In the order in which they are named. For rules, the smallest come first, so that the first failure is easy to read. */
+  /** In the order of the report. For rules, the smallest come first, so that the first failure is easy to read. */
   scenarios: DerivedScenario[];
   /** The comparisons whose operations were not observed, because the user did not ask for them. */
   unobserved?: { name: string; title: string; subject: string }[];
@@ -38,9 +50,12 @@ export interface DerivedScenario {
   /** Identifies it in file names and baselines. */
   name: string;
   scenario: Scenario;
-  /** The ID of the step that it breaks. */
+  /** The ID of the step at which it injects a fault. */
   step?: string;
-  /** The first version of the suite that certainly had it, by default 1. An older baseline cannot know it. */
+  /**
+   * The first version of the suite that certainly had it, by default 1. A baseline is a saved list of accepted
+   * findings, and one from an earlier version cannot list those of this scenario.
+   */
   since?: number;
   /** Scenarios run in the order of this number, by default 0. */
   priority?: number;
@@ -49,6 +64,7 @@ export interface DerivedScenario {
 }
 
 export interface SuiteInputs {
+  /** A scenario that serves as the template. It names the system, its members and its mix of operations. */
   pilot: Scenario;
   setup: SearchSetup;
   profile: SystemProfile;
@@ -66,11 +82,12 @@ export interface SuiteInputs {
   maxPairs?: number | undefined;
 }
 
-/** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not get that far, which an optional one need not. */
+/** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not reach their end. */
 export type ScriptTracer = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | undefined>;
 
 export const MAX_DERIVED_TITLE = 200;
 
+/** `fields` are keys of a scenario file, such as `steps` and `faults`. `detectionMs` is extra time for recovery. */
 export function createSuiteScenario(
   inputs: SuiteInputs,
   name: string,
@@ -80,7 +97,9 @@ export function createSuiteScenario(
 ): DerivedScenario {
   const { pilot, setup } = inputs;
   const scenario = deriveScenario(pilot, setup.nodes, {
-    ...{ scenario: truncateText(title, MAX_DERIVED_TITLE), seed: 1, config: setup.config },
+    scenario: truncateText(title, MAX_DERIVED_TITLE),
+    seed: 1,
+    config: setup.config,
     ...fields,
     ...chooseRequirements(inputs, 0, undefined, detectionMs),
   });
