@@ -13,7 +13,7 @@ import type { ScriptInputs } from './script-inputs.js';
  * 5}}}`.
  *
  * An operation computes its arguments from draws: numbers in [0, 1), each with a name called its purpose. In a script,
- * the draws are not random. Every request gets the same numbers, so two transfers applyChange the same account and can
+ * the draws are not random. Every request gets the same numbers, so two transfers use the same account and can
  * conflict. To make one request differ, such as in its amount, a caller changes the draw with that purpose. Values that
  * must be unique differ anyway.
  */

@@ -65,7 +65,7 @@ export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceM
   return { ...effects, limits, ...(!hasSavedStore(inputs.pilot) && { remembered: new Map() }) };
 }
 
-/** `usual` are the trialScripts of the pair's other scenarios. In a pair with a read, the update comes first. */
+/** `usual` are the trial scripts of the pair's other scenarios. In a pair with a read, the update comes first. */
 export function listSpecialRaces(
   inputs: ScriptInputs,
   [name, other]: readonly string[],
