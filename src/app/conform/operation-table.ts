@@ -1,3 +1,9 @@
+/**
+ * The table that shows, for each operation of a service, its reply and the data that it wrote. An operation that failed or stored
+ * nothing also gets a paragraph with the members' last errors, and advice. For example, "book" may get the reply 401, and the
+ * advice to log in under `given`, which lists the requests that prepare the service.
+ */
+
 import { formatReportedErrorRow } from '../../../checkers/diagnosis/error-rows.js';
 import type { OperationProblem, OperationRow } from '../../engine/service/model/operation-row.js';
 import { findReportedError } from '../../history/error-table.js';
@@ -11,34 +17,55 @@ import { padToWidth, type TextLayout, truncateToWidth, wrapText } from '../../re
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
 import { groupByKey } from '../../support/collections.js';
 import { joinWithAnd, truncateText } from '../../support/format-text.js';
-
-/** The table of what each operation has answered and written, with advice for those that did nothing. */
+import { pluralize } from '../../support/pluralize.js';
 
 /** A row without secrets, as the table and `--json` show it. */
 export interface ShownOperation extends Pick<OperationRow, 'operation' | 'kind' | 'after' | 'wrote'> {
   reply: string;
-  problem?: { summary: string; errors: { member: string; text: string }[]; advice: string };
+  problem?: {
+    summary: string;
+    /** The last error of each of the first few members that printed one. */
+    errors: MemberError[];
+    /** The number of further members that printed an error. Absent if there are none. */
+    moreErrors?: number;
+    advice: string;
+  };
+}
+
+interface MemberError {
+  member: string;
+  text: string;
 }
 
 const WIDTHS = { operation: 22, reply: 44 };
 const MAX_REPLY_LENGTH = 400;
 const MAX_QUOTED_MEMBERS = 3;
+const PROBLEM_SUMMARIES = { unsent: 'could not be sent', refused: 'did not succeed', unwritten: 'stored nothing' };
 
 export function showOperation(row: OperationRow): ShownOperation {
   const { operation, kind, after, wrote, problem } = row;
   const shown = { operation, kind, after, reply: formatReply(row), wrote: wrote.map(maskReportText) };
   if (problem === undefined) return shown;
-  const summary = { unsent: 'could not be sent', refused: 'did not succeed', unwritten: 'stored nothing' }[
-    problem.cause
-  ];
-  return { ...shown, problem: { summary, errors: listLastErrors(problem), advice: advise(row, problem) } };
+  const errors = listLastErrors(problem);
+  const moreErrors = errors.length - MAX_QUOTED_MEMBERS;
+  return {
+    ...shown,
+    problem: {
+      summary: PROBLEM_SUMMARIES[problem.cause],
+      errors: errors.slice(0, MAX_QUOTED_MEMBERS),
+      ...(moreErrors > 0 && { moreErrors }),
+      advice: advise(row, problem),
+    },
+  };
 }
 
 function formatReply({ request, problem }: OperationRow): string {
   if (request === undefined) return maskReportText(problem?.why ?? 'none');
   if (!request.isAnswered) return truncateText(maskData(request.reply), MAX_REPLY_LENGTH);
   const { status, result } = request;
-  const [{ message } = {}] = [maskData(findReportedError(result) ?? [])].flat().map(Object);
+  // A reply may report one error, or a list of them.
+  const [firstError] = [maskData(findReportedError(result) ?? [])].flat();
+  const { message } = Object(firstError);
   // The other fields of a GraphQL error may fill the line with a stack trace.
   if (typeof message === 'string' && (status ?? 0) < 400)
     return truncateText(`${status ?? ''} error: ${message}`.trim(), MAX_REPLY_LENGTH);
@@ -47,15 +74,15 @@ function formatReply({ request, problem }: OperationRow): string {
   return truncateText(`${status ?? ''} ${text}`.trim(), MAX_REPLY_LENGTH);
 }
 
-function listLastErrors({ output }: OperationProblem): { member: string; text: string }[] {
-  const errors = output.flatMap(({ node: member, text }) => {
+/** Returns the last exception in the output of each member that printed one. */
+function listLastErrors({ output }: OperationProblem): MemberError[] {
+  return output.flatMap(({ node: member, text }) => {
     const lines = text.split(/\r*\n/).map((line) => splitStamp(line).text);
     const found = findLoggedException(lines, 'last');
     return found
       ? { member, text: cleanLogLine(found.place ? `${found.message} (${found.place})` : found.message) }
       : [];
   });
-  return errors.slice(0, MAX_QUOTED_MEMBERS);
 }
 
 const CHECK_SETUP = 'Check "migrate" and "env", and what the members print.';
@@ -67,11 +94,11 @@ function advise({ request, kind }: OperationRow, problem: OperationProblem): str
   if (exit !== undefined) return `${exit}. Its log may say why.`;
   if (request === undefined) return 'Correct the request that supplies its argument, or the path after "from".';
   const { status, result, isAnswered } = request;
-  const isReported = isAnswered && (status ?? 0) < 400 && findReportedError(result) !== undefined;
-  const row = isReported ? formatReportedErrorRow(result, 'refused') : undefined;
-  if (isReported && listLastErrors(problem).length > 0) return CHECK_SETUP;
-  if (isReported)
-    return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}${row ? ` If it is a normal refusal, add "${row}".` : ''}`;
+  const reportsErrorInBody = isAnswered && (status ?? 0) < 400 && findReportedError(result) !== undefined;
+  const errorRow = reportsErrorInBody ? formatReportedErrorRow(result, 'refused') : undefined;
+  if (reportsErrorInBody && listLastErrors(problem).length > 0) return CHECK_SETUP;
+  if (reportsErrorInBody)
+    return `Its reply reports an error. Correct the arguments or the login. ${SUPPLY_STATE}${errorRow ? ` If it is a normal refusal, add "${errorRow}".` : ''}`;
   if (cause === 'unwritten')
     return `${SUPPLY_STATE} Check that the service uses the groups of this file, and that its workers run. If it is not meant to store anything, set "readOnly: true".`;
   if (status === undefined && request.hasTimedOut)
@@ -109,13 +136,17 @@ function formatColumns(name: string, reply: string, wrote: string): string {
 export function formatOperationProblems(rows: readonly ShownOperation[], layout: TextLayout): string {
   const failed = rows.filter(({ problem }) => problem !== undefined);
   const shown = failed.some(({ kind }) => kind === 'given') ? failed.filter(({ kind }) => kind === 'given') : failed;
-  const groups = groupByKey(shown, ({ reply, problem }) => JSON.stringify([reply, problem!.summary, problem!.errors]));
+  const groups = groupByKey(shown, ({ reply, problem }) =>
+    JSON.stringify([reply, problem!.summary, problem!.errors, problem!.moreErrors]),
+  );
   return Array.from(groups.values(), (alike) => {
     const [{ reply, problem }] = alike;
     const names = joinWithAnd(alike.map(({ operation }) => `"${operation}"`));
+    const { moreErrors } = problem!;
     const lines = [
       ...wrapText('', 0, `${names} ${problem!.summary}: ${reply}`, layout),
       ...problem!.errors.flatMap(({ member, text }) => wrapText('  ', 4, `${member} printed: ${text}`, layout)),
+      ...(moreErrors ? wrapText('  ', 4, `${pluralize(moreErrors, 'more member')} printed an error.`, layout) : []),
       ...wrapText('  ', 2, problem!.advice, layout),
     ];
     return `\n${lines.join('\n')}\n`;
