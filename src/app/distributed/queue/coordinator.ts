@@ -1,12 +1,12 @@
 import type { ClaimedJob } from './claim-job.js';
 import type { QueueConnection } from './connection.js';
-import { createJobLog } from './job-log.js';
+import { createJobLog, type JobLog } from './job-log.js';
 import { announceJob, type JobPresence } from './job-presence.js';
 import { decodeQueueJson, encodeQueueJson, type JobCheckpoint } from './messages.js';
 import { CHECKPOINT_OBJECT } from './names.js';
 import { QueueError } from './queue-error.js';
 import { pauseFor, type RetryLimits } from './retry.js';
-import { createTaskLedger } from './task-ledger.js';
+import { createTaskLedger, type TaskLedger } from './task-ledger.js';
 import type { WorkerCount } from './worker-roster.js';
 
 /** What a kind of job does with its tasks. Each task gets one `accept` that succeeds or one `giveUp`, in order. */
@@ -74,23 +74,18 @@ export async function runCoordinator(
 ): Promise<JobEnding> {
   const log = createJobLog(connection, job.id, options.limits);
   const ledger = createTaskLedger(handler.tasks, handler.firstTask);
-  /** The last sequence number that an earlier coordinator used in the work queue. */
-  let inheritedUpTo: number | undefined;
-  /** The recent peak of reports per poll. */
-  let pace = 0;
-  let givenUp = 0;
-  /** Large results that have been counted, and can be deleted after the next checkpoint. */
-  const spentObjects: string[] = [];
-  let lastWorkerAt = performance.now();
-  let hasWarned = false;
-  let nextLostCheckAt = 0;
-  let nextCheckpointAt = performance.now() + CHECKPOINT_MS;
+  const reader = createReportReader(log, ledger);
+  const settler = createTaskSettler(job, ledger, handler, options);
+  const checkWorkers = createWorkerCheck(options);
+  const checkpoints = createCheckpointWriter(job, log, ledger, handler, options.limits);
 
   async function collect(presence: JobPresence): Promise<Omit<JobEnding, 'issued'>> {
-    if (job.isResumed) await adoptQueue();
+    /** The recent peak of reports per poll. */
+    let pace = 0;
+    if (job.isResumed) await reader.adoptQueue();
     for (;;) {
-      const reports = await recordReports();
-      while (ledger.peek() !== undefined && !handler.isStopped?.()) await settleNext();
+      const reports = await reader.recordReports();
+      while (ledger.peek() !== undefined && !handler.isStopped?.()) await settler.settleNext();
       const count = presence.countWorkers();
       handler.onProgress?.({ ...count, buffered: ledger.received });
       if (presence.isSuperseded()) return { unfinished: 'another coordinator took over the job', isResumable: true };
@@ -101,23 +96,52 @@ export async function runCoordinator(
       // Without a worker, a search for a given time must not end as if it had taken place.
       else if (count.workers > 0 && ledger.settled > 0) ledger.withdraw((await log.readDeliveries()).delivered);
       if (ledger.settled === ledger.issued) return { isResumable: false };
-      if (givenUp >= MAX_GIVEN_UP) return { unfinished: 'too many ranges were given up', isResumable: false };
+      if (settler.countGivenUp() >= MAX_GIVEN_UP)
+        return { unfinished: 'too many ranges were given up', isResumable: false };
       const obstacle = presence.describeFullStore() ?? checkWorkers(count, reports);
       if (obstacle !== undefined) return { unfinished: obstacle, isResumable: true };
       await Promise.all(
         ledger.listUnqueued().map(async (index) => ledger.markQueued(index, await log.publishTask(index))),
       );
-      if (performance.now() >= nextCheckpointAt) await saveCheckpoint();
+      if (checkpoints.isDue()) await checkpoints.save(settler.takeSpentObjects);
       await pauseFor(POLL_MS, options.signal);
     }
   }
 
+  const presence = announceJob(connection, job.id, options.notify);
+  let ending: Omit<JobEnding, 'issued'> = { isResumable: false };
+  try {
+    ending = await collect(presence);
+  } catch (error) {
+    const isInterrupted = options.signal.aborted;
+    if (!isInterrupted && !(error instanceof QueueError)) throw error;
+    ending = isInterrupted
+      ? { unfinished: 'the job was interrupted', isResumable: true }
+      : endingOf(error as QueueError);
+  } finally {
+    // A new job that no worker has served is not worth resuming, but it cannot be removed without the server.
+    const isEmpty = !job.isResumed && ledger.settled + ledger.received + presence.countWorkers().workers === 0;
+    if (isEmpty && connection.isConnected() && !presence.isSuperseded()) ending.isResumable = false;
+    presence.stop(ending.isResumable ? 'paused' : 'over');
+  }
+  if (ending.unfinished !== undefined) await settler.settleRest(ending.unfinished);
+  return { ...ending, issued: ledger.issued };
+}
+
+/** Reads the workers' reports from the server into the ledger. */
+function createReportReader(log: JobLog, ledger: TaskLedger) {
+  /** The last sequence number that an earlier coordinator used in the work queue. */
+  let inheritedUpTo: number | undefined;
+  let nextLostCheckAt = 0;
+
+  /** Takes over the tasks that an earlier coordinator has queued. */
   async function adoptQueue(): Promise<void> {
     const { sequence, index } = await log.readLastTask();
     inheritedUpTo = sequence;
     if (index !== undefined) ledger.adopt(index, sequence);
   }
 
+  /** Returns the number of new reports. */
   async function recordReports(): Promise<number> {
     const isCheckDue = performance.now() >= nextLostCheckAt;
     if (isCheckDue) nextLostCheckAt = performance.now() + LOST_TASK_CHECK_MS;
@@ -129,6 +153,15 @@ export async function runCoordinator(
     if (ackFloor !== undefined) ledger.requeueLost(ackFloor);
     return count;
   }
+
+  return { adoptQueue, recordReports };
+}
+
+/** Passes the results in the ledger to the handler, in the order of their tasks. */
+function createTaskSettler(job: ClaimedJob, ledger: TaskLedger, handler: TaskHandler, options: CoordinatorOptions) {
+  let givenUp = 0;
+  /** Large results that have been counted, and can be deleted after the next checkpoint. */
+  const spentObjects: string[] = [];
 
   async function settleNext(): Promise<void> {
     const { index, type, worker, result, object } = ledger.peek()!.report;
@@ -160,14 +193,19 @@ export async function runCoordinator(
     }
   }
 
-  /** Returns the reason to stop if the job has had no worker for too long. */
-  function checkWorkers(count: WorkerCount, reports: number): string | undefined {
+  return { settleNext, settleRest, countGivenUp: () => givenUp, takeSpentObjects: () => spentObjects.splice(0) };
+}
+
+/** Returns a function for each poll, which returns the reason to stop if the job has had no worker for too long. */
+function createWorkerCheck({ waitMs, onNoWorkers }: CoordinatorOptions) {
+  let lastWorkerAt = performance.now();
+  let hasWarned = false;
+  return (count: WorkerCount, reports: number): string | undefined => {
     const now = performance.now();
     if (count.workers + count.waiting + reports > 0) {
       lastWorkerAt = now;
       hasWarned = false;
     }
-    const { waitMs, onNoWorkers } = options;
     const idleMs = now - lastWorkerAt;
     if (!hasWarned && idleMs >= Math.min(waitMs, NO_WORKERS_NOTICE_MS)) {
       hasWarned = true;
@@ -175,36 +213,30 @@ export async function runCoordinator(
     }
     if (idleMs < waitMs) return undefined;
     return count.refused > 0 ? 'every worker refused the job' : `no worker was connected for ${waitMs / 1000} s`;
-  }
+  };
+}
 
-  async function saveCheckpoint(): Promise<void> {
+/** Saves the handler's state on the server from time to time, and deletes the reports and results that it covers. */
+function createCheckpointWriter(
+  job: ClaimedJob,
+  log: JobLog,
+  ledger: TaskLedger,
+  handler: TaskHandler,
+  limits: RetryLimits,
+) {
+  let nextCheckpointAt = performance.now() + CHECKPOINT_MS;
+
+  async function save(takeSpentObjects: () => string[]): Promise<void> {
     if (handler.snapshot === undefined) return;
     const startedAt = performance.now();
     const checkpoint: JobCheckpoint = { settled: ledger.settled, state: handler.snapshot() };
-    await job.objects.put(CHECKPOINT_OBJECT, encodeQueueJson(checkpoint), options.limits);
+    await job.objects.put(CHECKPOINT_OBJECT, encodeQueueJson(checkpoint), limits);
     await log.purgeReports(ledger.firstNeededReport(log.nextReport));
-    await Promise.all(spentObjects.splice(0).map((object) => job.objects.delete(object, options.limits)));
+    await Promise.all(takeSpentObjects().map((object) => job.objects.delete(object, limits)));
     const now = performance.now();
     // The state of a long job reaches megabytes, and saving it must remain a small share of the time.
     nextCheckpointAt = now + Math.max(CHECKPOINT_MS, 50 * (now - startedAt));
   }
 
-  const presence = announceJob(connection, job.id, options.notify);
-  let ending: Omit<JobEnding, 'issued'> = { isResumable: false };
-  try {
-    ending = await collect(presence);
-  } catch (error) {
-    const isInterrupted = options.signal.aborted;
-    if (!isInterrupted && !(error instanceof QueueError)) throw error;
-    ending = isInterrupted
-      ? { unfinished: 'the job was interrupted', isResumable: true }
-      : endingOf(error as QueueError);
-  } finally {
-    // A new job that no worker has served is not worth resuming, but it cannot be removed without the server.
-    const isEmpty = !job.isResumed && ledger.settled + ledger.received + presence.countWorkers().workers === 0;
-    if (isEmpty && connection.isConnected() && !presence.isSuperseded()) ending.isResumable = false;
-    presence.stop(ending.isResumable ? 'paused' : 'over');
-  }
-  if (ending.unfinished !== undefined) await settleRest(ending.unfinished);
-  return { ...ending, issued: ledger.issued };
+  return { save, isDue: () => performance.now() >= nextCheckpointAt };
 }

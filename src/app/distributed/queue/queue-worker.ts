@@ -31,6 +31,14 @@ interface CurrentJob {
   done: number;
 }
 
+/** What serving one job needs from the worker's loop over all jobs. */
+interface WorkerActions {
+  publishStatus(job: AnnouncedJob): void;
+  refuse(job: AnnouncedJob, refusal: string): void;
+  /** Returns true if another job waits for this worker. */
+  hasOther(job: AnnouncedJob, now: number): boolean;
+}
+
 /** If several jobs wait, the worker moves on to the next after this time. */
 const TIME_SLICE_MS = 30_000;
 /** The node's files may change during a job, so the admission is repeated before a task if it is older than this. */
@@ -70,7 +78,12 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
     current = { job, stopper: new AbortController(), done: 0 };
     const signal = AbortSignal.any([options.signal, current.stopper.signal]);
     try {
-      await serve(current, signal);
+      await serveJob(
+        connection,
+        current,
+        { ...options, signal },
+        { publishStatus, refuse, hasOther: directory.hasOther },
+      );
     } catch (error) {
       if (error instanceof QueueError) refuse(job, error.message, error.kind === 'full');
       else if (!signal.aborted) throw error;
@@ -80,48 +93,6 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
       // The files of the next job may have been edited.
       discardCommandCache();
     }
-  }
-
-  async function serve(served: CurrentJob, signal: AbortSignal): Promise<void> {
-    const { name, cores, admit, notify } = options;
-    const { job } = served;
-    const limits = { signal, timeoutMs: Infinity };
-    const objects = await openJobObjects(connection, job.id, limits);
-    const record = decodeQueueMessage('record', await objects.get(RECORD_OBJECT, limits));
-    if (record === undefined) return refuse(job, 'the job is malformed. Use the same version of Touchstone.');
-    const work = admit(record);
-    if ('refusal' in work) return refuse(job, work.refusal);
-    if (job.trial === undefined || job.trial.isOutdated()) job.trial = await runJobTrial(work, signal);
-    if (job.trial?.refusal !== undefined) return refuse(job, job.trial.refusal);
-    job.refusal = undefined;
-    served.label = `${record.kind} job ${shortJobId(job.id)}`;
-    notify(`Serving ${served.label}${work.title === undefined ? '' : ` (${work.title})`}.`);
-    publishStatus(job);
-    const startedAt = performance.now();
-    let admittedAt = startedAt;
-    await runJobSession({
-      connection,
-      id: job.id,
-      work,
-      report: createTaskReporter(connection, { id: job.id, objects }, name),
-      cores,
-      signal,
-      notify,
-      isOver: () => job.state === 'over',
-      onDone: () => void served.done++,
-      shouldLeave(isQueueEmpty) {
-        const now = performance.now();
-        return (isQueueEmpty || now - startedAt > TIME_SLICE_MS) && directory.hasOther(job, now);
-      },
-      isStillAdmitted: () => {
-        if (performance.now() - admittedAt < ADMISSION_MS) return true;
-        const again = admit(record);
-        admittedAt = performance.now();
-        if ('refusal' in again) refuse(job, again.refusal);
-        return !('refusal' in again);
-      },
-    });
-    notify(`Left ${served.label}. Ranges done: ${served.done}.`);
   }
 
   function refuse(job: AnnouncedJob, refusal: string, isStoreFull = false): void {
@@ -153,4 +124,51 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
       'setup',
       'the NATS server no longer accepts this login, or denies it the subjects touchstone.>.',
     );
+}
+
+/** Admits or refuses a job, and runs its tasks until the job ends or another one is due. */
+async function serveJob(
+  connection: QueueConnection,
+  served: CurrentJob,
+  { name, cores, admit, notify, signal }: QueueWorkerOptions,
+  { publishStatus, refuse, hasOther }: WorkerActions,
+): Promise<void> {
+  const { job } = served;
+  const limits = { signal, timeoutMs: Infinity };
+  const objects = await openJobObjects(connection, job.id, limits);
+  const record = decodeQueueMessage('record', await objects.get(RECORD_OBJECT, limits));
+  if (record === undefined) return refuse(job, 'the job is malformed. Use the same version of Touchstone.');
+  const work = admit(record);
+  if ('refusal' in work) return refuse(job, work.refusal);
+  if (job.trial === undefined || job.trial.isOutdated()) job.trial = await runJobTrial(work, signal);
+  if (job.trial?.refusal !== undefined) return refuse(job, job.trial.refusal);
+  job.refusal = undefined;
+  served.label = `${record.kind} job ${shortJobId(job.id)}`;
+  notify(`Serving ${served.label}${work.title === undefined ? '' : ` (${work.title})`}.`);
+  publishStatus(job);
+  const startedAt = performance.now();
+  let admittedAt = startedAt;
+  await runJobSession({
+    connection,
+    id: job.id,
+    work,
+    report: createTaskReporter(connection, { id: job.id, objects }, name),
+    cores,
+    signal,
+    notify,
+    isOver: () => job.state === 'over',
+    onDone: () => void served.done++,
+    shouldLeave(isQueueEmpty) {
+      const now = performance.now();
+      return (isQueueEmpty || now - startedAt > TIME_SLICE_MS) && hasOther(job, now);
+    },
+    isStillAdmitted: () => {
+      if (performance.now() - admittedAt < ADMISSION_MS) return true;
+      const again = admit(record);
+      admittedAt = performance.now();
+      if ('refusal' in again) refuse(job, again.refusal);
+      return !('refusal' in again);
+    },
+  });
+  notify(`Left ${served.label}. Ranges done: ${served.done}.`);
 }

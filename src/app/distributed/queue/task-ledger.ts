@@ -56,115 +56,107 @@ export interface TaskLedger {
   firstNeededReport(next: number): number;
 }
 
+/** TaskLedger describes the three counts. */
+interface TaskTable {
+  settled: number;
+  issued: number;
+  received: number;
+  open: Map<number, OpenTask>;
+  /** The open tasks that must be published. */
+  unqueued: Set<number>;
+}
+
 export function createTaskLedger(total: number, firstTask = 0): TaskLedger {
-  let settled = firstTask;
-  let issued = firstTask;
-  let received = 0;
   const open = new Map<number, OpenTask>();
   const unqueued = new Set<number>();
-
-  function issue(window: number): void {
-    const room = Math.min(window - (open.size - received), MAX_OPEN_TASKS - open.size);
-    const end = Math.min(total, issued + room);
-    while (issued < end) {
-      unqueued.add(issued);
-      open.set(issued++, { rejections: 0 });
-    }
-  }
-
-  function withdraw(delivered: number): void {
-    for (; issued > settled; open.delete(--issued)) {
-      const last = open.get(issued - 1)!;
-      if (last.received !== undefined || last.queuedAt === undefined || last.queuedAt <= delivered) return;
-    }
-  }
-
-  function adopt(index: number, queuedAt: number): void {
-    if (index >= Math.min(total, settled + MAX_OPEN_TASKS)) return;
-    while (issued <= index) open.set(issued++, { queuedAt, rejections: 0 });
-  }
-
-  function listUnqueued(): number[] {
-    return [...unqueued];
-  }
-
-  function markQueued(index: number, queuedAt: number): void {
-    unqueued.delete(index);
-    open.get(index)!.queuedAt = queuedAt;
-  }
-
-  function record(report: TaskReport, sequence: number): void {
-    const task = open.get(report.index);
-    if (task === undefined || task.received?.report.type === 'done') return;
-    if (report.type === 'failed') task.lastFailure = `on ${report.worker}, ${report.cause ?? 'no cause was given'}`;
-    else if (report.type !== 'returned') {
-      if (task.received === undefined) received++;
-      task.received = { report, sequence };
-      unqueued.delete(report.index);
-    } else if (task.received === undefined) requeue(report.index);
-  }
-
-  function requeueLost(ackFloor: number): void {
-    for (const [index, task] of open)
-      if (task.received === undefined && task.queuedAt !== undefined && task.queuedAt <= ackFloor) requeue(index);
-  }
-
-  function peek(): ReceivedReport | undefined {
-    return open.get(settled)?.received;
-  }
-
-  function settle(): void {
-    if (peek() !== undefined) received--;
-    unqueued.delete(settled);
-    open.delete(settled++);
-  }
-
-  function reject(): boolean {
-    const task = open.get(settled)!;
-    if (++task.rejections >= MAX_REJECTIONS) return false;
-    task.received = undefined;
-    received--;
-    requeue(settled);
-    return true;
-  }
-
-  function describeExhaustion(): string {
-    const { lastFailure = 'each worker died or lost its connection' } = open.get(settled)!;
-    return `a range was given up after ${MAX_DELIVERIES} deliveries (${lastFailure})`;
-  }
-
-  function firstNeededReport(next: number): number {
-    let first = next;
-    for (const task of open.values()) first = Math.min(first, task.received?.sequence ?? first);
-    return first;
-  }
-
-  function requeue(index: number): void {
-    open.get(index)!.queuedAt = undefined;
-    unqueued.add(index);
-  }
+  const table: TaskTable = { settled: firstTask, issued: firstTask, received: 0, open, unqueued };
+  const peek = () => open.get(table.settled)?.received;
 
   return {
     get settled() {
-      return settled;
+      return table.settled;
     },
     get issued() {
-      return issued;
+      return table.issued;
     },
     get received() {
-      return received;
+      return table.received;
     },
-    issue,
-    withdraw,
-    adopt,
-    listUnqueued,
-    markQueued,
-    record,
-    requeueLost,
+    issue: (window) => issueTasks(table, window, total),
+    withdraw: (delivered) => withdrawTasks(table, delivered),
+    adopt(index, queuedAt) {
+      if (index >= Math.min(total, table.settled + MAX_OPEN_TASKS)) return;
+      while (table.issued <= index) open.set(table.issued++, { queuedAt, rejections: 0 });
+    },
+    listUnqueued: () => [...unqueued],
+    markQueued(index, queuedAt) {
+      unqueued.delete(index);
+      open.get(index)!.queuedAt = queuedAt;
+    },
+    record: (report, sequence) => recordReport(table, report, sequence),
+    requeueLost(ackFloor) {
+      for (const [index, task] of open)
+        if (task.received === undefined && task.queuedAt !== undefined && task.queuedAt <= ackFloor)
+          requeue(table, index);
+    },
     peek,
-    settle,
-    reject,
-    describeExhaustion,
-    firstNeededReport,
+    settle() {
+      if (peek() !== undefined) table.received--;
+      unqueued.delete(table.settled);
+      open.delete(table.settled++);
+    },
+    reject: () => rejectNextResult(table),
+    describeExhaustion() {
+      const { lastFailure = 'each worker died or lost its connection' } = open.get(table.settled)!;
+      return `a range was given up after ${MAX_DELIVERIES} deliveries (${lastFailure})`;
+    },
+    firstNeededReport(next) {
+      let first = next;
+      for (const task of open.values()) first = Math.min(first, task.received?.sequence ?? first);
+      return first;
+    },
   };
+}
+
+function issueTasks(table: TaskTable, window: number, total: number): void {
+  const { open, unqueued } = table;
+  const room = Math.min(window - (open.size - table.received), MAX_OPEN_TASKS - open.size);
+  const end = Math.min(total, table.issued + room);
+  while (table.issued < end) {
+    unqueued.add(table.issued);
+    open.set(table.issued++, { rejections: 0 });
+  }
+}
+
+function withdrawTasks(table: TaskTable, delivered: number): void {
+  while (table.issued > table.settled) {
+    const last = table.open.get(table.issued - 1)!;
+    if (last.received !== undefined || last.queuedAt === undefined || last.queuedAt <= delivered) return;
+    table.open.delete(--table.issued);
+  }
+}
+
+function recordReport(table: TaskTable, report: TaskReport, sequence: number): void {
+  const task = table.open.get(report.index);
+  if (task === undefined || task.received?.report.type === 'done') return;
+  if (report.type === 'failed') task.lastFailure = `on ${report.worker}, ${report.cause ?? 'no cause was given'}`;
+  else if (report.type !== 'returned') {
+    if (task.received === undefined) table.received++;
+    task.received = { report, sequence };
+    table.unqueued.delete(report.index);
+  } else if (task.received === undefined) requeue(table, report.index);
+}
+
+function rejectNextResult(table: TaskTable): boolean {
+  const task = table.open.get(table.settled)!;
+  if (++task.rejections >= MAX_REJECTIONS) return false;
+  task.received = undefined;
+  table.received--;
+  requeue(table, table.settled);
+  return true;
+}
+
+function requeue({ open, unqueued }: TaskTable, index: number): void {
+  open.get(index)!.queuedAt = undefined;
+  unqueued.add(index);
 }
