@@ -82,19 +82,55 @@ const NO_STATES: readonly unknown[] = [];
  * branches, so a model that modified one would silently get wrong verdicts. Every call is therefore checked.
  * The functions throw BrokenModelError.
  */
-export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: GuardOptions) {
-  const operations: ModelOperation[] = [];
-  /** The latest operation with each hash. A collision only keeps two equal calls apart, which costs time. */
-  const latestByHash = new Map<number, number>();
+export function guardModel(model: CustomModel, options: GuardOptions) {
+  const caller = createModelCaller(model);
+  const { callModel, broken, digestResult } = caller;
+  const { operations, operationOf } = createOperationTable(model, caller, options);
+  const { step, digest } = createGuardedStep(model, caller, operations, options);
   const keyTexts = new Map<unknown, string>();
-  /** The search tries many operations on one state, and asks for the digest of each result. */
-  const latest = { state: undefined as unknown, hash: 0, result: undefined as unknown, digest: digestData(null) };
+
+  /** Returns the key of the call's partition as text, or '' if the model has no partitions. */
+  function partitionOf(call: Call): string {
+    if (model.partition === undefined) return '';
+    options.beforeCall();
+    const key = callModel('partition', call, inputOf(call));
+    if (key === undefined)
+      throw broken(`${formatModelCall('partition', call)} returned undefined. Return the key of the operation`);
+    if (typeof key === 'string' || typeof key === 'number') return getOrCreate(keyTexts, key, () => fingerprintOf(key));
+    digestResult(key, call, 'partition');
+    return fingerprintOf(key);
+  }
+
+  const initial = callModel('init');
+  if (initial === undefined) throw broken('init() returned undefined. Return a state, such as null');
+  digestResult(initial);
+  const sequential: SequentialModel<unknown, number> = {
+    initialStates: [initial],
+    digest,
+    ...(model.isRead !== undefined && { isRead: (op: number) => operations[op].isRead }),
+    step,
+  };
+  return {
+    sequential,
+    operationOf,
+    partitionOf,
+    callOf: (op: number) => operations[op].call,
+  };
+}
+
+type ModelCaller = ReturnType<typeof createModelCaller>;
+
+/** Calls the model's functions other than `step`, and builds the errors for a model that breaks its contract. */
+function createModelCaller(model: CustomModel) {
   let wasProcessRead = false;
-  const hiddenProcess = { enumerable: true, configurable: true, get: refuseProcess, set: refuseProcess };
 
   function refuseProcess(): never {
     wasProcessRead = true;
     throw new ProcessNeededError();
+  }
+
+  function refuseIfProcessWasRead(): void {
+    if (wasProcessRead) refuseProcess();
   }
 
   /** The model may have caught the exception, or replaced it with its own. */
@@ -112,7 +148,7 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
       throw broken(`${formatModelCall(name, call)} threw ${formatThrown(error)}`);
     }
     if (typeof result === 'object' && isPromise(result)) refusePromise(formatModelCall(name, call), result);
-    if (wasProcessRead) refuseProcess();
+    refuseIfProcessWasRead();
     return result;
   }
 
@@ -138,6 +174,20 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
       );
     }
   }
+
+  return { callModel, broken, digestResult, refusePromise, refuseProcess, refuseIfProcessWasRead };
+}
+
+/** Numbers the calls of a history. The number of a call is its index in `operations`. */
+function createOperationTable(
+  model: CustomModel,
+  { callModel, refuseProcess }: ModelCaller,
+  { hidesProcess, beforeCall }: GuardOptions,
+) {
+  const operations: ModelOperation[] = [];
+  /** The latest operation with each hash. A collision only keeps two equal calls apart, which costs time. */
+  const latestByHash = new Map<number, number>();
+  const hiddenProcess = { enumerable: true, configurable: true, get: refuseProcess, set: refuseProcess };
 
   /** Returns the same number for equal calls, unless their output is a long text, which rarely repeats. */
   function operationOf(call: Call): number {
@@ -172,6 +222,19 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     return operations.push({ call, input, snapshot, isRead }) - 1;
   }
 
+  return { operations, operationOf };
+}
+
+/** Wraps the model's `step`, and checks that it returns a valid result and modifies neither its state nor its arguments. */
+function createGuardedStep(
+  model: CustomModel,
+  { broken, digestResult, refusePromise, refuseIfProcessWasRead }: ModelCaller,
+  operations: readonly ModelOperation[],
+  { hidesProcess, beforeCall }: GuardOptions,
+) {
+  /** The search tries many operations on one state, and asks for the digest of each result. */
+  const latest = { state: undefined as unknown, hash: 0, result: undefined as unknown, digest: digestData(null) };
+
   function step(state: unknown, op: number): readonly unknown[] {
     beforeCall();
     const operation = operations[op];
@@ -191,10 +254,11 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
       );
     }
     if (!Array.isArray(result) && isPromise(result)) refusePromise(formatStep(state, call), result);
-    if (wasProcessRead) refuseProcess();
+    refuseIfProcessWasRead();
     if (isMutable && isModified(state))
       throw new StateChangeError(`${formatStep(undefined, call)} modified its state. Return a changed copy instead`);
-    if (!hasOriginalArguments(operation)) throw broken(`${formatStep(state, call)} modified its input or output`);
+    if (!hasOriginalArguments(operation, hidesProcess))
+      throw broken(`${formatStep(state, call)} modified its input or output`);
     if (!Array.isArray(result) || typeof result[0] !== 'boolean' || (result[0] && result[1] === undefined))
       throw broken(`${formatStep(state, call)} must return [true, nextState] or [false]`);
     if (!result[0]) return NO_STATES;
@@ -223,50 +287,24 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     }
   }
 
-  function hasOriginalArguments({ call, input, snapshot }: ModelOperation): boolean {
-    let fields = 0;
-    for (const _ in input) fields++;
-    try {
-      return (
-        fields === (call.key === undefined ? 3 : 4) &&
-        input.f === call.f &&
-        Object.is(input.value, call.input) &&
-        Object.is(input.key, call.key) &&
-        (hidesProcess || input.process === call.process) &&
-        isUnchanged(snapshot)
-      );
-    } catch {
-      return false;
-    }
-  }
+  return { step, digest };
+}
 
-  /** Returns the key of the call's partition as text, or '' if the model has no partitions. */
-  function partitionOf(call: Call): string {
-    if (model.partition === undefined) return '';
-    beforeCall();
-    const key = callModel('partition', call, inputOf(call));
-    if (key === undefined)
-      throw broken(`${formatModelCall('partition', call)} returned undefined. Return the key of the operation`);
-    if (typeof key === 'string' || typeof key === 'number') return getOrCreate(keyTexts, key, () => fingerprintOf(key));
-    digestResult(key, call, 'partition');
-    return fingerprintOf(key);
+function hasOriginalArguments({ call, input, snapshot }: ModelOperation, hidesProcess: boolean): boolean {
+  let fields = 0;
+  for (const _ in input) fields++;
+  try {
+    return (
+      fields === (call.key === undefined ? 3 : 4) &&
+      input.f === call.f &&
+      Object.is(input.value, call.input) &&
+      Object.is(input.key, call.key) &&
+      (hidesProcess || input.process === call.process) &&
+      isUnchanged(snapshot)
+    );
+  } catch {
+    return false;
   }
-
-  const initial = callModel('init');
-  if (initial === undefined) throw broken('init() returned undefined. Return a state, such as null');
-  digestResult(initial);
-  const sequential: SequentialModel<unknown, number> = {
-    initialStates: [initial],
-    digest,
-    ...(model.isRead !== undefined && { isRead: (op: number) => operations[op].isRead }),
-    step,
-  };
-  return {
-    sequential,
-    operationOf,
-    partitionOf,
-    callOf: (op: number) => operations[op].call,
-  };
 }
 
 function inputOf({ f, input: value, key, process }: Call): ModelInput {
