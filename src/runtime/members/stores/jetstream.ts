@@ -1,7 +1,10 @@
 /**
- * Keeps a copy of each stream, and fetches only the messages that the copy lacks. A restore never recreates a stream or rewinds
- * its sequence, so consumers keep their positions. It deletes the new messages of a stream. In a bucket it writes the saved values
- * again, so that watchers learn of them.
+ * Saves, compares and restores the streams and key-value buckets of a NATS JetStream server. A saved state is a copy of each stream in
+ * this process, and later reads fetch only the messages that the copy lacks.
+ *
+ * A restore never recreates a stream or rewinds its sequence, so consumers keep their positions. In a stream, it deletes the new
+ * messages: if ORDERS had messages 1 to 3 and a trial adds 4, that one is deleted, and the next trial publishes number 5. In a
+ * bucket, it writes the saved values again, so that watchers learn of them.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,7 +23,7 @@ import {
 const MAX_MESSAGES = 20_000;
 const FETCH_BATCH = 500;
 const NO_MESSAGE_FOUND = 10037;
-/** The least that servers accept. */
+/** The shortest duplicate window that servers accept. */
 const MIN_DUPLICATE_WINDOW_MS = 100;
 /** The time for what a server does after its reply: delivering to watchers, and running a timer that is due. */
 const SERVER_DELAY_MS = 20;
@@ -36,7 +39,7 @@ interface StreamChange extends StreamCopy {
   added: StoredMsg[];
   /** Without the messages that have merely expired. */
   removed: StoredMsg[];
-  /** This includes messages that are gone again, as in a work queue. */
+  /** The number of new messages, including those that are gone again, as in a work queue. */
   publishedCount: number;
 }
 
@@ -55,6 +58,7 @@ export function createJetStreamStore(url: string): Store {
     session ??= await openSession(url);
     const all: StreamInfo[] = [];
     for await (const info of session.streams.list()) all.push(info);
+    // Mirrors and object stores are not compared. `save` lists them as omissions.
     const compared = all.filter(({ config }) => !config.mirror && !config.name.startsWith('OBJ_'));
     const total = (key: 'messages' | 'bytes') => compared.reduce((sum, { state }) => sum + state[key], 0);
     requireWithinLimit(total('messages'), MAX_MESSAGES, 'messages');
@@ -157,6 +161,7 @@ function subtractMessages(messages: StoredMsg[], others: StoredMsg[]): StoredMsg
 const messageIdOf = ({ header }: StoredMsg) => header.get('Nats-Msg-Id');
 
 function readStream({ info: { config }, saved, added, removed }: StreamChange): StoreChange[] {
+  // Without the restores, the server would have dropped a message that repeats the ID of a saved one.
   const isDuplicate = (later: StoredMsg) =>
     saved.some(
       (one) => messageIdOf(one) === messageIdOf(later) && +later.time - +one.time < config.duplicate_window / 1e6,
@@ -191,7 +196,10 @@ function findObstacle({ info, added, removed }: StreamChange, canPurge: boolean)
   return undefined;
 }
 
-/** Once the last message of a subject is deleted, older servers such as 2.9 do not find the one before it. */
+/**
+ * Once the last message of a subject is deleted, older servers such as 2.9 do not find the one before it. Throws StoreError if that has
+ * happened, and a publisher depends on the subject's last sequence.
+ */
 async function requireLastMessages(
   { streams }: Session,
   { info, saved, added, messages }: StreamChange,
@@ -207,7 +215,10 @@ async function requireLastMessages(
   }
 }
 
-/** The next trial may send the same IDs. A server keeps those of deleted messages until they leave the duplicate window. */
+/**
+ * The next trial may send the same message IDs, but a server remembers those of deleted messages until they leave the duplicate window.
+ * So the window is shortened for a moment.
+ */
 async function forgetMessageIds({ streams }: Session, { config }: StreamInfo): Promise<void> {
   const { name, duplicate_window } = config;
   await sleep(MIN_DUPLICATE_WINDOW_MS);
@@ -246,7 +257,7 @@ async function restoreBucket(session: Session, { info, saved, messages, added }:
     if (info.config.max_msgs_per_subject !== 1) header.set('Nats-Rollup', 'sub');
     const { seq } = await session.connection.jetstream().publish(subject, last?.data, { headers: header });
     if (last !== undefined) return fetchMessage(session, name, seq);
-    // Clients can tell a deleted key from one that never existed.
+    // Clients can distinguish a deleted key from one that never existed, so the marker is purged once watchers have got it.
     await sleep(SERVER_DELAY_MS);
     await session.streams.purge(name, { filter: subject });
     return [];

@@ -9,6 +9,7 @@ type Tables = Record<string, StoredRow[]>;
 /** The store of a user's module, which exports `dump(member, cluster)` and `restore(tables, member, cluster)`. */
 export function createModuleStore(load: () => Promise<unknown>, member: Member, cluster: Cluster): Store {
   let loading: Promise<unknown> | undefined;
+  /** The dump of each saved state, as JSON. */
   const stack: string[] = [];
 
   async function call(name: 'dump' | 'restore', ...args: unknown[]): Promise<unknown> {
@@ -36,7 +37,8 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
     const saved = stack.at(-1)!;
     const current = await dump();
     if (current === saved) return [];
-    const [before, after]: [Tables, Tables] = [JSON.parse(saved), JSON.parse(current)];
+    const before: Tables = JSON.parse(saved);
+    const after: Tables = JSON.parse(current);
     return Object.keys({ ...before, ...after }).flatMap((name) =>
       diffStoredRows({ name, kind: 'table' }, before[name] ?? [], after[name] ?? []),
     );
@@ -51,9 +53,11 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
     async restore({ level }) {
       stack.length = level + 1;
       await call('restore', JSON.parse(stack[level]!));
-      const [left] = await read();
-      if (left !== undefined)
-        throw new StoreError(`${left.name} still differs after "restore". It must put back all that "dump" returns`);
+      const [difference] = await read();
+      if (difference !== undefined)
+        throw new StoreError(
+          `${difference.name} still differs after "restore". It must put back all that "dump" returns`,
+        );
     },
     disconnect() {},
   };

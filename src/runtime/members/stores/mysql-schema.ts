@@ -1,4 +1,8 @@
-/** Reads the schema of a MySQL server, and prepares it for the comparison. */
+/**
+ * Reads the schema of a MySQL server, and prepares it for saving and restoring. The service's triggers are changed so that they do not
+ * fire during a restore. Each AUTO_INCREMENT counter can be moved to a range of its own, so that the ID of a new booking is a number such
+ * as 20,000,001, which resembles no other value.
+ */
 
 import { groupByKey } from '../../../support/collections.js';
 import { MYSQL_OWN_SCHEMAS, type MysqlTable, quoteMysqlName } from './mysql-tables.js';
@@ -7,24 +11,24 @@ import { StoreError, startOfIdRange } from './store.js';
 /** Runs one statement, and returns its rows as text. */
 export type MysqlQuery = <Row = string[]>(sql: string) => Promise<Row[]>;
 
-/** Whatever a table holds must be accepted again. */
+/** A restore must be able to insert whatever a table held, such as the ID 0 or an invalid date. */
 export const MYSQL_RESTORE_MODE = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
 /**
- * An assignment, and a condition that then holds only in the session of the store. A user variable would not do, because a trigger
- * of MySQL may keep the value that it had in another session.
+ * Lets a trigger recognize the store's session. The store runs this text as an assignment, and triggers test it as a condition. A user
+ * variable would not do, because a trigger of MySQL may keep the value that it had in another session.
  */
 export const MYSQL_STORE_MARK = '@@session.wait_timeout = 2000003';
 
-const IS_USERS = `table_schema NOT IN ${MYSQL_OWN_SCHEMAS}`;
+const IS_USER_SCHEMA = `table_schema NOT IN ${MYSQL_OWN_SCHEMAS}`;
 
 /** Returns the tables by their quoted names. */
 export async function listMysqlTables(query: MysqlQuery): Promise<Map<string, MysqlTable>> {
   const names = await query<[string, string]>(`SELECT table_schema, table_name FROM information_schema.tables
-    WHERE ${IS_USERS} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`);
+    WHERE ${IS_USER_SCHEMA} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`);
   const all = await query<
     [string, string, string, string, string]
   >(`SELECT table_schema, table_name, column_name, data_type, column_key
-    FROM information_schema.columns WHERE ${IS_USERS} AND extra NOT LIKE '% GENERATED%' ORDER BY ordinal_position`);
+    FROM information_schema.columns WHERE ${IS_USER_SCHEMA} AND extra NOT LIKE '% GENERATED%' ORDER BY ordinal_position`);
   const byTable = groupByKey(all, ([database, table]) => quoteMysqlName(database, table));
   return new Map(
     names.map(([database, name]) => {
@@ -35,9 +39,10 @@ export async function listMysqlTables(query: MysqlQuery): Promise<Map<string, My
   );
 }
 
+/** Returns noun phrases for the data that cannot be compared. */
 export async function listMysqlOmissions(query: MysqlQuery): Promise<string[]> {
   const names = await query(
-    `SELECT table_name FROM information_schema.tables WHERE ${IS_USERS} AND table_type = 'SYSTEM VERSIONED' ORDER BY 1`,
+    `SELECT table_name FROM information_schema.tables WHERE ${IS_USER_SCHEMA} AND table_type = 'SYSTEM VERSIONED' ORDER BY 1`,
   );
   return names.map(([name]) => `the history of the table ${name}`);
 }
@@ -72,7 +77,7 @@ export async function guardMysqlTriggers(query: MysqlQuery): Promise<void> {
 }
 
 const AUTO_INCREMENTS = `SELECT table_schema, table_name, auto_increment FROM information_schema.tables
-  WHERE ${IS_USERS} AND auto_increment > 0`;
+  WHERE ${IS_USER_SCHEMA} AND auto_increment > 0`;
 
 function parseAutoIncrements(rows: string[][]): Map<string, string> {
   return new Map(rows.map(([database, name, next]) => [quoteMysqlName(database!, name!), next!]));
@@ -83,7 +88,10 @@ export async function listAutoIncrements(query: MysqlQuery): Promise<Map<string,
   return parseAutoIncrements(await query(AUTO_INCREMENTS));
 }
 
-/** Only ALTER TABLE lowers a counter, so this waits for every transaction that has read such a table. A new table starts at 1. */
+/**
+ * Sets the counters to the values in `marked`, and that of any other table to 1. Only ALTER TABLE lowers a counter, so this waits for
+ * every transaction that has read such a table.
+ */
 export async function rewindAutoIncrements(query: MysqlQuery, marked: ReadonlyMap<string, string>): Promise<void> {
   const targetOf = (table: string) => marked.get(table) ?? '1';
   const listMoved = (counters: Map<string, string>) =>
@@ -98,14 +106,14 @@ export async function rewindAutoIncrements(query: MysqlQuery, marked: ReadonlyMa
     throw new StoreError(`the AUTO_INCREMENT counter of ${left} cannot be rewound. Only a new start restores it`);
 }
 
-/** Moves the counters of the columns that accept any integer of 32 bits. A restore leaves them alone. */
+/** Moves each counter to a range of its own, if its column accepts any integer of 32 bits. */
 export async function moveAutoIncrements(query: MysqlQuery): Promise<void> {
   const columns = await query<
     [string, string, string]
   >(`SELECT table_schema, table_name, column_name FROM information_schema.columns
-    WHERE ${IS_USERS} AND extra LIKE '%auto_increment%' AND data_type IN ('int', 'bigint') ORDER BY 1, 2`);
+    WHERE ${IS_USER_SCHEMA} AND extra LIKE '%auto_increment%' AND data_type IN ('int', 'bigint') ORDER BY 1, 2`);
   const tables = await query<[string, string, string, string]>(`SELECT table_schema, table_name, engine, auto_increment
-    FROM information_schema.tables WHERE ${IS_USERS} AND create_options NOT LIKE '%partitioned%'`);
+    FROM information_schema.tables WHERE ${IS_USER_SCHEMA} AND create_options NOT LIKE '%partitioned%'`);
   for (const [i, [database, name, column]] of columns.entries()) {
     const table = quoteMysqlName(database, name);
     const start = startOfIdRange(i, columns.length);

@@ -34,7 +34,10 @@ function selectHash(columns: MysqlTable['columns']): string {
   return `CRC32(CONCAT_WS(',', ${columns.map((column) => `IFNULL(CRC32(${selectValue(column)}), -1)`)}))`;
 }
 
-/** The rows are spread over `bucketCount` buckets by their keys. Each query returns the bucket first. */
+/**
+ * The rows are spread over `bucketCount` buckets by a hash of their keys, so that a changed row requires reading only its bucket. Each
+ * query returns the bucket in its first column. An array in a template is joined with commas, as SQL needs.
+ */
 export function createTableQueries({ database, name, columns }: MysqlTable, bucketCount: number) {
   const table = quoteMysqlName(database, name);
   const keys = columns.filter(({ isKey }) => isKey);

@@ -1,12 +1,18 @@
 /**
+ * The SQL with which the PostgreSQL store saves, compares and restores tables inside the server.
+ *
  * Triggers log each row that a table gains (+1) or loses (-1), so the sum of the log is the difference from the saved state, and
- * no call reads a large table. The log commits, rolls back and survives crashes together with the rows.
+ * no call reads a large table. The log commits, rolls back and survives crashes together with the rows. For example, an update of a
+ * balance from 10 to 7 logs the old row with -1 and the new one with +1. A restore deletes the new row and inserts the old one, which is
+ * logged too, so the sum is zero again.
+ *
+ * In the log, `literal` is the row as text from which it can be inserted, `fields` is the row as JSON, and `place` is its ctid.
  *
  * A service's transactions only append to the log, and AFTER triggers lock no rows, so no new conflict arises, even under
  * SERIALIZABLE. The objects are in information_schema, which ORMs and migration tools skip.
  *
- * Saved states nest, and the log covers only the top one. A save above level 0 moves the log to the outer log, and a restore of a
- * lower level first moves those entries back. A restore sums to zero, so it leaves no entries in either log.
+ * Saved states form a stack whose levels count from 0, and the log covers only the top one. A save above level 0 moves the log to the
+ * outer log, and a restore of a lower level first moves those entries back. A restore sums to zero, so it leaves no entries in either log.
  */
 
 const OWN = 'information_schema.touchstone';
@@ -94,6 +100,7 @@ BEGIN
   END LOOP;
 END $$;`;
 
+/** A save records which tables exist. It copies only the small ones, because the log suffices for the others. */
 const SAVING = `
 CREATE OR REPLACE FUNCTION ${OWN}_compact(target regclass) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE literals text[];
@@ -130,6 +137,7 @@ BEGIN
   END LOOP;
 END $$;`;
 
+/** A mark is a saved state that includes the sequences. Rewinding restores both its tables and its sequences. */
 const MARKING = `
 CREATE OR REPLACE FUNCTION ${OWN}_mark_sequences(top int) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE target regclass;
@@ -235,7 +243,10 @@ BEGIN
   IF pg_relation_size('${OWN}_log') > ${BLOATED_BYTES} THEN TRUNCATE ${OWN}_log; ELSE DELETE FROM ${OWN}_log; END IF;
 END $$;`;
 
-/** Sequences that count upwards, and whose values only reach columns that accept any integer of 32 bits. */
+/**
+ * Lists the sequences that can be moved to a range of large IDs. They count upwards, and their values reach only columns that accept any
+ * integer of 32 bits, directly or through a foreign key.
+ */
 const MOVABLE_SEQUENCES = `
 WITH filled (sequence, relation, number) AS (
   SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype IN ('a', 'i')

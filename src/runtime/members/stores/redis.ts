@@ -1,6 +1,11 @@
 /**
- * Keeps a copy of every key, and puts back those that differ with RESTORE, which includes a stream's consumer groups.
- * A small server is read in full each time. A large one reports which keys were written, until that connection breaks.
+ * Saves, compares and restores the keys of a Redis server. A saved state is a copy of every key in this process. A restore deletes the
+ * new keys, and puts back those that differ with the command RESTORE, which includes a stream's consumer groups. If a trial
+ * decrements `seats:42` and creates `booking:7`, the restore rewrites the first key and deletes the second.
+ *
+ * A small server is read in full each time. On a large one, a second connection uses CLIENT TRACKING to get a *report* of each key
+ * that is written, and only those are read. If that connection is lost, all keys are read again.
+ *
  * Keys and values are held as latin1 strings, which preserve any bytes.
  */
 import type { Redis } from 'ioredis';
@@ -8,12 +13,12 @@ import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import { diffStoredRows, formatStoredBytes, MAX_SAVED_BYTES, requireWithinLimit, type Store } from './store.js';
 
 const MAX_KEYS = 200_000;
-/** Up to this size of all keys, reading them is cheap, and spares a trial's traffic the server's reports. */
+/** Up to this size of all keys, reading them is cheap. Tracking is then off, so that its reports do not add to a trial's traffic. */
 const SMALL_BYTES = 10_000;
 const FETCH_BATCH = 5000;
 /** A restore renews the TTL of an untouched key once this share of it has passed. */
 const TTL_TOLERANCE = 0.1;
-/** Bounds a restore beside a member that writes all the time. */
+/** A restore is repeated if a member wrote meanwhile, but some members write all the time. */
 const RESTORE_ATTEMPTS = 3;
 
 interface KeyCopy {
@@ -85,8 +90,9 @@ export function createRedisStore(url: string): Store {
     });
   }
 
-  async function listSuspectKeys(): Promise<string[] | undefined> {
-    // The reply follows all earlier reports.
+  /** Returns undefined if any key may have changed. */
+  async function listPossiblyChangedKeys(): Promise<string[] | undefined> {
+    // Once the reply has arrived, so have all earlier reports.
     await tracker?.ping();
     const now = performance.now();
     const { unreported } = stack.at(-1)!;
@@ -94,21 +100,22 @@ export function createRedisStore(url: string): Store {
     return written && [...new Set([...written, ...others.map(({ key }) => key)])];
   }
 
+  /** Returns the saved and the current version of these keys, or of all keys. */
   async function fetchVersions(keys: string[] | undefined): Promise<KeyVersions[]> {
     client ??= await connect(url);
     const current = await fetchKeys(client, keys);
     const { copies: saved, databases } = stack.at(-1)!;
     const savedIds = keys?.flatMap((key) => databases.map((database) => identifyKey({ database, key })));
-    return [...new Set([...(savedIds?.filter((id) => saved.has(id)) ?? saved.keys()), ...current.keys()])]
-      .sort()
-      .map((id) => ({ saved: saved.get(id), current: current.get(id) }));
+    const wantedSavedIds = savedIds?.filter((id) => saved.has(id)) ?? saved.keys();
+    const ids = [...new Set([...wantedSavedIds, ...current.keys()])].sort();
+    return ids.map((id) => ({ saved: saved.get(id), current: current.get(id) }));
   }
 
-  /** Returns false if a member wrote meanwhile. A worker may have turned a job into a key that was not yet listed. */
+  /** Returns false if a member wrote meanwhile, as when a worker finishes a job and stores its result in a new key. */
   async function tryRestore(): Promise<boolean> {
     client ??= await connect(url);
     const writesBefore = countWrites(await client.info('persistence'));
-    const keys = await listSuspectKeys();
+    const keys = await listPossiblyChangedKeys();
     if (stack.at(-1)!.isLarge) await track();
     else stopTracking();
     const versions = (await fetchVersions(keys)).filter(needsRestore);
@@ -129,9 +136,9 @@ export function createRedisStore(url: string): Store {
       if (!isLarge) stopTracking();
       return [];
     },
-    read: async () => (await fetchVersions(await listSuspectKeys())).flatMap(diffKey),
+    read: async () => (await fetchVersions(await listPossiblyChangedKeys())).flatMap(diffKey),
     async restore({ level }) {
-      // The reports say nothing about the writes between two saved states.
+      // The reports cover only the writes since the top saved state, so a return to a lower one must read all keys.
       if (stack.splice(level + 1).length > 0) written = undefined;
       for (let attempt = 0; attempt < RESTORE_ATTEMPTS; attempt++) if (await tryRestore()) return;
     },
@@ -219,12 +226,14 @@ function hasAged({ ttlMs, time }: KeyCopy, share: number, now = performance.now(
 }
 
 function isUnchanged({ saved, current }: KeyVersions): boolean {
-  return saved?.dump === current?.dump && saved!.ttlMs < 0 === current!.ttlMs < 0;
+  const expires = ({ ttlMs }: KeyCopy) => ttlMs >= 0;
+  return saved?.dump === current?.dump && expires(saved!) === expires(current!);
 }
 
 function diffKey(versions: KeyVersions): StoreChange[] {
   const { saved, current } = versions;
-  if (isUnchanged(versions) || (current === undefined && hasAged(saved!, 1))) return [];
+  const hasMerelyExpired = current === undefined && hasAged(saved!, 1);
+  if (isUnchanged(versions) || hasMerelyExpired) return [];
   const { key, type } = (current ?? saved)!;
   return diffStoredRows(
     { name: toText(key), kind: type === 'stream' ? 'stream' : 'key' },
@@ -243,16 +252,18 @@ function toRows(copy: KeyCopy | undefined): StoredRow[] {
 function needsRestore(versions: KeyVersions): boolean {
   const { saved, current } = versions;
   if (!isUnchanged(versions)) return true;
-  return (
-    hasAged(saved!, TTL_TOLERANCE) || Math.abs(current!.ttlMs - saved!.ttlMs) > Math.abs(saved!.ttlMs) * TTL_TOLERANCE
-  );
+  const hasOtherTtl = Math.abs(current!.ttlMs - saved!.ttlMs) > Math.abs(saved!.ttlMs) * TTL_TOLERANCE;
+  return hasAged(saved!, TTL_TOLERANCE) || hasOtherTtl;
 }
 
 function countWrites(info: string): number {
   return Number(/^rdb_changes_since_last_save:(\d+)/m.exec(info)?.[1] ?? 0);
 }
 
-/** In one transaction, a blocked reader never sees its stream or its group missing. Returns the number of writes before it. */
+/**
+ * Restores the keys in one transaction, so that a blocked reader never sees its stream or its group missing. Returns the server's count
+ * of writes just before the transaction.
+ */
 async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<number> {
   const transaction = client.multi().info('persistence');
   const time = performance.now();
@@ -260,7 +271,7 @@ async function restoreKeys(client: Redis, versions: KeyVersions[]): Promise<numb
     const { database, key } = (saved ?? current)!;
     transaction.select(database);
     if (saved === undefined) transaction.del(toBytes(key));
-    // A TTL of 0 means none.
+    // RESTORE takes 0 for a key that does not expire, whose `ttlMs` is -1.
     else transaction.restore(toBytes(key), saved.ttlMs + 1, toBytes(saved.dump), 'REPLACE');
     // A worker that has created its group since the save would not do so again.
     for (const group of current?.groups ?? [])

@@ -1,3 +1,13 @@
+/**
+ * A store holds the data of one group of members, such as a PostgreSQL server. Touchstone saves its state once, and after each
+ * trial reads what has changed and restores the state. That is much faster than starting the members again.
+ *
+ * Saved states form a stack, and there are two kinds. A *mark* is a state to which later scenarios return, such as the one before
+ * any request. It includes the ID counters (sequences and AUTO_INCREMENT), so that returning to it is like a new start. A *plain save*
+ * is the state from which the trials of one scenario start, such as that with one open booking. It first moves each counter to a
+ * range of its own, such as 20,000,000 and up for bookings, so that a generated ID resembles no other value.
+ */
+
 import { isUtf8 } from 'node:buffer';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import type { UnmovedCounters } from '../api/adapter-protocol.js';
@@ -6,9 +16,9 @@ import type { UnmovedCounters } from '../api/adapter-protocol.js';
 export interface SavePoint {
   /** The number of saved states below it. */
   level: number;
-  /** A mark includes the ID counters. Any other save moves them to their ranges, and its restore leaves them alone. */
+  /** Restoring a mark rewinds the ID counters. After a plain save, they keep counting across restores. */
   isMark: boolean;
-  /** The counters that are not moved. A restore puts these back, and moves the others again. */
+  /** The counters that must be in their original range after this call. The others must be in the range to which they were moved. */
   unmoved?: UnmovedCounters | undefined;
 }
 
@@ -69,6 +79,7 @@ export function formatStoredBytes(bytes: Uint8Array): string {
   return isUtf8(bytes) ? Buffer.from(bytes).toString() : `\\x${Buffer.from(bytes).toString('hex')}`;
 }
 
+/** Returns true if this decimal text can become a JavaScript number without losing digits. */
 export function fitsDouble(number: string): boolean {
   const digitsOf = (text: string) => text.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '');
   return Math.abs(Number(number)) <= Number.MAX_SAFE_INTEGER && digitsOf(String(Number(number))) === digitsOf(number);
@@ -76,7 +87,7 @@ export function fitsDouble(number: string): boolean {
 
 const ID_RANGES = { min: 1e7, max: 1e9 };
 
-/** Each of `count` sequences moves to a range of its own, so that a generated ID resembles no other value. */
+/** Returns the value to which a plain save moves one of `count` ID counters. */
 export function startOfIdRange(index: number, count: number): number {
   const { min, max } = ID_RANGES;
   return min + index * Math.min(min, Math.floor((max - min) / count));

@@ -18,7 +18,10 @@ const STORES: Record<StoreKind, (url: string) => Store> = {
   jetstream: createJetStreamStore,
 };
 
-/** The stack of saved states holds the marks, and at most one save above them. StateCall describes the methods. */
+/**
+ * Saves and restores the data of all groups. The stack of saved states holds the marks, which include the ID counters and to which
+ * `rewind` returns. Above them is at most one plain save, to which `restore` returns after each trial. StateCall describes the methods.
+ */
 export interface CombinedStores extends Pick<Store, 'read' | 'redeliver' | 'disconnect'> {
   save(unmoved?: UnmovedCounters): Promise<string[]>;
   restore(unmoved?: UnmovedCounters): Promise<void>;
@@ -85,6 +88,7 @@ const ACCESS_ERRORS = /^(?:08|28|3D|53|57|42501|42000|HY000|70100)/;
 
 /** Whether an SQL server has run a statement and rejected it, so that neither the server nor the URL is to blame. */
 function isAboutSchema(error: unknown): boolean {
+  // The MySQL client has `sqlState`. The PostgreSQL client has it in `code`, if the error has a `severity`.
   const { severity, code, sqlState = severity && code } = Object(error);
   return typeof sqlState === 'string' && !ACCESS_ERRORS.test(sqlState);
 }
