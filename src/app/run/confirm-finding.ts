@@ -1,3 +1,22 @@
+/**
+ * Confirms a failure of trials by running them again, before it is reported.
+ *
+ * The first run of a scenario only *screens*: its trials share their members, and between two trials only the stores are restored.
+ * What the members keep in memory survives, and may cause a difference that no user would see. In real time, the screening run is
+ * also hurried, which means that it waits only briefly for the service to settle, and it ends at its first finding.
+ *
+ * Suppose that the trial "book + cancel" has a finding. A scenario that begins with this trial then runs on fresh members:
+ *
+ * - If it fails too, the finding is confirmed, and that run is reported in place of the first.
+ * - If it passes, and the hurried run of a fault may just have read the state too early, the finding is cleared. To allow for that,
+ *   this second run is patient, and includes the trials that the first did not reach.
+ * - If it passes, and other scenarios had used the members, one of those may be the cause, as with a timer that it has set. The whole
+ *   scenario then runs on fresh members, and that decides.
+ * - Otherwise, the result is undecided.
+ *
+ * An exit or a failed assertion may even be a member's reaction to a restored store. It is confirmed with fresh members for each trial.
+ */
+
 import { basename, dirname, join, resolve } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import {
@@ -29,26 +48,17 @@ import { formatScenarioFor } from '../scenario-files.js';
 import type { RepetitionPolicy } from './confirm-run.js';
 import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
 
-/**
- * A trial that shares its members with others only screens, because restoring the stores spares the members' memory. So a
- * finding gets a scenario that begins with that trial, and the run of that scenario takes the place of the first. An exit
- * or a failed assertion may even be the member's reaction to a restored store, so it is confirmed with fresh members for each trial.
- *
- * If a finding on shared members does not repeat, an earlier scenario may have caused it, as with a timer that it has set. The whole
- * scenario then runs on members of its own, and that decides.
- *
- * In real time, the first run is also hurried, and ends at its finding. If that came from a fault, the second run has all remaining trials, so
- * that it can clear a service which only needed time.
- */
-
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
-/** Several starting states or seeds may show the same finding. */
+/** Returns a key that is equal if several starting states or seeds show the same finding. */
 export function identifyFinding(finding: ComparisonFinding): string {
   return `${findingIdOf('compare', finding)} ${finding.details.paths.toSorted()}`;
 }
 
-/** Returns the finding of the first trial that shows more than the known ones. The check may have reported another trial. */
+/**
+ * Returns the finding of the first trial that differs in data which the baseline (`known`) does not list. The checker reports only
+ * one trial, which may be a known one. Returns undefined if the baseline lists nothing for this scenario.
+ */
 export function findNewFinding({ checks, log }: RunResult, known: readonly string[]): ComparisonFinding | undefined {
   const reported = findComparisonFinding(checks);
   if (reported === undefined || log === undefined || known.length === 0) return undefined;
@@ -60,44 +70,47 @@ export function findNewFinding({ checks, log }: RunResult, known: readonly strin
   return undefined;
 }
 
-/** A confirming run ends at its first finding, so only the screening has seen the others. */
+/**
+ * Lists the findings of a confirmed failure as a baseline does, one for each table, column or key that differs. A confirming run ends
+ * at its first finding, so those of the screening run are added.
+ */
 export function mergeDataFindings(result: RunResult, screened?: RunResult, known: readonly string[] = []): string[] {
   const confirmed = listDataFindings(result.checks, result.log);
   if (confirmed.length === 0 || screened === undefined) return confirmed;
-  const tried = isHurriedRun(screened.scenario, screened.host) ? findNewFinding(screened, known) : undefined;
-  // That fault was repeated with all of the patience, which overrules the hurried run.
+  const repeated = isHurriedRun(screened.scenario, screened.host) ? findNewFinding(screened, known) : undefined;
+  // The confirming run has repeated that fault patiently, so its result replaces that of the hurried run.
   const overruled =
-    tried?.details.test.list === 'breaks' ? nameDataFindings(findingIdOf('compare', tried), tried.details.paths) : [];
+    repeated?.details.test.list === 'breaks'
+      ? nameDataFindings(findingIdOf('compare', repeated), repeated.details.paths)
+      : [];
   const seen = listDataFindings(screened.checks, screened.log).filter((one) => !overruled.includes(one));
   return [...new Set([...confirmed, ...seen])];
 }
 
-/** Returns undefined if there is nothing to confirm. */
+/** Returns the result that replaces that of the screening run, or undefined if there is nothing to confirm. */
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
   { confirmedFindings = [], knownFindings = [], sessions }: RepetitionPolicy & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
-  const unknown = findNewFinding(screened, knownFindings);
-  const finding = unknown ?? findComparisonFinding(screened.checks);
+  const newFinding = findNewFinding(screened, knownFindings);
+  const finding = newFinding ?? findComparisonFinding(screened.checks);
   if (finding !== undefined && confirmedFindings.includes(identifyFinding(finding))) return undefined;
-  // A failed assertion would be held against every later scenario of these members.
+  // A failed assertion stays in the members' output, so it would also fail every later scenario that shares them.
   if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
-    const why = unknown
-      ? `${nameTrial(unknown)} is not in the baseline`
+    const why = newFinding
+      ? `${nameTrial(newFinding)} is not in the baseline`
       : splitMessageLines(screened.verdict.because)[0];
     if (isFirstRerun) options.onNotice?.(`Unconfirmed: ${scenario.name}: ${why}`);
     isFirstRerun = false;
-    const folder = join(options.out, basename(dirname(resolve(screened.scenario.file))), 'findings');
-    const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
-    createOutputDirectory(folder);
-    writeOutputFile('--out', saved.file, formatScenarioFor(saved, folder));
+    const saved = saveRerunScenario(scenario, screened, options.out);
     await makeRoomFor(saved, sessions, options);
     const onProgress = (text: string) => options.onProgress?.(`confirming a finding in a run of its own: ${text}`);
     onProgress('starting');
+    // In real time, a fault's trial and its serial runs each wait for long. Idle shared members can do the serial runs meanwhile.
     const hasLongWaits =
       options.host.kind !== 'sim' &&
       test?.list === 'breaks' &&
@@ -114,33 +127,46 @@ export async function confirmFinding(
   return confirmed;
 }
 
-/** Decides which scenarios to run, and what their results mean. */
+/** Writes the scenario into the output folder, so that the report can print a command that runs it again. */
+function saveRerunScenario(scenario: Scenario, screened: RunResult, out: string): Scenario {
+  const folder = join(out, basename(dirname(resolve(screened.scenario.file))), 'findings');
+  const saved = { ...scenario, file: join(folder, `${scenarioNameOf(scenario.file)}-seed-${screened.seed}.yaml`) };
+  createOutputDirectory(folder);
+  writeOutputFile('--out', saved.file, formatScenarioFor(saved, folder));
+  return saved;
+}
+
+/** Decides which scenarios to run again, and what their results mean. `chosen` is the finding of `screened` to confirm. */
 export function confirmByReruns(
   screened: RunResult,
   rerun: Rerun,
   signal?: AbortSignal,
   chosen = findComparisonFinding(screened.checks),
 ): Promise<RunResult | undefined> {
-  async function confirm(run: RunResult, followsHurry: boolean): Promise<RunResult | undefined> {
+  /** Returns undefined if the result of `run` stands. `isPatientRerun` says that it repeats a hurried trial of a fault. */
+  async function confirm(run: RunResult, isPatientRerun: boolean): Promise<RunResult | undefined> {
     const { trials } = run.scenario;
     if (trials === undefined || run.verdict.verdict !== 'fail' || signal?.aborted) return undefined;
     const finding = run === screened ? chosen : findComparisonFinding(run.checks);
     if (finding === undefined) return trials.fresh ? undefined : confirmWithFreshMembers(run, rerun);
     const { test } = finding.details;
-    const cameLater = followsHurry && (test.index > 0 || maskSecrets(test.name) !== trials.first);
-    if (trials.first !== undefined && !cameLater) return undefined;
+    // A scenario that names its first trial is already a confirming run. But a patient rerun goes on with other trials, and a finding
+    // in one of those is again on used members.
+    const isInLaterTrial = isPatientRerun && (test.index > 0 || maskSecrets(test.name) !== trials.first);
+    if (trials.first !== undefined && !isInLaterTrial) return undefined;
 
-    const mayClear = isHurriedRun(run.scenario, run.host) && test.list === 'breaks';
+    const isHurriedFault = isHurriedRun(run.scenario, run.host) && test.list === 'breaks';
     const second = await rerun(
-      mayClear && hasOtherOpenTrials(run, test)
+      isHurriedFault && hasOtherOpenTrials(run, test)
         ? withFirstTrial(run.scenario, test.name)
         : withOnlyTrial(run.scenario, test),
     );
     if (second.broken !== undefined) return second;
     // The second run may have failed in another way, which needs its own confirmation.
-    const last = (await confirm(second, mayClear)) ?? second;
+    const last = (await confirm(second, isHurriedFault)) ?? second;
     if (last.verdict.verdict === 'fail' || last.broken !== undefined) return last;
-    if (mayClear && canHurryExplain(run, second)) return clearFinding(last, finding);
+    if (isHurriedFault && canShortWaitsExplain(run, second)) return clearFinding(last, finding);
+    // The history of a run is an excerpt if its members also served other scenarios.
     if (!run.isExcerpt) return leaveFindingOpen(last, finding, run);
     const whole = await rerun(run.scenario);
     const why = `${nameTrial(finding)} differed on members that other scenarios had used, but not on new ones. See ${run.history}`;
@@ -151,7 +177,7 @@ export function confirmByReruns(
   return confirm(screened, false);
 }
 
-/** Whether other requests are untried or undecided, which a pass of only this fault's request would hide. */
+/** Returns true if other trials have not run or are undecided. A rerun that passes with only this trial would hide that. */
 function hasOtherOpenTrials({ scenario, verdict }: RunResult, { index }: TrialTest): boolean {
   return index < scenario.trials!.breaks.length - 1 || verdict.obligations.some(isBlocking);
 }
@@ -163,10 +189,11 @@ async function confirmWithFreshMembers(
 ): Promise<RunResult> {
   const result = await rerun(withFirstTrial(scenario, log && trialResultsOf(log).lastTest, true));
   if (result.broken !== undefined || result.verdict.verdict === 'fail') return result;
-  // Fresh members would also hide a member that exits only after many requests.
-  const loaded =
-    log && rowsOfKind(log, 'run', 'member-exit').length > 0 && (await rerun(replaceTrialsByLoad(scenario, log)));
-  if (loaded && violatedRules(loaded.checks).includes('protocol/died')) return loaded;
+  // Fresh members would also hide a member that exits only after many requests, so an exit is tried under plain load too.
+  if (log !== undefined && rowsOfKind(log, 'run', 'member-exit').length > 0) {
+    const underLoad = await rerun(replaceTrialsByLoad(scenario, log));
+    if (violatedRules(underLoad.checks).includes('protocol/died')) return underLoad;
+  }
   const [failure] = splitMessageLines(verdict.because);
   const why = `the trials failed with restored stores, but not with fresh members, so that does not count. A member may have reacted to a restore: ${failure} See ${history}`;
   return withObligation(result, FINDING_REPEATS.note(why));
@@ -175,10 +202,9 @@ async function confirmWithFreshMembers(
 /** Returns a scenario without restores, with at least twice as many requests as the members of a history have served. */
 function replaceTrialsByLoad(scenario: Scenario, log: History): Scenario {
   const { steps: _steps, trials: _trials, nodes: _nodes, system: _system, ...fields } = Object(scenario.source);
-  // An excerpt lacks most of them, but keeps their numbers.
-  const served =
-    rowsOfKind(log, 'client', 'invoke').reduce((most, row) => Math.max(most, log.seq[row]), 1) *
-    log.header.clients.length;
+  // The history may lack the requests of other scenarios, but the numbers of its own requests count them.
+  const lastRequestNumber = rowsOfKind(log, 'client', 'invoke').reduce((max, row) => Math.max(max, log.seq[row]), 1);
+  const served = lastRequestNumber * log.header.clients.length;
   return deriveScenario(scenario, scenario.nodes.length, {
     ...fields,
     workload: { clients: 2, operations: 2 * served },
@@ -197,8 +223,11 @@ function leaveFindingOpen(result: RunResult, finding: ComparisonFinding, { histo
   return { ...withObligation(result, FINDING_REPEATS.open(why, { cause: 'defect' })), asExpected: false };
 }
 
-/** If no timeout was skipped, and the patient run needed no further time, the service may have a bug that shows only sometimes. */
-function canHurryExplain({ log: hurried }: RunResult, { log: patient }: RunResult): boolean {
+/**
+ * Returns true if the patient run needed its extra time, or the hurried run had a message redelivered before its timeout. Otherwise,
+ * the two runs should have agreed, and the service may have a bug that shows only sometimes.
+ */
+function canShortWaitsExplain({ log: hurried }: RunResult, { log: patient }: RunResult): boolean {
   if (hurried === undefined || patient === undefined) return false;
   const hasWaited = [...trialResultsOf(patient).rows.keys()].some(({ stage }) => stage === 'late');
   return hasWaited || trialResultsOf(hurried).omissions.includes(EARLY_REDELIVERY);
