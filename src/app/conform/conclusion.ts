@@ -1,3 +1,5 @@
+/** The last lines that `conform` prints: the results, and the one thing to fix next. */
+
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { formatSummaryText } from '../../report/conformance/render-summary.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
@@ -13,10 +15,10 @@ import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../report/violations.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { EXIT } from '../exit-code.js';
-import { type ExploreReport, formatExploreReport } from '../explore/explore-report.js';
+import { formatExploreReport } from '../explore/explore-report.js';
 import { findNewGaps } from './baseline/apply-baseline.js';
 import type { Baseline } from './baseline/parse-baseline.js';
-import type { ConformanceSearch } from './generated-search.js';
+import type { CompletedSearch, ConformanceSearch } from './generated-search.js';
 
 /** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
 export function formatConformanceResults(
@@ -27,7 +29,7 @@ export function formatConformanceResults(
   }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
   layout: TextLayout,
 ): string {
-  // The summary lists the findings of trials, and says why others are undecided.
+  // A suite that only compares needs no table, because the summary lists its findings and says why scenarios are undecided.
   const hasOtherFailure = runs.some(({ report }) =>
     report.checks.some(({ checker, verdict }) => verdict === 'fail' && checker !== 'compare'),
   );
@@ -42,9 +44,7 @@ function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout)
 }
 
 /** Returns the conclusion if the generated search did not pass. It runs only if no scenario failed. */
-export function formatSearchConclusion(
-  search: { report: ExploreReport; code: number } | undefined,
-): string | undefined {
+export function formatSearchConclusion(search: CompletedSearch | undefined): string | undefined {
   if (search === undefined || search.code === EXIT.asExpected) return undefined;
   if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
   const { kind, because } = search.report.outcome;
@@ -64,32 +64,25 @@ export function chooseRunToFix(
   runs: readonly ConformanceRun[],
   baseline: Baseline | undefined,
 ): ConformanceRun | undefined {
-  const gaps = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
+  const unpassed = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
   return (
-    gaps.find((run) => failsConformance(run, baseline)) ??
-    gaps.find((run) => failsConformance(run, undefined)) ??
-    gaps[0]
+    unpassed.find((run) => failsConformance(run, baseline)) ??
+    unpassed.find((run) => failsConformance(run, undefined)) ??
+    unpassed[0]
   );
 }
 
 /** Suggests one thing to fix, with its traffic if `layout` is given. If there is none, claims success only for what ran. */
 export function formatConformanceConclusion(
   runs: readonly ConformanceRun[],
-  { scenarios, notRun, notSupported, host, derived }: ConformanceSummary,
+  suiteSummary: ConformanceSummary,
   baseline: Baseline | undefined,
   program: readonly string[],
   layout?: TextLayout,
 ): string {
   const first = chooseRunToFix(runs, baseline);
-  if (first === undefined) {
-    if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
-      return 'Interrupted before all scenarios had run.';
-    if (notSupported !== undefined && notRun.every(({ reason }) => reason === 'unsupported-feature'))
-      return `All required scenarios passed. Not supported: ${notSupported.join(', ')}.`;
-    return notRun.length === 0
-      ? 'All scenarios passed.'
-      : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;
-  }
+  if (first === undefined) return formatSuccess(suiteSummary);
+  const { host, derived } = suiteSummary;
   const { history, checks, showFlags = [] } = first.report;
   const hasViolation = checks.some(({ violations }) => violations.length > 0);
   const showCommand = [...program, 'show', history ?? '', ...(hasViolation ? ['--violation', '1', ...showFlags] : [])]
@@ -107,10 +100,23 @@ export function formatConformanceConclusion(
   const steps = first.report.explanations?.[0]?.steps ?? [];
   const violation = firstViolationPerRule(checks)[0]?.violation;
   if (violation?.details?.kind === 'comparison') {
-    const own = layout ?? PLAIN_LAYOUT;
+    const screenLayout = layout ?? PLAIN_LAYOUT;
     const tail = [...formatWaiverChoices(violation), ...commands];
-    return formatFailureScreen({ head: [...head, ...formatComparison(violation, own)], steps, tail }, own).trimEnd();
+    return formatFailureScreen(
+      { head: [...head, ...formatComparison(violation, screenLayout)], steps, tail },
+      screenLayout,
+    ).trimEnd();
   }
   if (layout === undefined || !isExplainedByTraffic(steps)) return [...head, ...commands].join('\n');
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
+}
+
+function formatSuccess({ scenarios, notRun, notSupported }: ConformanceSummary): string {
+  if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
+    return 'Interrupted before all scenarios had run.';
+  if (notSupported !== undefined && notRun.every(({ reason }) => reason === 'unsupported-feature'))
+    return `All required scenarios passed. Not supported: ${notSupported.join(', ')}.`;
+  return notRun.length === 0
+    ? 'All scenarios passed.'
+    : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;
 }

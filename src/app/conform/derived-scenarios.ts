@@ -1,3 +1,10 @@
+/**
+ * A system with members needs no scenario files, because its suite is derived from its operations. Each operation is first traced:
+ * it is sent without faults, and its steps are read from the recorded traffic. If the trace of "book" shows an INSERT and a published
+ * message, the suite gets faults at those two steps. The engine does the derivation. This file chooses how the traces are run,
+ * shows their progress, and saves the scenarios.
+ */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createPilotScenario } from '../../engine/explore/generate/setups.js';
@@ -50,7 +57,7 @@ export interface FinishedTrace {
 }
 
 export interface DerivationObserver {
-  /** See `ScriptInputs`. */
+  /** Set by `conform --dry-run`, which runs no scenario afterward. */
   isDryRun?: boolean;
   onOperation?: ((row: ShownOperation) => void) | undefined;
   onTrace?(trace: FinishedTrace): void;
@@ -58,7 +65,10 @@ export interface DerivationObserver {
   onOutput?(output: readonly NodeOutput[]): void;
 }
 
-/** Passes on each row once, although a suite may be derived a second time. The table is for services, and not for clusters. */
+/**
+ * Passes the rows of the table of operations to the observer. One derivation reports each row once, but a second one follows if
+ * the members cannot be shared, so repeated rows are dropped here. Only a service or a dry run has the table.
+ */
 function createRowListener(pilot: Scenario, { onOperation, isDryRun }: DerivationObserver) {
   const isService = pilot.members!.requests !== undefined || hasSavedStore(pilot);
   if (onOperation === undefined || !(isService || isDryRun)) return undefined;
@@ -87,6 +97,7 @@ export async function saveDerivedSuite(
   { signal, sessions, observer }: DerivationOptions,
 ): Promise<DerivedSuite> {
   const [setup] = restrictSetups(system, request);
+  // The pilot is a scenario without faults, of which every trace is a variant.
   const [{ scenario: pilot, hostChoice: host }] = planRuns(
     [createPilotScenario(system, setup, {}, request.sim)],
     request,
@@ -94,7 +105,7 @@ export async function saveDerivedSuite(
   );
   const hasAddedCheckers = request.checkers.length > 0;
   const isComparedOnly = chooseComparisonUse(pilot, hasAddedCheckers) === 'alone';
-  // The comparison needs neither, so the user need not hear that this machine lacks them.
+  // The comparison uses neither partitions nor power loss, so the user needs no notice if this machine cannot inject them.
   const faults = host.kind !== 'sim' && isComparedOnly ? { partition: false, 'power-loss': false } : {};
   const declared = await readDeclaredProfile(pilot, { faults, isAlone: isSingleMachine(system, [setup]) }, context);
   const onInterrupted = (run: InterruptedRun) => saveInterruptedRun(run, request.out, context);
@@ -118,44 +129,38 @@ export async function saveDerivedSuite(
   const progress = context.openProgress();
   const onNotice = (text: string) => context.onNotice(escapeTerminal(text));
 
-  async function derive(attempt: TraceAttempt, given: SuiteInputs): Promise<DerivedSuite> {
-    const shown: TraceAttempt = async (scenario, settings) => {
-      progress.show('finding the steps', scenario.name);
-      const since = performance.now();
-      const run = await attempt(scenario, settings).finally(() => reportSlowStartups(context));
-      observer.onTrace?.({
-        seconds: (performance.now() - since) / 1000,
-        ...(typeof run === 'string' && { failure: run }),
-      });
-      if (typeof run !== 'string') rows?.addGiven(run);
-      return run;
-    };
+  async function derive(attempt: TraceAttempt, suiteInputs: SuiteInputs): Promise<DerivedSuite> {
+    const observed = observeTraces(attempt, context, progress, observer, rows);
     if (host.kind === 'sim')
-      return deriveSuite(given, (scenario, settings) =>
-        shown(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run)),
+      return deriveSuite(suiteInputs, (scenario, settings) =>
+        observed(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run)),
       );
     const jobs = isDryRun ? 1 : (request.jobs ?? countRealTimeJobs(pilot));
-    // A dry run reports the failure itself.
-    const real = createRealTimeTracer(shown, jobs, signal, isDryRun ? () => {} : onNotice);
-    return real.explain(await deriveSuite(given, real.trace));
+    // A dry run reports a failed trace itself.
+    const tracer = createRealTimeTracer(observed, jobs, signal, isDryRun ? () => {} : onNotice);
+    return tracer.explain(await deriveSuite(suiteInputs, tracer.trace));
   }
 
-  /** Rules need a run for each trace, because their faults are aimed by its counts and times. */
+  const traceOnSharedMembers: TraceAttempt = (scenario, settings) =>
+    sessions.trace(scenario, {
+      ...settings,
+      host,
+      signal,
+      onNotice,
+      onPreparation(run) {
+        rows?.addGiven(run);
+        observer.onOutput?.(run.output ?? []);
+      },
+    });
+
+  /**
+   * Starting the members is slow, so the traces share them if possible. A system with rules needs fresh members for each trace,
+   * because its faults are placed by the counts and times since the start.
+   */
   async function deriveOnFewestStarts(): Promise<DerivedSuite> {
-    const traceShared: TraceAttempt = (scenario, settings) =>
-      sessions.trace(scenario, {
-        ...settings,
-        host,
-        signal,
-        onNotice,
-        onPreparation(run) {
-          rows?.addGiven(run);
-          observer.onOutput?.(run.output ?? []);
-        },
-      });
     if (isDryRun || (isComparedOnly && hasSavedStore(pilot))) {
       try {
-        return await derive(traceShared, { ...inputs, sharesMembers: true });
+        return await derive(traceOnSharedMembers, { ...inputs, sharesMembers: true });
       } catch (error) {
         if (!(error instanceof WornError)) throw error;
         onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);
@@ -164,14 +169,41 @@ export async function saveDerivedSuite(
     }
     return derive(traceInOwnRuns({ host, out: request.out, signal }, onInterrupted), inputs);
   }
-  const suite = await deriveOnFewestStarts().finally(progress.clear);
 
-  // Each configuration gets a folder. Its values may be secret, and a file name cannot be masked.
-  const variant =
-    request.config === undefined
-      ? ''
-      : `-${createHash('sha256').update(request.config.join('\n')).digest('hex').slice(0, 8)}`;
-  const folder = join(request.out, `${nameSuiteFile(system.name)}-suite${variant}`);
+  const suite = await deriveOnFewestStarts().finally(progress.clear);
+  return writeScenarioFiles(suite, chooseSuiteFolder(system, request));
+}
+
+/** Wraps `attempt`, so that each trace shows on the progress line, and its duration and `given` rows reach the observer. */
+function observeTraces(
+  attempt: TraceAttempt,
+  context: AppContext,
+  progress: ReturnType<AppContext['openProgress']>,
+  observer: DerivationObserver,
+  rows: ReturnType<typeof createRowListener>,
+): TraceAttempt {
+  return async (scenario, settings) => {
+    progress.show('finding the steps', scenario.name);
+    const since = performance.now();
+    const run = await attempt(scenario, settings).finally(() => reportSlowStartups(context));
+    observer.onTrace?.({
+      seconds: (performance.now() - since) / 1000,
+      ...(typeof run === 'string' && { failure: run }),
+    });
+    if (typeof run !== 'string') rows?.addGiven(run);
+    return run;
+  };
+}
+
+/** Each `--config` gets a folder. It is named by a hash, because the values may be secret and a file name cannot be masked. */
+function chooseSuiteFolder(system: System, { out, config }: RunRequest): string {
+  const suffix =
+    config === undefined ? '' : `-${createHash('sha256').update(config.join('\n')).digest('hex').slice(0, 8)}`;
+  return join(out, `${nameSuiteFile(system.name)}-suite${suffix}`);
+}
+
+/** Returns the suite with its scenarios in the order in which they run, each named like its file. */
+function writeScenarioFiles(suite: DerivedSuite, folder: string): DerivedSuite {
   createOutputDirectory(folder);
   const taken = new Set<string>();
   function chooseFileName(wanted: string): string {

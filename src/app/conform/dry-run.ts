@@ -1,3 +1,8 @@
+/**
+ * `conform --dry-run` sends each operation of a service without faults and derives the suite, but runs none of its scenarios. It
+ * shows whether the requests work, and gives no verdict on the service.
+ */
+
 import { join } from 'node:path';
 import { writeNodeOutput } from '../../engine/run/run.js';
 import { createSessionPool } from '../../engine/service/perform/session-pool.js';
@@ -13,8 +18,6 @@ import { type DerivationObserver, type FinishedTrace, nameSuiteFile } from './de
 import type { ShownOperation } from './operation-table.js';
 import { planSuite } from './plan-suite.js';
 import { estimateSuiteSeconds } from './time-estimate.js';
-
-/** `conform --dry-run` stops where the scenarios would begin. It shows whether the requests work, and gives no verdict. */
 
 export interface DryRunOutcome {
   system: string;
@@ -49,12 +52,10 @@ export async function performDryRun(
     },
     onTrace: (trace) => void traces.push(trace),
     onOutput(output) {
-      for (const one of output)
-        printed.set(one.node, {
-          ...one,
-          file: `${one.node}.log`,
-          text: (printed.get(one.node)?.text ?? '') + one.text,
-        });
+      for (const piece of output) {
+        const earlierText = printed.get(piece.node)?.text ?? '';
+        printed.set(piece.node, { ...piece, file: `${piece.node}.log`, text: earlierText + piece.text });
+      }
     },
   };
   const sessions = createSessionPool();
@@ -75,16 +76,16 @@ export async function performDryRun(
   const hasGivenFailed = operations.some(({ kind, problem }) => kind === 'given' && problem !== undefined);
   if (failure !== undefined && !hasGivenFailed)
     return { ...outcome, stopped: maskReportText(failure), code: EXIT.broken };
-  const derived = suite.derived!;
-  if (failure !== undefined || derived.isDiagnostic)
-    return { ...outcome, stopped: hasProblem ? undefined : derived.whyUnknown, code: EXIT.undecided };
+  const derived = suite.plan.derived!;
+  // An operation's own problem says more than the fact that its steps are unknown.
+  const stopped = hasProblem ? undefined : derived.whyUnknown;
+  if (failure !== undefined || derived.isDiagnostic) return { ...outcome, stopped, code: EXIT.undecided };
   const scenarios = suite.selected.map(({ scenario }) => scenario.name);
   const seconds = estimateSuiteSeconds(
     suite,
     request,
     traces.map((one) => one.seconds),
   );
-  const stopped = hasProblem ? undefined : derived.whyUnknown;
   const code = hasProblem || stopped !== undefined ? EXIT.undecided : EXIT.asExpected;
   return { ...outcome, stopped, suite: { scenarios, seconds }, code };
 }

@@ -16,13 +16,26 @@ import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 
+/** A search that has run, with its exit code. */
+export type CompletedSearch = { report: ExploreReport; code: number };
+
 /** The search with which `conform --sim` ends, or why the system has none. */
-export type ConformanceSearch = { report: ExploreReport; code: number } | { problem: string };
+export type ConformanceSearch = CompletedSearch | { problem: string };
+
+/** A violated rule, and the scenarios that violate it, each with its seed. */
+export interface FailureToShrink {
+  rule: string;
+  seeded: Scenario[];
+}
+
+export function completedSearchOf(search: ConformanceSearch | undefined): CompletedSearch | undefined {
+  return search !== undefined && 'report' in search ? search : undefined;
+}
 
 export const MAX_CONFORMANCE_SEARCH_SEEDS = 100;
-/** Whoever lowers `--seeds` wants a quick answer. */
+/** The search grows with `--seeds`, because a user who lowers that wants a quick result. */
 const SEARCH_SEEDS_PER_SEED = 20;
-/** A seed of members takes seconds. */
+/** A system with members takes seconds for each seed, so it gets fewer. */
 const MEMBER_SEARCH_SEEDS_PER_SEED = 4;
 
 /** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
@@ -64,10 +77,7 @@ function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
 }
 
 /** Returns the failure that a search found, if it can be shrunk. */
-export function findSearchFailure({
-  scenario,
-  exploration,
-}: ExploreReport): { rule: string; seeded: Scenario[] } | undefined {
+export function findSearchFailure({ scenario, exploration }: ExploreReport): FailureToShrink | undefined {
   const { tally, stop } = exploration;
   const rule = chooseRuleToShrink(scenario, listViolatedRules(tally));
   if (rule === undefined || stop?.reason !== 'failure') return undefined;

@@ -1,17 +1,94 @@
+/** The last stage of `conform`: it chooses a failure to shrink, and saves failures as scenario files for `--save-failures`. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
+import { withSeed } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { maskReportText } from '../../history/output-masking.js';
 import type { SuiteFinding } from '../../report/conformance/comparison.js';
+import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
+import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { slugify } from '../../support/slug.js';
+import { chooseRuleToShrink } from '../explore/shrink-failures.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
+import { withReportedSimulator } from '../run/native-fallback.js';
 import { formatScenarioFor } from '../scenario-files.js';
+import { formatGap, isNewGap } from './baseline/apply-baseline.js';
+import type { TestedSuite } from './conclude-suite.js';
+import { failsConformance } from './conclusion.js';
+import { completedSearchOf, type FailureToShrink, findSearchFailure } from './generated-search.js';
+import type { PlannedSuite } from './plan-suite.js';
 
 const MAX_NAME_LENGTH = 100;
 
-/** Copies the scenario of a finding into the folder of `--save-failures`. A different file of that name may guard an earlier bug, so it stays. */
-export function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
+/** Not every run can be expressed as explicit steps, so a few failing seeds are tried. */
+const MAX_SHRINK_ATTEMPTS = 3;
+
+/** Returns a failure of the scenarios, or else that of the generated search. Only simulated runs can be shrunk. */
+export function chooseFailureToShrink({ request, suite, results, guard }: TestedSuite): FailureToShrink | undefined {
+  const canShrink =
+    results.summary.host === 'sim' &&
+    request.shrink !== false &&
+    !results.interrupted &&
+    guard.stopReason() === undefined;
+  if (!canShrink) return undefined;
+  const search = completedSearchOf(results.search);
+  return findScenarioFailure(results.runs, suite) ?? (search && findSearchFailure(search.report));
+}
+
+/** Returns the first new failure that violates one of its scenario's own checks. Unmet expectations cannot be shrunk. */
+function findScenarioFailure(
+  runs: readonly ConformanceRun[],
+  { selected, baseline }: PlannedSuite,
+): FailureToShrink | undefined {
+  const failures = runs.filter((run) => failsConformance(run, baseline));
+  for (const { number, report } of failures) {
+    const { scenario } = selected[number - 1]!;
+    const unexcused = violationsInReportOrder(report.checks)
+      .map(({ checker, violation }) => findingIdOf(checker, violation))
+      .filter((id) => baseline === undefined || isNewGap(formatGap(report, id), baseline));
+    const rule = chooseRuleToShrink(scenario, unexcused);
+    if (rule === undefined || scenario.trials !== undefined) continue;
+    const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
+    const seeded = alike
+      .slice(0, MAX_SHRINK_ATTEMPTS)
+      .map((run) => withSeed(withReportedSimulator(scenario, run.report), run.report.seed));
+    return { rule, seeded };
+  }
+  return undefined;
+}
+
+/** Copies the scenario of each finding of the comparison into `folder`, and makes the summary name the copies. */
+export function keepComparisonFindings({ comparison }: ConformanceSummary, folder: string): void {
+  if (comparison !== undefined) comparison.findings = comparison.findings.map((one) => keepFinding(one, folder));
+}
+
+/**
+ * For `--save-failures`, copies the first scenario with explicit steps that failed in real time, where nothing is shrunk. Returns
+ * a notice that names the copy, or that says why a suite that has failed left no file at all.
+ */
+export function keepFailedSteps(
+  { request, suite, results: { runs, summary } }: TestedSuite,
+  shrunk: readonly ShrunkFile[],
+  hasSuiteFailed: boolean,
+): string | undefined {
+  if (request.saveFailures === undefined) return undefined;
+  const failed = runs
+    .filter((run) => failsConformance(run, suite.baseline) && run.report.verdict === 'fail')
+    .map(({ number, report }) => withSeed(suite.selected[number - 1]!.scenario, report.seed))
+    .find(({ steps, trials }) => steps !== undefined && trials === undefined);
+  if (summary.host !== 'sim' && failed !== undefined)
+    return `Kept the failed scenario as ${keepFailedScenario(failed, request.saveFailures)}.`;
+  const hasKeptFile = shrunk.some((file) => 'path' in file) || Boolean(summary.comparison?.findings.length);
+  if (!hasSuiteFailed || hasKeptFile) return undefined;
+  return 'Note: no failure was kept. That needs a finding of the comparison, a failed step in real time, or a failure that was shrunk.';
+}
+
+function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
   const text = formatScenarioFor(openScenario(finding.file), folder, [
     `${finding.name} (${maskReportText(finding.trial)})`,
     '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
@@ -19,12 +96,13 @@ export function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding
   return { ...finding, file: writeKeptFile(finding.name, text, folder) };
 }
 
-/** Copies a scenario that failed in real time, where nothing is shrunk. Returns its path. */
-export function keepFailedScenario(scenario: Scenario, folder: string): string {
+/** Returns the path of the copy. */
+function keepFailedScenario(scenario: Scenario, folder: string): string {
   const text = formatScenarioFor(scenario, folder, ['This failed in real time, so a run does not repeat exactly.']);
   return writeKeptFile(scenario.name, text, folder);
 }
 
+/** A different file of the same name may be the test of an earlier bug, so it stays, and the new file gets a number. */
 function writeKeptFile(name: string, text: string, folder: string): string {
   const stem = join(folder, slugify(name, MAX_NAME_LENGTH));
   let file = `${stem}.yaml`;

@@ -1,3 +1,5 @@
+/** Decides which scenarios `conform` runs: those written in files, and those derived from the operations of a system file. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
@@ -19,15 +21,19 @@ import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { type DerivationOptions, saveDerivedSuite } from './derived-scenarios.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 
+/** The plan that reports describe, with all that is known about the derived scenarios. */
+interface SuitePlan extends ConformancePlan {
+  derived?: DerivedSuite & { seeds: number };
+}
+
 export interface PlannedSuite {
-  plan: ConformancePlan;
+  plan: SuitePlan;
   /** The scenarios that will run, in order. `derivedSeeds` is the number of runs of one that is derived. */
   selected: (PlannedRun & { derivedSeeds: number | undefined })[];
   /** The titles of the scenarios that `--only` leaves out. */
   unselected: string[];
   baseline: Baseline | undefined;
   defaultJobs: number;
-  derived?: DerivedSuite | undefined;
 }
 
 /** A simulated run is cheap enough to try several schedules of each scenario by default. */
@@ -46,19 +52,7 @@ export async function planSuite(
   { isOnWorkers, ...derivation }: DerivationOptions & { isOnWorkers: boolean },
 ): Promise<PlannedSuite> {
   const { host, seeds: usualSeeds } = conformanceScopeOf(request);
-  if (host !== 'sim' && request.shrinkTimeout !== undefined)
-    throw new UsageError(
-      (nameOf) =>
-        `${nameOf('--shrink-timeout')} requires ${nameOf('--sim')}, because only simulated runs can be shrunk.`,
-    );
-  if (request.saveFailures !== undefined) {
-    if (host !== 'sim' && !hasDerivedSuite(system))
-      throw new UsageError(
-        (nameOf) =>
-          `${nameOf('--save-failures')} requires ${nameOf('--sim')}, because only a simulated run can be repeated exactly.`,
-      );
-    ensureDirectoryWritable(request.saveFailures, '--save-failures');
-  }
+  checkSimulatorOptions(system, request, host);
   const written = openConformanceScenarios(system);
   if (request.config !== undefined && written.length > 0)
     throw new UsageError(
@@ -83,27 +77,17 @@ export async function planSuite(
     throw new UsageError(
       (nameOf) => `${nameOf('--seeds')} ${seeds} would start more than ${MAX_PLANNED_RUNS} runs. Use fewer seeds.`,
     );
-  const builtIn = SYSTEMS[system.inheritsScenariosOf ?? system.name];
-  const isReference = system.node === undefined && builtIn !== undefined && system.program === builtIn.program;
-  const userNodes = request.mix === true ? 'first' : request.node === undefined && isReference ? 'none' : 'all';
+  const userNodes = findUserNodes(system, request);
   const spec = written.length > 0 ? system.spec : selectClaims(derived[0]);
   const { unobserved = [] } = suite ?? {};
   const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: 'only' as const }))];
-  const plan: ConformancePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
+  const plan: SuitePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
   plan.comparison = planComparison(system, [...written, ...derived], unobserved);
   if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
-  // A checker that is an object cannot move to a worker.
-  const canOverlap = suite?.isTraced && request.checkers.every((checker) => typeof checker === 'string');
   return {
     plan,
-    derived: suite,
     unselected: [...unselected, ...unobserved.map(({ title }) => title)],
-    defaultJobs:
-      host === 'sim'
-        ? withAllCores(availableParallelism)
-        : canOverlap
-          ? Math.min(...selected.map(countRealTimeJobs))
-          : 1,
+    defaultJobs: countDefaultJobs(host, selected, suite, request),
     baseline: readBaseline(request.baseline, system, plan, suite),
     selected: planRuns(selected, request, context, { isRemote: isOnWorkers }).map((run, i) => ({
       ...run,
@@ -112,6 +96,44 @@ export async function planSuite(
   };
 }
 
+/** Throws UsageError for an option that needs the simulator, or a folder that cannot be written. */
+function checkSimulatorOptions(system: System, request: RunRequest, host: ConformancePlan['host']): void {
+  if (host !== 'sim' && request.shrinkTimeout !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--shrink-timeout')} requires ${nameOf('--sim')}, because only simulated runs can be shrunk.`,
+    );
+  if (request.saveFailures !== undefined) {
+    if (host !== 'sim' && !hasDerivedSuite(system))
+      throw new UsageError(
+        (nameOf) =>
+          `${nameOf('--save-failures')} requires ${nameOf('--sim')}, because only a simulated run can be repeated exactly.`,
+      );
+    ensureDirectoryWritable(request.saveFailures, '--save-failures');
+  }
+}
+
+/** Returns which nodes run the user's program, rather than the reference program of a built-in system. */
+function findUserNodes(system: System, request: RunRequest): ConformancePlan['userNodes'] {
+  if (request.mix === true) return 'first';
+  const builtIn = SYSTEMS[system.inheritsScenariosOf ?? system.name];
+  const isReference = system.node === undefined && builtIn !== undefined && system.program === builtIn.program;
+  return request.node === undefined && isReference ? 'none' : 'all';
+}
+
+function countDefaultJobs(
+  host: ConformancePlan['host'],
+  selected: readonly Scenario[],
+  suite: DerivedSuite | undefined,
+  { checkers }: RunRequest,
+): number {
+  if (host === 'sim') return withAllCores(availableParallelism);
+  // A checker that is an object, and not a file name, cannot move to a worker process.
+  const canOverlap = suite?.isTraced && checkers.every((checker) => typeof checker === 'string');
+  return canOverlap ? Math.min(...selected.map(countRealTimeJobs)) : 1;
+}
+
+/** Lists the operations that each scenario with trials compares. Returns undefined if no scenario has trials. */
 function planComparison(
   { spec }: System,
   all: readonly Scenario[],

@@ -1,3 +1,11 @@
+/**
+ * Runs the selected scenarios of a suite, and reports each verdict as soon as it is known.
+ *
+ * A scenario runs once for each seed, and is numbered from 1. A finished run passes three stages. The simulation guard may repeat
+ * it, to test that the simulation is deterministic. The seed merger holds it back while its verdict depends on other runs, as when
+ * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
+ */
+
 import { dirname } from 'node:path';
 import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
@@ -8,7 +16,7 @@ import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
-import { summarizeConformance } from '../../report/conformance/summary.js';
+import { type SkipReason, summarizeConformance } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
@@ -16,7 +24,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { identifyFinding } from '../run/confirm-finding.js';
 import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
-import { planSeeds } from '../run/plan-runs.js';
+import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
 import { listKnownFindings } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
@@ -24,8 +32,6 @@ import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate } from './time-estimate.js';
-
-/** Runs the selected scenarios of a suite, and reports each verdict as soon as it is known. */
 
 export interface SuiteRunOptions {
   request: RunRequest;
@@ -37,57 +43,52 @@ export interface SuiteRunOptions {
   deadline: number;
 }
 
+export interface FinishedSuite {
+  results: ConformanceResults;
+  /** The exit code of each run. */
+  codes: number[];
+  guard: SimulationGuard;
+  /** The requirements on the suite as a whole that it has not met. */
+  obligations: Obligation[];
+}
+
+/** One seed of a scenario. `number` identifies the scenario. */
+type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'>;
+
 const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly', '--sim');
 
-export async function runSuite(
-  suite: PlannedSuite,
-  { request, context, hooks, sessions, signal, deadline }: SuiteRunOptions,
-): Promise<{ results: ConformanceResults; codes: number[]; guard: SimulationGuard; obligations: Obligation[] }> {
+export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): Promise<FinishedSuite> {
+  const { request, context, hooks, sessions, signal, deadline } = options;
   const { plan, selected, baseline } = suite;
-  const planned = selected.flatMap((run, i) =>
+  const planned: SuiteRun[] = selected.flatMap((run, i) =>
     planSeeds(run, run.derivedSeeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.derivedSeeds })),
   );
-  // A finding's confirmation takes long, and must not hold back the verdicts of other jobs. The seeds of a scenario share a line.
+  // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are
+  // printed on one line, so runs may finish out of order only if each scenario has one seed.
   const isUnordered = planned.length === selected.length && selected.every(({ scenario }) => canShareMembers(scenario));
-  const groups = selected.map(
-    ({ scenario, derivedSeeds }, id): RunGroup =>
-      derivedSeeds === undefined
-        ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
-        : { id: 'derived', isFragment: true, isUnordered },
-  );
+  const groups = groupScenarios(selected, isUnordered);
   const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
-  const toRun = ({ index, report, code }: FinishedRun): ConformanceRun => ({
-    number: planned[index].number,
-    seeds: planned[index].seeds,
-    // An interrupt is the user's choice, and nothing has broken.
-    report: code === EXIT.interrupted ? { ...report, broken: undefined } : report,
-    interrupted: code === EXIT.interrupted,
-  });
+  const toRun = (finished: FinishedRun) => toConformanceRun(finished, planned[finished.index]);
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
-  const seeds = createSeedMerger(groupOf, collector.add);
+  const seedMerger = createSeedMerger(groupOf, collector.add);
   const estimate = createTimeEstimate(planned.length, context);
   const confirmedFindings: string[] = [];
   const obligations: Obligation[] = [];
   let cannotStart = false;
   let hasFailedFast = false;
 
-  /** It waits for the first verdict, because it costs a start. */
   async function testDeterminism(): Promise<void> {
-    const progress = context.openProgress();
-    const onProgress = () =>
-      progress.show('repeating', 'the first requests, to test that the members are deterministic');
-    const repeated = await sessions
-      .repeatBeginning({ host: { kind: 'sim' }, signal, onProgress })
-      .finally(progress.clear);
-    const why = repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
-    if (why !== undefined) obligations.push(SIMULATION_REPEATS.open(why));
+    const difference = await repeatFirstRequests(options, guard);
+    if (difference !== undefined) obligations.push(SIMULATION_REPEATS.open(difference));
   }
 
   const jobs = remote?.execute ?? request.jobs ?? suite.defaultJobs;
+  const sharesMembers = selected.some(({ scenario }) => canShareMembers(scenario));
   const { isCutShort } = await executeRuns(planned, jobs, request, estimate.context, {
-    ...(selected.some(({ scenario }) => canShareMembers(scenario)) && { sessions, afterLocalRun: testDeterminism }),
+    // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
+    ...(sharesMembers && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
     review: guard.review,
     repetitionOf: (index) => ({
@@ -100,48 +101,89 @@ export async function runSuite(
       estimate.countRun();
       const finding = finished.report.findingFile && findComparisonFinding(finished.report.checks);
       if (finding) confirmedFindings.push(identifyFinding(finding));
-      const isGivenUp = remote !== undefined && finished.worker === undefined;
-      // All derived scenarios start in the same way, and each attempt may take a minute.
-      cannotStart ||= groupOf(finished).id === 'derived' && !isGivenUp && hasNotStarted(finished.report);
+      const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
+      // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
+      cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
       hasFailedFast ||=
         request.failFast === true &&
         failsConformance(toRun(finished), baseline) &&
         missingFeatureOf(finished) === undefined;
       return cannotStart || finished.stop !== undefined || hasFailedFast;
     },
-    onRun: seeds.add,
+    onRun: seedMerger.add,
   });
-  seeds.flush();
+  seedMerger.flush();
   await sessions.close();
   if (!signal.aborted && !isCutShort && !cannotStart) await testDeterminism();
+
+  /** Returns the reason to give for any scenario that did not run. */
+  function findStopReason(): SkipReason {
+    if (signal.aborted) return 'interrupted';
+    const guardReason = guard.stopReason();
+    if (guardReason !== undefined) return guardReason;
+    if (isCutShort) return 'workers';
+    if (cannotStart) return 'not-started';
+    return hasFailedFast || deadline === Infinity ? 'fail-fast' : 'for';
+  }
+
   const { runs, codes, unsupported } = collector.finish();
-  const interrupted = signal.aborted;
-  const ownReason = isCutShort
-    ? 'workers'
-    : cannotStart
-      ? 'not-started'
-      : hasFailedFast || deadline === Infinity
-        ? 'fail-fast'
-        : 'for';
-  const stoppedBy = interrupted ? 'interrupted' : (guard.stopReason() ?? ownReason);
+  const results = { runs, plannedRuns: planned.length, ...summarizeRuns(suite, runs, unsupported, findStopReason()) };
+  return { results, codes, guard, obligations };
+}
+
+/** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */
+function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean): RunGroup[] {
+  return selected.map(({ scenario, derivedSeeds }, id) =>
+    derivedSeeds === undefined
+      ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
+      : { id: 'derived', isFragment: true, isUnordered },
+  );
+}
+
+function toConformanceRun({ report, code }: FinishedRun, { number, seeds }: SuiteRun): ConformanceRun {
+  const interrupted = code === EXIT.interrupted;
+  // An interrupt is the user's choice, so the run does not count as broken.
+  return { number, seeds, report: interrupted ? { ...report, broken: undefined } : report, interrupted };
+}
+
+/** Simulates the first requests of the shared members a second time. Returns a clause if the two histories differ. */
+async function repeatFirstRequests(
+  { context, sessions, signal }: SuiteRunOptions,
+  guard: SimulationGuard,
+): Promise<string | undefined> {
+  const progress = context.openProgress();
+  const onProgress = () => progress.show('repeating', 'the first requests, to test that the members are deterministic');
+  const repeated = await sessions
+    .repeatBeginning({ host: { kind: 'sim' }, signal, onProgress })
+    .finally(progress.clear);
+  return repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
+}
+
+/** Returns the summary, and the scenarios that did not run with the reason for each. */
+function summarizeRuns(
+  suite: PlannedSuite,
+  runs: ConformanceRun[],
+  unsupported: Map<number, string>,
+  stoppedBy: SkipReason,
+): Pick<ConformanceResults, 'summary' | 'skipped' | 'unselected' | 'interrupted'> {
+  const { plan, selected } = suite;
+  const interrupted = stoppedBy === 'interrupted';
   const summary = summarizeConformance(plan, runs, stoppedBy, unsupported);
   const skipped = [...unsupported].map(([number, feature]) => ({
     name: selected[number - 1]!.scenario.name,
     why: describeUnsupportedFeature(feature),
   }));
-  const isListed = stoppedBy === 'for' || (interrupted && plan.derived !== undefined);
-  const unrun = selected.filter(
-    (_, i) => isListed && !unsupported.has(i + 1) && runs.every(({ number }) => number !== i + 1),
-  );
+  const listsUnreached = stoppedBy === 'for' || (interrupted && plan.derived !== undefined);
+  const wasReached = (number: number) => unsupported.has(number) || runs.some((run) => run.number === number);
+  const unreached = listsUnreached ? selected.filter((_, i) => !wasReached(i + 1)) : [];
   const unselected = [
     ...suite.unselected.map((name) => ({ name, why: SKIP_REASONS.only })),
-    ...unrun.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS[stoppedBy] })),
+    ...unreached.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS[stoppedBy] })),
   ];
-  const results = { runs, plannedRuns: planned.length, summary, skipped, unselected, interrupted };
-  return { results, codes, guard, obligations };
+  return { summary, skipped, unselected, interrupted };
 }
 
-/** Shows each verdict at once. The reports get the runs in the planned order, whatever the number of jobs. */
+/** Calls `onVerdict` at once for each run. `onRun` gets the runs in the planned order, whatever the number of jobs. */
 function createRunCollector(
   { plan, selected }: PlannedSuite,
   toRun: (finished: FinishedRun) => ConformanceRun,

@@ -1,3 +1,8 @@
+/**
+ * The ways to record a trace: a run without faults from whose traffic the steps of an operation are read. A script is the scenario of
+ * such a run, for example "book a room, then cancel it". The simulator sees all traffic. In real time, it must pass through proxies.
+ */
+
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { findProxyBypass } from '../../../checkers/core/member-output.js';
@@ -12,8 +17,6 @@ import type { DerivedSuite, ScriptTracer } from '../../engine/service/suite/suit
 import { maskReportText } from '../../history/output-masking.js';
 import { createConnectionLog } from '../../runtime/network/streams/tap.js';
 import { truncateText } from '../../support/format-text.js';
-
-/** The ways to run a script and see its traffic. */
 
 /** Returns the reason if the script did not finish. */
 export type TraceAttempt = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | string>;
@@ -41,22 +44,26 @@ export function traceInOwnRuns(options: TraceOptions, onInterrupted: RecordingOp
 
 async function traceRealRun(scenario: Scenario, options: TraceOptions): ReturnType<TraceAttempt> {
   const connections = createConnectionLog();
-  const over = new AbortController();
+  const stepsDone = new AbortController();
   const steps = createScenarioDriver(scenario);
-  // The final reads of a faulty service would use up the patience.
-  const driver: ScenarioDriver = { ...steps, start: (context) => steps.start(context, () => over.abort()) };
-  const signal = AbortSignal.any([options.signal, over.signal]);
+  // The run ends after the script's last step. Its final reads are not needed, and a faulty service would make them wait for long.
+  const driver: ScenarioDriver = { ...steps, start: (context) => steps.start(context, () => stepsDone.abort()) };
+  const signal = AbortSignal.any([options.signal, stepsDone.signal]);
   const { log, traffic, history, broken, verdict } = await runScenario(
     scenario,
     { ...options, signal, tap: connections.tap, keepsTraffic: true },
     { driver },
   );
-  if (!over.signal.aborted || log === undefined) return broken ?? verdict.because;
+  if (!stepsDone.signal.aborted || log === undefined) return broken ?? verdict.because;
+  // The history is kept only as evidence that a member has connected past the proxies.
   if (findProxyBypass(log) === undefined) rmSync(dirname(history!), { recursive: true });
   return { log, traffic, connections: connections.list() };
 }
 
-/** Runs up to `jobs` scripts at a time on real members. `explain` adds to a suite why that has failed, if it has. */
+/**
+ * Runs up to `jobs` scripts at a time on real members. A script that fails is tried again alone. If it fails again, or a member
+ * connects past the proxies, no further script runs. `explain` then adds the reason to the suite.
+ */
 export function createRealTimeTracer(
   attempt: TraceAttempt,
   jobs: number,
@@ -74,7 +81,7 @@ export function createRealTimeTracer(
     const traced = await attempt(scenario, settings);
     const bypass = typeof traced === 'string' ? undefined : findProxyBypass(traced.log);
     if (bypass === undefined) return traced;
-    // Connections are only sampled, so another try could miss the bypass.
+    // There is no second try: the members' connections are only sampled, so it could miss the bypass and seem to succeed.
     problem = bypass;
     hasBypass = true;
     return undefined;
@@ -107,9 +114,9 @@ export function createRealTimeTracer(
         );
       const why =
         'a run through proxies did not finish, as noted above. There, only placeholders and exported variables lead to a member (docs/real-time.md).';
-      // Rules can still check a system that runs only in namespaces.
-      if (hasBypass || suite.isTraced || suite.comparison === 'alone' || suite.comparison === 'added')
-        return { ...suite, whyUnknown: why };
+      const hasComparison = suite.comparison === 'alone' || suite.comparison === 'added';
+      if (hasBypass || suite.isTraced || hasComparison) return { ...suite, whyUnknown: why };
+      // Some systems run only in network namespaces, and never through proxies. Their rules can still pass without the steps.
       return {
         ...suite,
         whyUnknown: undefined,

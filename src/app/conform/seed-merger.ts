@@ -1,3 +1,9 @@
+/**
+ * Some requirements hold for a group of runs, and not for each. For example, a scenario must show that a transfer can succeed, but
+ * on one seed the faults may make every transfer fail. Such a run is undecided by itself, and passes if the other runs of its group
+ * make up for it. So its verdict is held back until they have done so, or the group is complete.
+ */
+
 import {
   decideRuns,
   excuseByOtherRuns,
@@ -14,7 +20,7 @@ import type { FinishedRun } from '../run/execute-runs.js';
 /** Runs that are decided together: the seeds of a scenario, or all derived scenarios. */
 export interface RunGroup extends RunOrigin {
   id: number | 'derived';
-  /** Lets a run pass those that wait. */
+  /** Lets a decided run overtake earlier ones that still wait. */
   isUnordered?: boolean;
 }
 
@@ -39,7 +45,7 @@ export function createSeedMerger(groupOf: (run: FinishedRun) => RunGroup, onRun:
   function decide({ run, weighed }: (typeof waiting)[number], isComplete: boolean): FinishedRun | undefined {
     if (!dependsOnOthers(run, weighed)) return run;
     const report = withObligations(run.report, excuseByOtherRuns(weighed, decideRuns(merged)));
-    // The share of starved runs is known only at the end.
+    // A run is starved if too few of its operations succeeded. The share of such runs is known only when the group is complete.
     if (!isComplete && (!report.asExpected || weighed.standing === 'starved')) return undefined;
     return { ...run, report, code: exitCodeOf(report) };
   }
@@ -48,7 +54,8 @@ export function createSeedMerger(groupOf: (run: FinishedRun) => RunGroup, onRun:
     const group = groupOf(run);
     if (group.id !== groupId) {
       release(true);
-      [groupId, merged] = [group.id, mergeRuns([])];
+      groupId = group.id;
+      merged = mergeRuns([]);
     }
     const weighed = weighRun(run.report, group);
     merged = mergeRuns([weighed], merged);

@@ -46,11 +46,13 @@ export function selectScenarios(
     ensureMatches(text, all, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
   const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => hasInTitle(scenario, text));
   const selected: Scenario[] = [];
+  function whyLeftOut(scenario: Scenario): SkipReason | undefined {
+    if (!isWanted(scenario)) return 'only';
+    return selected.length < maxCount ? undefined : 'first';
+  }
   const scenarios = all.map((reference): ConformanceScenario => {
     const name = scenarioNameOf(reference.file);
-    const skipped =
-      whyUnsupported(reference, options, env) ??
-      (!isWanted(reference) ? 'only' : selected.length < maxCount ? undefined : 'first');
+    const skipped = whyUnsupported(reference, options, env) ?? whyLeftOut(reference);
     if (skipped !== undefined) return { name, skipped };
     selected.push(reference);
     return { name, number: selected.length };
@@ -60,8 +62,9 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
+/** Returns true if a text of `--only` selects the scenario. */
 export function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
-  // The two operations of a comparison have no order.
+  // The two operations of a comparison have no order, so "cancel + book" also selects "compare book + cancel".
   const swapped = name.replace(/^compare (\S+) \+ ([^\s,]+)/, 'compare $2 + $1');
   const titles = /\S \+ \S/.test(text) ? [name, swapped] : [name];
   return titles.some((title) => title.toLowerCase().includes(text.toLowerCase()));

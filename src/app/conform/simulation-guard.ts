@@ -1,3 +1,9 @@
+/**
+ * A simulated run is useful only if its seed reproduces it. So some runs of `conform` are simulated a second time, by the same rules
+ * as in `explore`, and their histories are compared. If a node reads the real clock, for example, the two histories diverge. The guard
+ * then marks that run as broken, and remembers why the suite must stop. It does the same for a run that hangs or cannot be simulated.
+ */
+
 import { readFileSync } from 'node:fs';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import {
@@ -24,11 +30,10 @@ import type { FinishedRun } from '../run/execute-runs.js';
 import { withReportedSimulator } from '../run/native-fallback.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 
-/** Applies `explore`'s rules for repeating runs and for stopping early to the runs of `conform`. */
 export interface SimulationGuard {
   /** Repeats the run if that is due. A run that its seed does not reproduce is returned as broken, with a `stop`. */
   review(run: FinishedRun): FinishedRun;
-  /** A native run is repeated where it ran, which knows the snapshots that it has used. */
+  /** Returns when a run of native programs must be repeated. The process that ran it does that, because only it has the run's snapshots. */
   repetitionOf(index: number): RepetitionPolicy;
   /** Compares the beginning of shared members with its repetition. Returns a clause if they differ. */
   reviewRepetition(scenario: Scenario, histories: readonly [Uint8Array, Uint8Array]): string | undefined;
@@ -52,9 +57,11 @@ export function createSimulationGuard(
   let firstStopped: FinishedRun | undefined;
   /** What to do if the first stop is due to a difference between a worker and this machine. */
   let machineAdvice: string | undefined;
-  /** Set if shared members did not repeat. No run shows that. */
+  /** Set if the first requests of shared members did not repeat. That test belongs to no run of the suite. */
   let unrepeated: { scenario: Scenario; divergence: Divergence } | undefined;
+  /** How often earlier runs have violated each rule. */
   const earlier = createSeedTally();
+  /** The IDs of the findings that have already repeated. */
   const confirmed = new Set<string>();
 
   function checkDeterminism(run: FinishedRun): FinishedRun {
@@ -112,8 +119,10 @@ export function createSimulationGuard(
       unrepeated = { scenario, divergence };
       return describeEarlyStop({ seed: scenario.seed, reason: 'nondeterministic', divergence });
     },
-    stopReason: () =>
-      unrepeated ? 'nondeterministic' : machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers',
+    stopReason() {
+      if (unrepeated) return 'nondeterministic';
+      return machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers';
+    },
     explain() {
       if (unrepeated) return `Fix next: ${formatDivergence(unrepeated.scenario, unrepeated.divergence).join('\n')}`;
       if (firstStopped?.stop === undefined) return undefined;

@@ -1,3 +1,8 @@
+/**
+ * A suite can fail to pass although each of its runs did, for example if it was interrupted. These functions describe such a cause as
+ * a Report of its own, so that every output format lists it like a run. An obligation is a requirement that is met, violated or open.
+ */
+
 import { decide, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { ExplorationOutcome } from '../../engine/explore/search-obligations.js';
 import type { Report } from '../../report/report.js';
@@ -10,12 +15,12 @@ interface SuiteFacts {
   system: string;
   /** What the suite must meet beyond its runs. */
   obligations: readonly Obligation[];
-  /** The generated search, unless a reported run shows its failure. */
+  /** The outcome of the generated search. Undefined if there was none, or if the report of a run already shows its failure. */
   search: ExplorationOutcome | undefined;
   interrupted: boolean;
 }
 
-/** Reports what keeps a suite from passing but belongs to none of its runs, so that every format lists it like a run. */
+/** Returns undefined if the suite meets all obligations that belong to none of its runs. */
 export function reportOnSuite(
   { system, obligations: own, search, interrupted }: SuiteFacts,
   command: Pick<Report, 'program' | 'again'>,

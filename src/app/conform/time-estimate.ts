@@ -1,9 +1,11 @@
+/** Estimates how long `conform` takes: in advance for a dry run, and while it runs for the progress line. */
+
 import { pluralize } from '../../support/pluralize.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import type { PlannedSuite } from './plan-suite.js';
 
-/** The first runs also pay for starts, so an estimate needs a few. */
+/** The first runs include the start of the members, so an estimate needs this many finished runs. */
 const MIN_RUNS = 3;
 
 export function formatEstimate(seconds: number): string {
@@ -14,9 +16,9 @@ export function formatEstimate(seconds: number): string {
 
 /** In real time a trial mostly waits, and takes about this many seconds. */
 const REAL_TRIAL_SECONDS = 0.6;
-/** A trace sends its request twice, and then waits for late work. */
+/** A trace takes about as long as this many trials, because it sends its request twice and then waits for late work. */
 const TRIALS_PER_TRACE = 3;
-/** A start after a crash is that of one member, with its data in place. */
+/** The share of a full start that a restart after a crash takes. Only one member starts, and its data is in place. */
 const RESTART_SHARE = 0.4;
 
 /**
@@ -24,19 +26,23 @@ const RESTART_SHARE = 0.4;
  * members. A scenario without trials has a start of its own.
  */
 export function estimateSuiteSeconds(
-  { plan, derived, selected, defaultJobs }: PlannedSuite,
+  { plan, selected, defaultJobs }: PlannedSuite,
   { jobs = defaultJobs }: RunRequest,
-  [start, ...traces]: readonly number[],
+  [startSeconds, ...traceSeconds]: readonly number[],
 ): number {
-  const observing = traces.reduce((sum, seconds) => sum + seconds, 0);
-  const trial = plan.host === 'sim' ? observing / Math.max(1, traces.length) / TRIALS_PER_TRACE : REAL_TRIAL_SECONDS;
-  const sizes = new Map(derived!.scenarios.map(({ scenario, size }) => [scenario.name, size]));
-  const running = selected.reduce((sum, { scenario }) => {
-    const size = sizes.get(scenario.name);
-    return sum + (size === undefined ? start + trial : size.trials * trial + size.starts * RESTART_SHARE * start);
-  }, 0);
-  // Each further job starts members of its own, and in the simulator so does the test of whether they repeat.
-  return 2 * start + observing + (running * plan.derived!.seeds) / Math.min(jobs, selected.length);
+  const { scenarios, seeds } = plan.derived!;
+  const tracingSeconds = traceSeconds.reduce((sum, seconds) => sum + seconds, 0);
+  const meanTraceSeconds = tracingSeconds / Math.max(1, traceSeconds.length);
+  const trialSeconds = plan.host === 'sim' ? meanTraceSeconds / TRIALS_PER_TRACE : REAL_TRIAL_SECONDS;
+  const sizes = new Map(scenarios.map(({ scenario, size }) => [scenario.name, size]));
+  function estimateScenario(name: string): number {
+    const size = sizes.get(name);
+    if (size === undefined) return startSeconds + trialSeconds;
+    return size.trials * trialSeconds + size.starts * RESTART_SHARE * startSeconds;
+  }
+  const secondsPerSeed = selected.reduce((sum, { scenario }) => sum + estimateScenario(scenario.name), 0);
+  // The second start stands for those of the further jobs, and in the simulator for the test of determinism.
+  return 2 * startSeconds + tracingSeconds + (secondsPerSeed * seeds) / Math.min(jobs, selected.length);
 }
 
 /** Returns a context whose progress lines also say how many runs are left, and how long they may take. */

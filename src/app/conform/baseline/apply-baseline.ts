@@ -1,3 +1,9 @@
+/**
+ * A baseline is a file of known failures, with which `conform` fails only for new ones. Each line is a *gap*: a scenario and
+ * something in it that did not pass, such as `lost-reply: exactly-once/lost`. The first `conform --baseline FILE` writes the gaps of its
+ * runs, and later ones compare their gaps with the file. A run that did not complete, or that tested nothing, is never excused.
+ */
+
 import { hasComparedChange } from '../../../../checkers/compare/obligations.js';
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
@@ -36,11 +42,11 @@ export function listGaps(runs: readonly ConformanceRun[], baseline?: Baseline): 
 
 function listProblems(report: ConformanceRun['report'], baseline: Baseline | undefined): string[] {
   const ids = listFindingIds(report.checks);
-  const own = listDataFindings(report.checks);
-  const compared = new Set(own.map(omitFindingData));
-  // A line without data has always excused whatever its finding hides, even under another rule.
+  const reported = listDataFindings(report.checks);
+  const compared = new Set(reported.map(omitFindingData));
+  // A line that names no data excuses the whole finding, including the other differences that the screening run saw behind it.
   const isExcusedWhole = baseline && [...compared].every((id) => !isNewGap(formatGap(report, id), baseline));
-  return [...ids.filter((id) => !compared.has(id)), ...(isExcusedWhole ? own : (report.dataFindings ?? own))];
+  return [...ids.filter((id) => !compared.has(id)), ...(isExcusedWhole ? reported : (report.dataFindings ?? reported))];
 }
 
 /** Returns the findings that a baseline lists with their data for the scenario in `file`. */
@@ -51,7 +57,7 @@ export function listKnownFindings({ listed, inherited }: Baseline, file: string)
   );
 }
 
-/** If a baseline could list such runs, a suite that tests nothing would pass. */
+/** Returns true if a request of `given` has failed. If a baseline could list such runs, a suite that tests nothing would pass. */
 function isUnprepared({ report: { verdict, obligations = [] } }: ConformanceRun): boolean {
   return verdict === 'unknown' && obligations.some(isFailedGiven);
 }
@@ -118,12 +124,12 @@ export function compareWithBaseline(
   const known = gaps.filter((gap) => !newGaps.includes(gap));
   const excused = countFailures(known);
   if (excused > 0) print(`The baseline excuses ${pluralize(excused, 'known failure')}.\n`);
-  const vague = countFailures(
+  const excusedWithoutData = countFailures(
     known.filter((gap) => omitFindingData(gap) !== gap && !isNewGap(omitFindingData(gap), baseline)),
   );
-  if (vague > 0)
+  if (excusedWithoutData > 0)
     print(
-      `Note: the baseline names no data for ${pluralize(vague, 'finding')} of the comparison, so it would also excuse a new bug in the same requests. To end that, delete the file and let conform write it again.\n`,
+      `Note: the baseline names no data for ${pluralize(excusedWithoutData, 'finding')} of the comparison, so it would also excuse a new bug in the same requests. To end that, delete the file and let conform write it again.\n`,
     );
   const codes = inconclusiveExitCodes(runs);
   if (codes.length > 0) print(`${pluralize(codes.length, 'run')} did not complete. A baseline never excuses that.\n`);

@@ -1,8 +1,16 @@
+/**
+ * Reads a baseline: a file of known failures, with one `SCENARIO: PROBLEM` on each line.
+ *
+ * An upgrade of Touchstone may add or rename scenarios, and a known bug that shows in one more scenario is not a regression. So a
+ * scenario that the baseline's version could not know *inherits* the listed problems. If an old file has `lost-reply: exactly-once/lost`,
+ * a newer scenario may violate `exactly-once/lost` too, but no other rule.
+ */
+
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import type { DerivedScenario } from '../../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../../report/conformance/conformance-run.js';
 
-/** The gaps that `conform` tolerates, as `SCENARIO: PROBLEM`. SCENARIO is a file name without its extension. */
+/** The failures that `conform` tolerates, as `SCENARIO: PROBLEM`. SCENARIO is a file name without its extension. */
 export interface Baseline {
   listed: Set<string>;
   /** The problems that an old baseline lists for any scenario, applied to the scenarios that it cannot know. */
@@ -15,51 +23,64 @@ export const DERIVED_FORMAT_LINE = '# derived suite 4';
 /** The line by which a baseline says that it has seen one of a bank's `addedScenarios`. */
 export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;
 
+type DerivedName = Omit<DerivedScenario, 'scenario'>;
+
 /**
- * Parses a `conform` baseline. `scenarios` holds the names of today's reference scenarios.
- *
- * Older versions identified scenarios by title. Such lines are translated, so old baselines keep working. They also
- * cover the scenarios added since, because a known bug that shows in one more scenario is not a regression.
- *
- * Likewise, a baseline covers the derived scenarios of later versions of the suite. One of version 1 covers all if it names none, and
- * a line whose scenario is gone covers every step, because its own may have been renamed. If the comparison has replaced the derived
- * scenarios, their lines cover it.
+ * `scenarios` holds the names of all of today's scenarios. Older versions identified a scenario by its title, and such lines are
+ * translated.
  */
 export function parseBaseline(
   text: string,
   system: string,
   scenarios: readonly string[],
-  derived: readonly Omit<DerivedScenario, 'scenario'>[] = [],
+  derived: readonly DerivedName[] = [],
 ): Baseline {
   const { legacyTitles: titles = {}, addedScenarios = [] } = BANK_SYSTEMS[system] ?? {};
   const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
-  const added = scenarios.filter((name) => !Object.hasOwn(titles, name));
-  const baseline: Baseline = { listed: new Set(), inherited: new Set() };
+  const newerThanTitles = scenarios.filter((name) => !Object.hasOwn(titles, name));
   const lines = text.split('\n').map((one) => one.trim());
   const unseen = addedScenarios.filter((name) => !lines.includes(formatSeenLine(name)));
-  const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
   const version = Number(/^\s*# derived suite (\d+)\s*$/m.exec(text)?.[1] ?? 1);
-  const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
-  const isReplacedByTrials = scenarios.filter(isDerived).every(isComparison);
-  function listUnknownDerived(line: string): string[] {
-    if (isReplacedByTrials && isDerived(line) && !isComparison(line)) return scenarios.filter(isDerived);
-    if (version === 1 && !lines.some(isDerived)) return scenarios.filter(isDerived);
-    const isGone = version === 1 && isDerived(line) && !scenarios.includes(line.slice(0, line.indexOf(': ')));
-    // Since version 3, the states of a pair are found on shared members, which may find one more.
-    const isOtherState = (name: string) =>
-      version < 3 && isComparison(line) && line.startsWith(`${name.replace(/-state-\d$/, '')}: `);
-    return derived.flatMap(({ name, step, since = 1 }) =>
-      since > version || isOtherState(name) || (isGone && step !== undefined) ? name : [],
-    );
-  }
+  const file = { version, hasDerivedLine: lines.some(isDerived) };
+  const baseline: Baseline = { listed: new Set(), inherited: new Set() };
   for (const line of lines) {
     // A title can contain ": ", but a rule or outcome cannot.
-    const end = line.lastIndexOf(': ');
-    const name = end < 0 ? undefined : nameByTitle.get(line.slice(0, end));
-    baseline.listed.add(name === undefined ? line : `${name}${line.slice(end)}`);
-    for (const scenario of end < 0 || line.startsWith('#') ? [] : [...unseen, ...listUnknownDerived(line)])
-      baseline.inherited.add(`${scenario}${line.slice(line.indexOf(': '))}`);
-    if (name !== undefined) for (const scenario of added) baseline.inherited.add(`${scenario}${line.slice(end)}`);
+    const titleEnd = line.lastIndexOf(': ');
+    const translated = titleEnd < 0 ? undefined : nameByTitle.get(line.slice(0, titleEnd));
+    baseline.listed.add(translated === undefined ? line : `${translated}${line.slice(titleEnd)}`);
+    if (titleEnd >= 0 && !line.startsWith('#')) {
+      const problem = line.slice(line.indexOf(': '));
+      const heirs = [...unseen, ...listDerivedHeirs(line, file, scenarios, derived)];
+      for (const scenario of heirs) baseline.inherited.add(`${scenario}${problem}`);
+    }
+    if (translated !== undefined)
+      for (const scenario of newerThanTitles) baseline.inherited.add(`${scenario}${line.slice(titleEnd)}`);
   }
   return baseline;
+}
+
+/** Both take the name of a scenario, or a line that begins with it. */
+const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
+const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
+
+/** Returns the derived scenarios that inherit the problem of this line. */
+function listDerivedHeirs(
+  line: string,
+  { version, hasDerivedLine }: { version: number; hasDerivedLine: boolean },
+  scenarios: readonly string[],
+  derived: readonly DerivedName[],
+): string[] {
+  const allDerived = scenarios.filter(isDerived);
+  // The comparison has replaced the scenario of this line.
+  if (allDerived.every(isComparison) && isDerived(line) && !isComparison(line)) return allDerived;
+  // The file may be older than derived suites.
+  if (version === 1 && !hasDerivedLine) return allDerived;
+  // If the scenario of a line from version 1 is gone, it may have been renamed to that of any step.
+  const isGone = version === 1 && isDerived(line) && !scenarios.includes(line.slice(0, line.indexOf(': ')));
+  // Since version 3, the starting states of a pair of operations are found on shared members, which may find one more.
+  const isOtherState = (name: string) =>
+    version < 3 && isComparison(line) && line.startsWith(`${name.replace(/-state-\d$/, '')}: `);
+  return derived
+    .filter(({ name, step, since = 1 }) => since > version || isOtherState(name) || (isGone && step !== undefined))
+    .map(({ name }) => name);
 }
