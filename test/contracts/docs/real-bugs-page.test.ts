@@ -9,7 +9,7 @@ const testBenchmark = testUnlessMissing(probeNativeLink(), ...probeLanguages('py
 
 testBenchmark('the commands search a real release, and replay its stored failure', async () => {
   // The checkout is built already. What a short search finds depends on the machine, so only the replay must show the bug.
-  const bench = `node '${compiledEntry('bench/main.ts')}' --minutes 0.1 --release affected`;
+  const bench = `node '${compiledEntry('bench/main.ts')}' --minutes 1 --release affected`;
   const [search, replay] = externalCommandsOf('docs/real-bugs.md').map((command) => ({
     ...command,
     line: command.line.replace('npm run bench --', bench),
