@@ -4,9 +4,12 @@ import type { Scenario } from '../scenario/scenario.js';
 import type { TracedTraffic } from './model/caused-exchanges.js';
 
 /**
- * Every wait of the service path, in ns. Simulated time is cheap, so there every run has all of the patience. In real time, a run
- * that looks for findings is hurried: it asks brokers to redeliver at once, and gives a differing state only a few seconds. That can
- * make a correct service look wrong, so each finding is confirmed by a run with `first` or `fresh`, which is never hurried.
+ * Every wait of the service path, in ns. The patience is how long the service may take to recover. Simulated time is cheap, so
+ * there every run has all of it.
+ *
+ * In real time, a run that looks for findings is hurried: it asks brokers to redeliver at once, and gives a differing state only a few
+ * seconds. A correct service that adds a missing receipt after a minute then looks wrong. So each finding is confirmed by a patient
+ * run, whose scenario has `first` or `fresh`.
  */
 
 const MS = 1e6;
@@ -15,7 +18,7 @@ const SECOND = 1e9;
 const SIMULATED = {
   // Observing.
 
-  /** Between two requests of a script. */
+  /** Between two requests of a script, which is a list of requests whose traffic is traced. */
   betweenRequests: 2 * SECOND,
   /** For work that no traffic announces. Many locks and retries last 30 s by default. */
   long: 35 * SECOND,
@@ -42,7 +45,7 @@ const SIMULATED = {
   connecting: 100 * MS,
   /** How far a trial's hold may outlast the other request. A longer one would let leases expire, and would no longer be a race. */
   backgroundHold: 2 * SECOND,
-  /** The same if a client waits for the held statement. If the other waits for its locks, more would make both time out. */
+  /** The same limit if a client waits for the held statement. The other request may wait for its locks, so a longer hold would make both time out. */
   awaitedHold: Infinity,
   /** How long a request is kept back until the adapter sends the other. It must not make a client time out. */
   secondRequest: 400 * MS,
@@ -57,7 +60,7 @@ const SIMULATED = {
   unseenWork: 2 * SECOND,
   /** A member that watches a store reacts to its restoration. */
   afterRestore: 20 * MS,
-  /** Long enough to see a poll a few times. */
+  /** The shortest run without requests. It is long enough to see a poll a few times. */
   idle: 3 * SECOND,
   /** The first of the growing waits in which a differing state is watched. */
   firstRecheck: SECOND,
@@ -74,6 +77,7 @@ const SIMULATED = {
   hurriedMargin: 2 * SECOND,
   /** A delivery counts as abandoned this long after its usual work would be done. */
   abandonedAfter: SECOND,
+  /** How often a hurried trial looks for abandoned deliveries. */
   redeliveryInterval: 200 * MS,
 };
 
@@ -135,12 +139,14 @@ export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
     return { ...common, watch, slowWait: Math.max(wait, Math.min(patience, waits.long)) };
   }
   // A derived scenario adds the lease of a job to the patience of the system file.
-  const stated = (Object(scenario.source).generated && parseDuration(scenario.definition.limits?.patience)) || patience;
+  // Only background work needs that addition.
+  const isDerived = Object(scenario.source).generated;
+  const statedPatience = (isDerived && parseDuration(scenario.definition.limits?.patience)) || patience;
   const brief = 2 * wait + waits.hurriedMargin;
   return {
     ...common,
     slowWait: brief,
-    watch: isHurried ? { foreground: brief, background: brief } : { foreground: stated, background: patience },
-    retry: Math.min(stated, waits.retry),
+    watch: isHurried ? { foreground: brief, background: brief } : { foreground: statedPatience, background: patience },
+    retry: Math.min(statedPatience, waits.retry),
   };
 }

@@ -13,10 +13,10 @@ import type { RunResult } from '../../../src/engine/run/result.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { type RowRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/excerpt.js';
-import { runTrials, startTask } from '../../../src/engine/service/perform/run-trials.js';
-import type { TrialPorts } from '../../../src/engine/service/perform/service-state.js';
+import { runTrials } from '../../../src/engine/service/perform/run-trials.js';
 import { shareMembers } from '../../../src/engine/service/perform/shared-members.js';
-import type { TrialTask } from '../../../src/engine/service/perform/task.js';
+import { startTask, type TrialTask } from '../../../src/engine/service/perform/task.js';
+import type { TrialPorts } from '../../../src/engine/service/perform/trial-ports.js';
 import { markBeforePreparation } from '../../../src/engine/service/perform/unserved-requests.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
@@ -27,7 +27,8 @@ import type { ClientSession, OperationCompletion } from '../../../src/runtime/cl
 import type { PlannedFault } from '../../../src/runtime/faults/fault.js';
 import { createEventQueue } from '../../../src/runtime/hosts/sim/event-queue.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { createFakeMachines, type FakeClock, MEMBER } from './machines.js';
+import { createFakeMachines, MEMBER } from './machines.js';
+import type { FakeClock } from './network.js';
 import type { FakeOperation, FakeService } from './program.js';
 import type { StateHookCall } from './store.js';
 
@@ -47,7 +48,7 @@ interface FakeSettings extends Record<string, unknown> {
 const SYSTEM = openSystemFile(join(PACKAGE_ROOT, 'test/support/fake-service/system.yaml'));
 const CLIENTS = ['c1', 'c2'];
 
-/** Returns a scenario that races two operations, or breaks one. The operations `after` prepare its state. */
+/** Returns a scenario that races two operations, or injects faults into one. The operations `after` prepare its state. */
 export function createFakeScenario(
   operations: readonly Request[],
   { compare, reads, readsAfter, ...settings }: FakeSettings = {},

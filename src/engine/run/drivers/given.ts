@@ -96,6 +96,11 @@ export function runGiven(
     return awaitsAnswer && now() < (unserved?.deadline ?? Infinity);
   }
 
+  /**
+   * Sends an unserved request again, or all of `given` if the stores had to be restored. The trials' `repeatUntilServed` uses the same
+   * pauses, but other rules: it waits only for the service's first answer, and accepts the last result at the deadline. `given` must
+   * succeed, so any of its requests is repeated, and the deadline is a failure.
+   */
   function repeat(ordinal: number): void {
     unserved ??= { count: 0, deadline: now() + memberTimeoutOf(members!.members) };
     schedule(now() + pauseBeforeRepeat(unserved.count++), () =>

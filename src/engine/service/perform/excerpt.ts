@@ -9,10 +9,11 @@ import type { TrialEvent } from '../../../history/trials.js';
 /**
  * A scenario that shares its members still gets a history of its own, so that every checker and report can read it like any other.
  * That is an excerpt of the members' whole history: their start, the preparation of its state, its serial runs and its trials. Times
- * stay as they were, so it has gaps. Everything that counts events is numbered again.
+ * stay as they were, so it has gaps. Everything that counts events is numbered again: in an excerpt of the events 0 to 9 and 500 to
+ * 599, a reference to event 500 becomes one to event 10.
  */
 
-/** The end is exclusive. */
+/** A range of indexes of events in a history. The end is exclusive. */
 export type RowRange = readonly [start: number, end: number];
 
 export interface TimedEvent {
@@ -20,12 +21,12 @@ export interface TimedEvent {
   event: NewEvent;
 }
 
-/** `goesOn` adds the events with which a run ends, for members that go on running. */
+/** Returns the bytes of a history file. If the members are still running, it adds the events with which a run ends. */
 export function writeExcerpt(
   header: Header,
   events: readonly TimedEvent[],
   ranges: readonly RowRange[],
-  goesOn: boolean,
+  isStillRunning: boolean,
 ): Uint8Array {
   const sink = memorySink();
   let time = 0;
@@ -41,11 +42,12 @@ export function writeExcerpt(
       time = events[row].time;
       if (copy !== undefined) recorder.record(copy);
     }
-  for (const k of goesOn ? ['settled', 'done'] : []) recorder.record({ v: 'run', k });
-  recorder.seal({ settled: goesOn || events.some(({ event }) => event.k === 'settled') });
+  if (isStillRunning) for (const k of ['settled', 'done']) recorder.record({ v: 'run', k });
+  recorder.seal({ settled: isStillRunning || events.some(({ event }) => event.k === 'settled') });
   return sink.bytes();
 }
 
+/** Two kinds of event hold the indexes of other events in their bodies: the observation of a trial, and a resolved reference. */
 function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEvent {
   const { v, k, body } = event;
   if (v !== 'run' || (k !== 'trial' && k !== 'reference')) return event;
@@ -63,14 +65,23 @@ function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEv
   return { ...event, body: JSON.stringify(fields) };
 }
 
-/** The sends and deliveries of a process must be consecutive. One whose cause is left out, such as a late reply, is left out too. */
+/**
+ * Returns a function that renumbers the events of messages, because the sends and the deliveries of each process must be numbered
+ * without gaps. It returns undefined for an event whose cause is not in the excerpt, such as a late reply to an earlier scenario.
+ */
 function createMessageNumbering(): (event: NewEvent) => NewEvent | undefined {
   const counts = new Map<string, number>();
-  const next = (key: string) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!;
+  function next(key: string): number {
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return count;
+  }
+  /** The new number of each send, by its sender and its old number. */
   const sends = new Map<string, number>();
   const requests = new Set<string>();
   return ({ handling: _handling, ...event }) => {
     const { k, node, life, to, msgId, inReplyTo } = event;
+    // An event with `fromSeq` says what became of an earlier send. Any other is a send.
     if (event.fromSeq !== undefined) {
       const fromSeq = sends.get(`${event.from} ${event.fromLife} ${event.fromSeq}`);
       return fromSeq === undefined

@@ -9,152 +9,186 @@ import {
 } from '../../../../checkers/compare/compare-trial.js';
 import { mayDifferInDuration } from '../../../../checkers/compare/durations.js';
 import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
-import type { CompareSettings, TrialEvent, TrialRequest } from '../../../history/trials.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { SeriesLog, SeriesOptions } from './series-log.js';
+import { runBackToBack, runRestart, runSerially, sendUntilServed } from './reference-trials.js';
+import { haveDifferentStates, observeTrial, type Round } from './round.js';
+import { addPatientSerialRun, addSlowedRuns, watchTimers } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
 import type { TrialPlan } from './trial-plans.js';
-import type { PerformedTrial, TrialRunner } from './trial-runner.js';
+import type { PerformedTrial } from './trial-runner.js';
 
 /**
- * What follows a trial. One that differs is watched for all of the patience, and its serial runs are repeated with a long wait, so
- * that neither impatience nor chance accuses the service. After a fault, the service must also work again.
+ * What follows a trial. If it differs from every serial run, `investigate` looks for a harmless explanation before that counts as a
+ * finding. Suppose that a crash leaves a payment without its receipt. The service may add the receipt a minute later, or when the
+ * client sends the request again. Each check records further observations, from which the checker later derives its verdict.
+ *
+ * After a fault, the service must also work again, which `awaitRecovery` tests.
  */
 
-/** A background poll can make a fault miss its step, so a trial is retried. */
+/** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
 export const TRIAL_ATTEMPTS = 3;
 
 /** A trial that differs from the serial runs. Durations are in ns. */
-interface Inquiry {
+interface Investigation {
   trial: PerformedTrial;
-  looks: TrialEvent[];
+  /** The reads of its state so far. The checks append to this list. */
+  observations: TrialEvent[];
   plan: TrialPlan;
-  /** How long the state is watched after a fault, and after a race or a serial run. */
-  afterFault: number;
+  /** How long the state is watched after a fault. */
+  waitAfterFault: number;
+  /** How long it is watched after a race or a serial run. */
   longWait: number;
-  /** When the state last changed while it was watched. */
+  /** How long it had been watched when it last changed. */
   changedAfter: number;
+}
+
+/** Returns whether the checker would fail a trial with these observations, given the serial runs so far. */
+export function isFailingTrial({ runner, serial }: Round, observations: TrialEvent[]): boolean {
+  const { strict } = runner.ports.run.header.spec.compare || {};
+  return isFailingAnomaly(findAnomaly(observations, serial), strict);
+}
+
+/** Runs the checks in order, until one has explained the difference. */
+export function* investigate(
+  round: Round,
+  trial: PerformedTrial,
+  observations: TrialEvent[],
+  plan: TrialPlan,
+): TrialTask {
+  const { pace } = round.runner;
+  const waitAfterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
+  const longWait = Math.max(pace.wait, Math.min(waitAfterFault, pace.long));
+  const investigation = { trial, observations, plan, waitAfterFault, longWait, changedAfter: 0 };
+  const checks = [
+    watchState,
+    sendAgain,
+    restartWithoutRequest,
+    watchSlowTimers,
+    replaceBrokenConnections,
+    measureDurations,
+    sendBackToBack,
+    watchSerialRuns,
+  ];
+  for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
+}
+
+/** The service may repair the state later, so it is read again after waits that double. */
+function* watchState(round: Round, investigation: Investigation): TrialTask {
+  const { runner } = round;
+  const { trial, observations, plan } = investigation;
+  const limit = plan.requests.length > 1 ? investigation.longWait : investigation.waitAfterFault;
+  let waited = 0;
+  while (waited < limit && isFailingTrial(round, observations)) {
+    const wait = Math.min(Math.max(runner.pace.firstRecheck, waited), limit - waited);
+    waited += wait;
+    const problem = yield* runner.settle(wait);
+    const previous = observations.at(-1)!;
+    const latest = yield* observeTrial(round, { ...trial, problem }, 'late', observations[0].test);
+    observations.push(latest);
+    if (haveDifferentStates(round, latest, previous)) investigation.changedAfter = waited;
+  }
+}
+
+/**
+ * A client that got no acknowledgement may complete its request by sending it again. After a race, that is tried only if the
+ * difference is residue: a timestamp or a counter that the failed attempt has left.
+ */
+function* sendAgain(round: Round, { trial, observations, plan }: Investigation): TrialTask {
+  const latest = observations.at(-1)!;
+  const unacknowledged = plan.requests.filter((_, i) => !isAcknowledged(latest.requests[i]));
+  if (unacknowledged.length === 0) return;
+  const isRace = plan.requests.length > 1;
+  if (isRace && findAttemptTraces(latest, round.serial) === undefined) return;
+  for (const step of unacknowledged) {
+    yield* sendUntilServed(round.runner, step);
+    yield* round.runner.settle();
+  }
+  observations.push(yield* observeTrial(round, trial, 'resent', observations[0].test));
+}
+
+/** Every start of a member may write something, such as its registration, to a table that no request uses. */
+function* restartWithoutRequest(round: Round, { observations, plan }: Investigation): TrialTask {
+  const isUnused = (table: string) => !round.serial.usedTables.has(table);
+  const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
+  if (hasCrash && listDifferingTables(observations, round.serial).some(isUnused))
+    yield* observeTrial(round, yield* runRestart(round.runner), 'restarted');
+}
+
+/** A slow timer may have fired during the trial, or during a serial run. */
+function watchSlowTimers(round: Round, { observations }: Investigation): TrialTask {
+  return watchTimers(round, listDifferingPaths(observations, round.serial));
+}
+
+/** This explains nothing itself. It keeps the serial runs of the next checks from using a connection that the fault has broken. */
+function* replaceBrokenConnections(round: Round, { plan }: Investigation): TrialTask {
+  if (!round.usesFreshMembers) yield* awaitRecovery(round, plan);
+}
+
+/** A hold or a fault makes a request take longer, and the service may have stored that time. */
+function* measureDurations(round: Round, { observations, plan }: Investigation): TrialTask {
+  if (!listNearestRuns(observations, round.serial).some(({ rows }) => mayDifferInDuration(rows))) return;
+  for (const step of plan.requests) yield* addSlowedRuns(round, step);
+}
+
+/**
+ * Both requests may succeed without any overlap, if the second comes before the background work of the first. For example, a job can
+ * be cancelled only until a worker takes it. The worker may poll between any two requests, so this is tried several times.
+ */
+function* sendBackToBack(round: Round, { observations, plan: { requests } }: Investigation): TrialTask {
+  const operations = new Set(requests.map(({ operation }) => operation));
+  if (operations.size < 2) return;
+  for (let attempt = 0; attempt < TRIAL_ATTEMPTS; attempt++)
+    for (const order of [requests, requests.toReversed()])
+      if (findAnomaly(observations, round.serial) === 'both-succeeded')
+        yield* observeTrial(round, yield* runBackToBack(round.runner, order), 'back-to-back');
+}
+
+/**
+ * A serial run may reach the trial's state later, because a restart may do at once what a timer does late. So the serial runs are
+ * repeated with a long wait. A race has no restart and gets a short one, since waiting would age the tokens of `given`.
+ */
+function* watchSerialRuns(round: Round, { observations, plan, longWait, changedAfter }: Investigation): TrialTask {
+  const { ports, pace } = round.runner;
+  const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
+  const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
+  const sent = observations[0].requests;
+  for (const allowed of listAllowedOrders(sent)) {
+    const order = allowed.map((request) => plan.requests[sent.indexOf(request)]);
+    if (isFailingTrial(round, observations))
+      yield* addPatientSerialRun(round, order, Math.max(leastWait, changedAfter));
+  }
 }
 
 const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';
 
-export function createFollowUp(
-  runner: TrialRunner,
-  log: SeriesLog,
-  options: SeriesOptions,
-  strict: CompareSettings['strict'],
-) {
-  const { pace } = options;
-  const isFailing = (looks: TrialEvent[]) => isFailingAnomaly(findAnomaly(looks, log.serial()), strict);
-
-  /** Each step may clear the trial, and then the others are skipped. */
-  function* investigate(trial: PerformedTrial, looks: TrialEvent[], plan: TrialPlan): TrialTask {
-    const afterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
-    const longWait = Math.max(pace.wait, Math.min(afterFault, pace.long));
-    const inquiry = { trial, looks, plan, afterFault, longWait, changedAfter: 0 };
-    for (const step of [
-      watchState,
-      sendAgain,
-      restartAlone,
-      watchTimers,
-      warmUpAgain,
-      slowDown,
-      sendBackToBack,
-      watchSerialRuns,
-    ])
-      if (isFailing(looks)) yield* step(inquiry);
+/**
+ * Repeats the request of a trial with a fault until it works again. The first attempts may use a dead connection or a cold cache, so
+ * none of them is compared. Returns the last request if the service still fails when the patience is over.
+ */
+export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask<TrialRequest | undefined> {
+  if (requests.length > 1) return undefined;
+  const { runner } = round;
+  let waited = 0;
+  for (let attempt = 1; ; attempt++) {
+    // A reset to fresh members would hide the damage, so in that mode the request is repeated without one.
+    const request = round.usesFreshMembers
+      ? yield* sendUntilServed(runner, requests[0])
+      : (yield* runSerially(runner, requests)).requests[0];
+    if (isAcknowledged(request)) return undefined;
+    if (attempt < TRIAL_ATTEMPTS) continue;
+    // A refusal may only mean that a session was lost.
+    if (!hasFailed(request)) return undefined;
+    if (waited >= runner.pace.patience) return request;
+    const wait = Math.max(runner.pace.firstRecheck, waited);
+    waited += wait;
+    yield* runner.settle(wait);
   }
+}
 
-  /** The service may repair the state later. */
-  function* watchState(inquiry: Inquiry): TrialTask {
-    const { trial, looks, plan } = inquiry;
-    const limit = plan.requests.length > 1 ? inquiry.longWait : inquiry.afterFault;
-    for (let waited = 0; waited < limit && isFailing(looks); ) {
-      const wait = Math.min(Math.max(pace.firstRecheck, waited), limit - waited);
-      waited += wait;
-      looks.push(yield* log.look({ ...trial, problem: yield* runner.settle(wait) }, 'late', looks[0].test));
-      if (log.haveOtherStates(looks.at(-1)!, looks.at(-2)!)) inquiry.changedAfter = waited;
-    }
-  }
-
-  /** A client that got no acknowledgement may complete its request by sending it again. */
-  function* sendAgain({ trial, looks, plan }: Inquiry): TrialTask {
-    const last = looks.at(-1)!;
-    const open = plan.requests.filter((_, i) => !isAcknowledged(last.requests[i]));
-    if (open.length === 0 || (plan.requests.length > 1 && findAttemptTraces(last, log.serial()) === undefined)) return;
-    for (const step of open) {
-      yield* runner.send(step);
-      yield* runner.settle();
-    }
-    looks.push(yield* log.look(trial, 'resent', looks[0].test));
-  }
-
-  /** Every start of a member may write something, such as its registration. */
-  function* restartAlone({ looks, plan }: Inquiry): TrialTask {
-    const isUnused = (table: string) => !log.serial().usedTables.has(table);
-    const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
-    if (hasCrash && listDifferingTables(looks, log.serial()).some(isUnused))
-      yield* log.look(yield* runner.runRestart(), 'restarted');
-  }
-
-  /** A slow timer may have fired during the trial, or during a serial run. */
-  function watchTimers({ looks }: Inquiry): TrialTask {
-    return log.watchTimers(listDifferingPaths(looks, log.serial()));
-  }
-
-  /** The serial runs that follow must not meet a connection that the fault has broken. */
-  function* warmUpAgain({ plan }: Inquiry): TrialTask {
-    if (!options.restarts) yield* warmUp(plan.requests);
-  }
-
-  /** A hold or a fault makes a request take longer, and the service may have stored that time. */
-  function* slowDown({ looks, plan }: Inquiry): TrialTask {
-    if (listNearestRuns(looks, log.serial()).some(({ rows }) => mayDifferInDuration(rows)))
-      for (const step of plan.requests) yield* log.runSlowed(step);
-  }
-
-  /** A job can be cancelled only until a worker takes it, and a poll may come between any two requests. */
-  function* sendBackToBack({ looks, plan: { requests } }: Inquiry): TrialTask {
-    const areDistinct = new Set(requests.map(({ operation }) => operation)).size > 1;
-    for (let attempt = 0; attempt < TRIAL_ATTEMPTS && areDistinct; attempt++)
-      for (const order of [requests, requests.toReversed()])
-        if (findAnomaly(looks, log.serial()) === 'both-succeeded')
-          yield* log.look(yield* runner.runBackToBack(order), 'back-to-back');
-  }
-
-  /** A restart may do at once what a timer does late. A race has no such lead, and waiting would age the tokens of `given`. */
-  function* watchSerialRuns({ looks, plan: { requests }, longWait, changedAfter }: Inquiry): TrialTask {
-    const leastWait = requests.length > 1 || options.isWatchedElsewhere ? options.wait + pace.raceLead : longWait;
-    const sent = looks[0].requests;
-    for (const order of listAllowedOrders(sent)) {
-      const own = order.map((request) => requests[sent.indexOf(request)]);
-      if (isFailing(looks)) yield* log.runPatiently(own, Math.max(leastWait, changedAfter));
-    }
-  }
-
-  /**
-   * The first request after a fault may meet a dead connection or a cold cache, so nothing is learned from it. Returns the last
-   * request if the service still fails when the patience is over. A refusal may only mean that a session was lost.
-   */
-  function* warmUp(steps: readonly OperationStep[]): TrialTask<TrialRequest | undefined> {
-    if (steps.length > 1) return undefined;
-    for (let [attempt, waited] = [1, 0]; ; attempt++) {
-      // Fresh members would hide the damage, so then the request is repeated without a reset.
-      const request = options.restarts ? yield* runner.send(steps[0]) : (yield* runner.runSerially(steps)).requests[0];
-      if (isAcknowledged(request)) return undefined;
-      if (attempt < TRIAL_ATTEMPTS) continue;
-      if (!hasFailed(request)) return undefined;
-      if (waited >= pace.patience) return request;
-      const wait = Math.max(pace.firstRecheck, waited);
-      waited += wait;
-      yield* runner.settle(wait);
-    }
-  }
-
-  /** Without a reset, the request proves nothing if its repetition fails anyway. */
-  function* canWarmUp(step: OperationStep): TrialTask<boolean> {
-    return !options.restarts || !(yield* runner.runSerially([step, step])).requests.some(hasFailed);
-  }
-
-  return { isFailing, investigate, warmUp, canWarmUp };
+/** With fresh members, `awaitRecovery` repeats a request without a reset. That proves nothing if a repetition fails even without a fault. */
+export function* canTestRecovery(round: Round, step: OperationStep): TrialTask<boolean> {
+  if (!round.usesFreshMembers) return true;
+  const { requests } = yield* runSerially(round.runner, [step, step]);
+  return !requests.some(hasFailed);
 }

@@ -1,57 +1,60 @@
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import type { UnmovedCounters } from '../../../runtime/members/api/adapter-protocol.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import type { TrialLedger } from './ledger.js';
-import { RestoreError } from './service-state.js';
+import { runSerially, type SerialTrial } from './reference-trials.js';
 import type { TrialTask } from './task.js';
-import type { SerialTrial, TrialRunner } from './trial-runner.js';
+import { RestoreError } from './trial-ports.js';
+import type { TrialRunner } from './trial-runner.js';
 
 /**
  * Saving the state moves the databases' ID counters to eight digits, by which a generated ID is recognized. That breaks a service
- * that pads a number to six digits, and its failing serial runs would then agree with any race. So a serial run that fails is
- * repeated with the counters where they were: first the sequences that fill no column, and then all.
+ * that pads an invoice number to six digits, and its failing serial runs would then agree with any race. So a serial run that fails is
+ * repeated with the counters where they were: first the `standalone` sequences, which fill no column, and then `all`.
  */
 
-/** The trials must begin again, with the counters in `ledger.unmoved` left alone. */
+/** A new round must begin, with the counters in `CrossTrialState.unmoved` left alone. */
 export class MovedCountersError extends Error {}
 
+/** For the report's list of what was not tested. */
 export const UNMOVED_COUNTERS =
   'which rows share an ID from a sequence, because a request fails if that has eight digits';
 
-/** Throws MovedCountersError if moving them has made this serial run fail. */
-export function* blameMovedCounters(
-  order: readonly OperationStep[],
-  failed: SerialTrial,
+/** Throws MovedCountersError if this serial run has failed because the counters were moved. */
+export function* checkMovedCounters(
   runner: TrialRunner,
-  ledger: TrialLedger,
+  order: readonly OperationStep[],
+  serialRun: SerialTrial,
 ): TrialTask {
-  const usual = ledger.unmoved;
+  const { crossTrial } = runner;
+  const current = crossTrial.unmoved;
+  if (current === 'all') return;
   function* failsWith(unmoved: UnmovedCounters | undefined): TrialTask<boolean> {
-    ledger.unmoved = unmoved;
+    crossTrial.unmoved = unmoved;
     try {
-      return listSuspects(yield* runner.runSerially(order)).length > 0;
+      return listSuspectCounters(yield* runSerially(runner, order)).length > 0;
     } catch (error) {
       if (error instanceof RestoreError) return true;
       throw error;
     } finally {
-      ledger.unmoved = usual;
+      crossTrial.unmoved = current;
     }
   }
-  for (const unmoved of usual === 'all' ? [] : listSuspects(failed).filter((one) => one !== usual)) {
+  for (const unmoved of listSuspectCounters(serialRun).filter((one) => one !== current)) {
     if (yield* failsWith(unmoved)) continue;
-    // The failure may have had a passing cause.
-    if (!(yield* failsWith(usual))) return;
-    ledger.unmoved = unmoved;
+    // The failure may have been transient, so it must come back when the counters are moved again.
+    if (!(yield* failsWith(current))) return;
+    crossTrial.unmoved = unmoved;
     throw new MovedCountersError();
   }
 }
 
-/** A service may also turn the database's error into a refusal. That is too common to be worth moving all counters back. */
-function listSuspects({ requests, trace }: SerialTrial): UnmovedCounters[] {
+/** Returns the counters that may have made the run fail, and nothing if it has not failed in a way that they could explain. */
+function listSuspectCounters({ requests, trace }: SerialTrial): UnmovedCounters[] {
   const statements = trace.exchanges.filter(
     ({ start, protocol }) => start >= trace.start && serverKindOf(protocol) === 'database',
   );
   if (statements.length === 0 || requests.every(({ outcome }) => outcome === 'acknowledged')) return [];
   if (requests.some(({ outcome }) => outcome === 'error')) return ['standalone', 'all'];
+  // A service may also turn the database's error into a refusal. That is too common to be worth moving all counters back.
   return statements.some(({ outcome }) => outcome === 'error') ? ['standalone'] : [];
 }

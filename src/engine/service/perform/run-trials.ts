@@ -5,35 +5,50 @@ import type { TrialsEvent } from '../../../history/trials.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
-import { chooseTrialPace } from '../waits.js';
-import { createTrialLedger, type TrialLedger } from './ledger.js';
+import { chooseTrialPace, type TrialPace } from '../waits.js';
+import { type CrossTrialState, createCrossTrialState } from './cross-trial-state.js';
 import { MovedCountersError, UNMOVED_COUNTERS } from './moved-counters.js';
-import { createSeriesLog, UnsteadyError } from './series-log.js';
-import { RestoreError, TrialError, type TrialPorts } from './service-state.js';
-import { awaitCallback, runTask, type TrialTask } from './task.js';
-import { createTrialRunner, type TrialMode } from './trial-runner.js';
-import { runSeries } from './trial-series.js';
+import { beginRound } from './round.js';
+import { addSerialRun, ensureSerialRun, UnsteadyError } from './round-serial-runs.js';
+import { runRound } from './run-round.js';
+import { awaitCallback, startTask, type TrialTask } from './task.js';
+import { RestoreError, TrialError, type TrialPorts } from './trial-ports.js';
+import { createTrialRunner, type TrialMode, type TrialRunner } from './trial-runner.js';
 import { repeatUntilServed, undoPreparation } from './unserved-requests.js';
 
 /**
- * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Restoring the stores is fastest. If two runs
- * then differ, the trials begin again in the next of these ways:
+ * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Each attempt is one round of serial runs and
+ * trials. The `usual` attempt restores the stores between trials, which is fastest. If two equal serial runs then differ, as when a
+ * rate limiter in memory refuses the second booking, a new round begins in the next of these ways:
  *
- * 1. With the state prepared anew, if the members are shared. A token may have expired since an earlier scenario prepared it.
- * 2. With a long wait, in case the work of a request had not ended.
- * 3. With fresh members for each trial, in case a member remembers earlier ones.
+ * - `anew`: with the state prepared again, if the members are shared. A token may have expired since an earlier scenario got it.
+ * - `slow`: with a long wait, in case the work of a request had not ended.
+ * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones.
  */
 
-/** Runs the trials of a run's own scenario. Returns a function that describes the current stage, for progress reports. */
+type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
+
+interface Progress {
+  /** The current attempt. */
+  attempt: Attempt;
+  roundNumber: number;
+  lastTest?: string;
+  /** Set if the latest attempt that failed did so because a store could not be restored. */
+  restoreError?: string | undefined;
+}
+
+const NO_STORED_CHANGE = 'No request changed a store, but the final read may show a change';
+
+/** Runs the trials on members that serve only this scenario. Returns a function that describes the current stage, for progress reports. */
 export function runTrials(ports: TrialPorts, done: () => void): () => string {
   const { scenario } = ports.run;
-  const { perform, describeStage } = createTrials(ports, createTrialLedger(ports));
+  const { perform, describeStage } = createTrials(ports, createCrossTrialState(ports));
   function* prepareAgain(): TrialTask {
     yield* awaitCallback<boolean>((then) => undoPreparation(ports, then));
     yield* awaitCallback((then) => createScenarioDriver(scenario).start(ports.context, then));
   }
   function* runAll(): TrialTask {
-    // `given` would have waited for the service.
+    // The steps that prepare the state may have come while the service was still starting. `given` would have waited for it.
     const wasUnserved = scenario.given === undefined && ports.members.firstAnswer.countUnserved() > 0;
     if (wasUnserved && revisionOf(scenario).awaitedAnswers) yield* repeatUntilServed(ports, prepareAgain);
     yield* perform();
@@ -43,96 +58,27 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
   return describeStage;
 }
 
-export function startTask({ run }: TrialPorts, task: TrialTask): void {
-  runTask(task, (action) => run.host.schedule(run.host.now(), () => run.phase() === 'working' && action()));
-}
+export type ScenarioTrials = ReturnType<typeof createTrials>;
 
-const NO_STORED_CHANGE = 'No request changed a store, but the final read may show a change';
+export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
+  const { run } = ports;
+  const pace = chooseTrialPace(run.scenario, run.host.kind);
+  const attempts = listAttempts(ports, pace);
+  const progress: Progress = { attempt: attempts[0], roundNumber: 0 };
+  const runner = createTrialRunner(ports, crossTrial, pace, () => progress.attempt);
 
-type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
-
-export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
-  const { run, prepareAnew } = ports;
-  const { scenario } = run;
-  const pace = chooseTrialPace(scenario, run.host.kind);
-  const { wait, slowWait } = pace;
-  const restarts =
-    !hasSavedStore(scenario) || scenario.trials!.fresh === true || scenario.trials!.readsAfter !== undefined;
-  const attempts: Attempt[] = [
-    { name: 'usual', restarts, wait },
-    ...(prepareAnew ? [{ name: 'anew', restarts, wait } as const] : []),
-    { name: 'slow', restarts, wait: slowWait },
-    ...(restarts ? [] : [{ name: 'fresh', restarts: true, wait } as const]),
-  ];
-  let [mode] = attempts;
-  let lastTest: string | undefined;
-  let restoreError: string | undefined;
-  let series = 0;
-  const runner = createTrialRunner(ports, ledger, pace, () => mode);
-  const onTest = (name: string) => void (lastTest = name);
-
-  /** The scenario's wait was measured on members that had just started. */
-  function onMeasured(background: number): void {
-    if (mode === attempts[0] && !restarts)
-      mode = { ...mode, wait: Math.min(wait, Math.round(background) + pace.shortest) };
-  }
-
-  const common = { pace, ledger, onTest, onMeasured, isWatchedElsewhere: scenario.trials!.isWatchedElsewhere };
-
-  function* runNextSeries(): TrialTask<boolean> {
-    try {
-      return yield* runSeries(run, runner, { ...mode, ...common, series: ++series });
-    } catch (error) {
-      if (!(error instanceof MovedCountersError)) throw error;
-      ledger.saved?.serialRuns.clear();
-      return yield* runNextSeries();
-    }
-  }
-
-  /** Returns why the trials have ended early. */
-  function* tryAttempts(): TrialTask<string | undefined> {
-    let mayWaitHelp = slowWait > wait;
-    let cause: string | undefined;
-    for (const next of attempts) {
-      if ((next.name === 'slow' && !mayWaitHelp) || (next.name === 'anew' && cause === undefined)) {
-        // A skipped attempt keeps its number.
-        series++;
-        continue;
-      }
-      mode = next;
-      try {
-        if (mode.name === 'fresh')
-          run.notify(`Note: each trial gets fresh members, which is slow. ${cause ?? NO_STORED_CHANGE}.`);
-        // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
-        if (mode.name === 'slow' && !restarts && revisionOf(scenario).drainedRetries) yield* runner.settle();
-        if (mode.name === 'anew') {
-          yield* prepareAnew!();
-          runner.state.forget();
-        }
-        const hasEffect = yield* runNextSeries();
-        // The final read may show data that is in none of the stores.
-        if (hasEffect || run.system.finalRead === undefined) break;
-        mayWaitHelp = false;
-      } catch (error) {
-        if (error instanceof TrialError) return error.message;
-        if (!(error instanceof UnsteadyError || error instanceof RestoreError)) throw error;
-        mayWaitHelp &&= error instanceof UnsteadyError && error.unsteadiness.requests === undefined;
-        cause =
-          error instanceof UnsteadyError ? describeUnsteadiness(error.unsteadiness) : `Touchstone ${error.message}`;
-        restoreError = error instanceof RestoreError ? error.message : undefined;
-        ledger.saved?.serialRuns.clear();
-      }
-    }
-    return undefined;
-  }
-
+  /** Runs all trials, and records how they have ended. */
   function* perform(): TrialTask<TrialsEvent> {
-    const firstNumber = ledger.trialCount + 1;
-    const problem = yield* tryAttempts();
-    const borrowedRuns = series === 1 ? ledger.used.filter(({ event }) => event.number < firstNumber).length : 0;
+    const firstNumber = crossTrial.trialCount + 1;
+    const problem = yield* tryAttempts(runner, attempts, progress);
+    const { attempt, roundNumber, restoreError, lastTest } = progress;
+    const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
+      ({ observation }) => observation.number < firstNumber,
+    );
+    const borrowedRuns = roundNumber === 1 ? fromEarlierScenarios.length : 0;
     const ending: TrialsEvent = {
-      omissions: [...runner.state.omissions, ...(ledger.unmoved ? [UNMOVED_COUNTERS] : [])],
-      ...(mode.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
+      omissions: [...runner.state.omissions, ...(crossTrial.unmoved ? [UNMOVED_COUNTERS] : [])],
+      ...(attempt.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
       ...(borrowedRuns > 0 && { borrowedRuns }),
       ...(problem && { problem, lastTest }),
     };
@@ -140,28 +86,129 @@ export function createTrials(ports: TrialPorts, ledger: TrialLedger) {
     return ending;
   }
 
-  /** Watches the serial runs of the first broken request as a confirmation would. Returns whether their state stays as it is. */
-  function* watchSerialRuns(): TrialTask<boolean> {
-    const log = createSeriesLog(run, runner, { ...mode, ...common, series: 1 });
-    const orders = [[], scenario.trials!.breaks.slice(0, 1)];
-    const longWait = Math.max(wait, Math.min(pace.patience, pace.long));
-    try {
-      for (const count of [1, 2]) for (const order of orders) yield* log.ensure(order, count);
-      for (const order of orders) if (yield* log.runOnce(order, longWait)) return false;
-      return true;
-    } catch (error) {
-      if ([TrialError, UnsteadyError, RestoreError, MovedCountersError].some((kind) => error instanceof kind))
-        return false;
-      throw error;
-    }
-  }
-
   function describeStage(): string {
     if (pace.isRealTime && !pace.isHurried) return 'in trials that wait for all of the patience';
-    return mode.restarts ? 'in trials, each with fresh members' : 'in trials and serial runs';
+    return progress.attempt.usesFreshMembers ? 'in trials, each with fresh members' : 'in trials and serial runs';
   }
 
-  return { perform, watchSerialRuns, describeStage };
+  return { perform, watchSerialRuns: () => watchSerialRuns(runner), describeStage };
+}
+
+function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, slowWait }: TrialPace): Attempt[] {
+  const { fresh, readsAfter } = scenario.trials!;
+  const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
+  const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
+  if (prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
+  attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
+  if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
+  return attempts;
+}
+
+/** Makes the attempts in order, until one has given a usable round. Returns the reason if the trials have ended early. */
+function* tryAttempts(
+  runner: TrialRunner,
+  attempts: readonly Attempt[],
+  progress: Progress,
+): TrialTask<string | undefined> {
+  const { ports, pace, crossTrial } = runner;
+  let mayLongerWaitHelp = pace.slowWait > pace.wait;
+  /** Why the latest attempt has failed, as a sentence for the user. */
+  let cause: string | undefined;
+  for (const attempt of attempts) {
+    const isUseless =
+      (attempt.name === 'slow' && !mayLongerWaitHelp) || (attempt.name === 'anew' && cause === undefined);
+    if (isUseless) {
+      // A skipped attempt still uses up its number.
+      progress.roundNumber++;
+      continue;
+    }
+    progress.attempt = attempt;
+    try {
+      yield* prepareAttempt(runner, attempt, cause);
+      const hasEffect = yield* runAttempt(runner, progress);
+      if (hasEffect || ports.run.system.finalRead === undefined) break;
+      // No store has changed. The data may be where only the final read shows it, and that is sent only to fresh members.
+      mayLongerWaitHelp = false;
+    } catch (error) {
+      if (error instanceof TrialError) return error.message;
+      if (error instanceof UnsteadyError) {
+        const differsInReplies = error.unsteadiness.requests !== undefined;
+        if (differsInReplies) mayLongerWaitHelp = false;
+        cause = describeUnsteadiness(error.unsteadiness);
+        progress.restoreError = undefined;
+      } else if (error instanceof RestoreError) {
+        mayLongerWaitHelp = false;
+        cause = `Touchstone ${error.message}`;
+        progress.restoreError = error.message;
+      } else throw error;
+      crossTrial.saved?.serialRuns.clear();
+    }
+  }
+  return undefined;
+}
+
+function* prepareAttempt(
+  runner: TrialRunner,
+  { name, usesFreshMembers }: Attempt,
+  cause = NO_STORED_CHANGE,
+): TrialTask {
+  const { run, prepareAnew } = runner.ports;
+  if (name === 'fresh') run.notify(`Note: each trial gets fresh members, which is slow. ${cause}.`);
+  // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
+  if (name === 'slow' && !usesFreshMembers && revisionOf(run.scenario).drainedRetries) yield* runner.settle();
+  if (name === 'anew') {
+    yield* prepareAnew!();
+    runner.state.forget();
+  }
+}
+
+/** Runs a round, and another if the ID counters turn out to have spoiled it. Returns whether any request has changed the state. */
+function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean> {
+  const { pace, crossTrial } = runner;
+  const plannedAttempt = progress.attempt;
+
+  /** The scenario's wait was measured on members that had just started. These may be faster, and then it is shortened, once. */
+  function onMeasured(background: number): void {
+    const { attempt } = progress;
+    if (attempt !== plannedAttempt || attempt.name !== 'usual' || attempt.usesFreshMembers) return;
+    progress.attempt = { ...attempt, wait: Math.min(pace.wait, Math.round(background) + pace.shortest) };
+  }
+
+  function onTest(name: string): void {
+    progress.lastTest = name;
+  }
+
+  for (;;) {
+    try {
+      return yield* runRound(beginRound(runner, ++progress.roundNumber), { onMeasured, onTest });
+    } catch (error) {
+      if (!(error instanceof MovedCountersError)) throw error;
+      crossTrial.saved?.serialRuns.clear();
+    }
+  }
+}
+
+/**
+ * Runs no trials. It watches the idle run and the serial run of the first request under `breaks` for a long time, as the run that
+ * confirms a finding otherwise would. Returns whether their states stay as they are.
+ */
+function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
+  const { ports, pace } = runner;
+  const round = beginRound(runner, 1);
+  const orders = [[], ports.run.scenario.trials!.breaks.slice(0, 1)];
+  const longWait = Math.max(pace.wait, Math.min(pace.patience, pace.long));
+  try {
+    for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
+    for (const order of orders) {
+      const hasChangedLate = yield* addSerialRun(round, order, longWait);
+      if (hasChangedLate) return false;
+    }
+    return true;
+  } catch (error) {
+    const expected = [TrialError, UnsteadyError, RestoreError, MovedCountersError];
+    if (expected.some((kind) => error instanceof kind)) return false;
+    throw error;
+  }
 }
 
 function describeUnsteadiness({ paths, requests }: Unsteadiness): string {

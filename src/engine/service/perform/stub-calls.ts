@@ -20,6 +20,7 @@ export function hasIdempotencyHeader({ protocol, request }: TrafficExchange): bo
   return protocol === 'http' && REQUEST_TEXT.exec(request)?.[3] !== undefined;
 }
 
+/** Returns the calls that stubs have accepted, as added rows. A call that repeats an idempotency key counts once, as at a real provider. */
 export function listStubCalls(
   sent: readonly TrafficExchange[],
   scenario: Scenario,
@@ -53,7 +54,7 @@ export function listStubCalls(
   );
 }
 
-/** With its fields apart, a generated value in a form does not mask the amount beside it. */
+/** Splits a form such as `id=81234567&amount=5` into its fields. As one text, it would be masked as a whole because of the generated ID. */
 function parseForm(body = ''): object | undefined {
   return /^[\w%.-][^\s=]*=\S*$/.test(body) ? Object.fromEntries(new URLSearchParams(body)) : undefined;
 }

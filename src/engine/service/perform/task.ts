@@ -1,15 +1,26 @@
+import type { MemberRunPorts } from '../../run/drivers/driver.js';
+
 /**
- * Work that waits for the callbacks of a run. A simulation never returns to the event loop, so promises cannot serve. A task
- * yields what it waits for, and `runTask` resumes it.
+ * Work that waits for the callbacks of a run. A simulation never returns to the event loop, so promises cannot be used. A task is a
+ * generator instead: read `yield*` as `await`. It yields a function that starts the wait, and `startTask` resumes it afterwards.
  */
 export type TrialTask<Result = void> = Generator<(then: (value?: unknown) => void) => void, Result, unknown>;
 
+/** Calls `start` with a callback, and returns the value that the callback gets. */
 export function* awaitCallback<Value = void>(start: (then: (value: Value) => void) => void): TrialTask<Value> {
   return (yield start) as Value;
 }
 
-/** `resume` must run its action later, outside the caller's stack, or never if the run has ended. */
-export function runTask(task: TrialTask, resume: (action: () => void) => void, input?: unknown): void {
-  const { done, value: start } = task.next(input);
-  if (!done) start((value) => resume(() => runTask(task, resume, value)));
+export function sleep({ run, context }: MemberRunPorts, ns: number): TrialTask {
+  return awaitCallback((then) => run.scheduleTimeout(context.now() + ns, then));
+}
+
+/** Runs a task. After each wait, it goes on outside the stack of the callback, or never if the run has ended. */
+export function startTask({ run }: MemberRunPorts, task: TrialTask): void {
+  function advance(input?: unknown): void {
+    const { done, value: startWait } = task.next(input);
+    if (done) return;
+    startWait((value) => run.host.schedule(run.host.now(), () => run.phase() === 'working' && advance(value)));
+  }
+  advance();
 }

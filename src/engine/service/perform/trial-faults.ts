@@ -7,9 +7,13 @@ import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import type { StepMatcher } from '../plan/aim.js';
 import { serviceWaitsOf } from '../waits.js';
 
-/** A trial waits for its step on the wire, and only then adds a fault to the run. */
+/**
+ * Describes the fault of a trial as an ordinary fault of a run. A trial watches the traffic for its step, and only then adds the fault.
+ * For example, when it sees n1 send `COMMIT` to db1, it adds "lose the next reply to COMMIT from db1 to n1", which hits that very exchange.
+ */
 
 export interface AimedFault {
+  /** Recognizes the message at which the fault begins. */
   matches: StepMatcher;
   kind: 'crash' | 'lose-reply' | 'lose-request' | 'hold' | 'delay';
   /** The end of the exchange that crashes. */
@@ -18,6 +22,7 @@ export interface AimedFault {
   limit?: number;
 }
 
+/** Returns a crash that happens as soon as it is begun. */
 export function planCrashOf(member: string): Omit<PlannedFault, 'number'> {
   const options = FAULTS.crash.resolve(member, {}, { nodes: [member], clients: [] });
   return { fault: 'crash', options, trigger: { step: true } };
@@ -37,6 +42,7 @@ export function planFaultAt(
   }
   const value = kind === 'crash' ? exchange[victim] : formatScenarioDuration(limit);
   const options = FAULTS[kind].resolve(value, kind === 'hold' ? { message } : {}, { nodes: [from, to], clients: [] });
+  // A hold lasts until its limit. A delay is active for only 1 ns, so that it hits no later message.
   if (isReply && kind !== 'crash')
     return {
       fault: kind,
@@ -46,6 +52,7 @@ export function planFaultAt(
     };
   if (kind === 'hold') return { fault: kind, options, lasts: limit, trigger: { step: true, when } };
   if (kind === 'delay') return { fault: kind, options, lasts: 1, only: when, trigger: { step: true, when } };
+  // A crash at a request waits until that has arrived. A crash at a reply happens at once.
   const trigger = { step: true, ...(!isReply && { when: { ...when, arrived: true as const } }) } as const;
   return { fault: kind, options, lasts: serviceWaitsOf().downtime, trigger };
 }

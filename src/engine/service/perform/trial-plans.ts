@@ -18,7 +18,13 @@ import type { StepBreak } from '../plan/step-breaks.js';
 import { serviceWaitsOf } from '../waits.js';
 import type { AimedFault } from './trial-faults.js';
 
-/** Turns holds and breaks into named trials. Their steps come from the serial runs, so that a scenario outlasts a change of the code. */
+/**
+ * Plans the tests of a race, or of a request under faults. The steps of a request are read from the traces of its serial runs, and are
+ * not stored in the scenario, so that a scenario outlasts a change of the service's code.
+ *
+ * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
+ * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
+ */
 
 /** One way to run a test. */
 export interface TrialPlan {
@@ -30,6 +36,7 @@ export interface TrialPlan {
   fault?: AimedFault;
   /** Whether the fault hits work that goes on after the reply. */
   isInBackground?: boolean;
+  /** Whether the step belongs to a job that is redelivered only when its lease has expired. */
   isLeased?: boolean;
   /** Also crashes the sender of a lost request, once it has answered its client. */
   crashesSender?: boolean;
@@ -40,6 +47,7 @@ export interface PlannedTest {
   plans: TrialPlan[];
 }
 
+/** A request with the steps that it causes when it runs alone. */
 export interface StudiedRequest extends LoneRequest {
   request: OperationStep;
   idle: WireTrace;
@@ -50,6 +58,7 @@ export interface StudiedRequest extends LoneRequest {
   backgroundMs: number;
 }
 
+/** The trace of a serial run, with the time until its last reply. */
 export interface LoneTrace extends WireTrace {
   latencyMs: number;
 }
@@ -62,19 +71,18 @@ export function studyRequest(
   scenario: Scenario,
 ): StudiedRequest {
   const groupOf = createGroupLookup(scenario);
-  const found = traces.map((trace) => findWireSteps(trace, idle, groupOf));
-  const names = found.map((steps) => new Set(steps.map(({ name }) => name)));
+  const stepsByTrace = traces.map((trace) => findWireSteps(trace, idle, groupOf));
+  const names = stepsByTrace.map((steps) => new Set(steps.map(({ name }) => name)));
   const isRegular = ({ name }: WireStep) => names.every((all) => all.has(name));
-  const fewest = found.reduce((best, one) => (one.length <= best.length ? one : best));
+  const fewest = stepsByTrace.reduce((best, one) => (one.length <= best.length ? one : best));
+  const irregularWrites = stepsByTrace.flat().filter((step) => step.effect === 'lasting' && !isRegular(step));
   return {
     request,
     backgroundMs: Math.max(
-      Math.min(...found.map((steps) => estimateLagMs(steps, idle))),
-      ...found.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
+      Math.min(...stepsByTrace.map((steps) => estimateLagMs(steps, idle))),
+      ...stepsByTrace.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
     ),
-    irregular: [
-      ...new Set(found.flat().flatMap((step) => (step.effect === 'lasting' && !isRegular(step) ? labelOf(step) : []))),
-    ],
+    irregular: [...new Set(irregularWrites.map(labelOf))],
     steps: fewest.filter((step) => step.exchange.message && isRegular(step)),
     latencyMs: traces.at(-1)!.latencyMs,
     idle,
@@ -85,24 +93,20 @@ export function studyRequest(
 const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
 export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
-  const [slow, fast] = a.latencyMs >= b.latencyMs ? [a, b] : [b, a];
+  const slow = a.latencyMs >= b.latencyMs ? a : b;
+  const fast = slow === a ? b : a;
   const requests = [slow.request, fast.request];
   const lead = (slow.latencyMs - fast.latencyMs) * 1e6;
-  // Each attempt gets other delays from the network. The last two meet in the middle and at the end.
+  // Each plan gets other delays from the network. The last two delay the fast request, so that the middles or the ends of both coincide.
   const plans = [
     ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),
     ...[lead / 2, lead].map((offset) => ({ requests, offset: Math.round(offset) })),
   ];
-  const orders =
-    a.request.operation === b.request.operation
-      ? [[a, b]]
-      : [
-          [a, b],
-          [b, a],
-        ];
-  // With fresh members, each attempt costs a start.
+  // With fresh members, each plan costs a start.
   const atOnce = { name: 'at once', plans: scenario.trials!.readsAfter ? plans.slice(0, 1) : plans };
-  return [atOnce, ...orders.flatMap(([held, other]) => planHoldsOf(held, other, scenario, omit))];
+  const holdsOfA = planHoldsOf(a, b, scenario, omit);
+  const holdsOfB = a.request.operation === b.request.operation ? [] : planHoldsOf(b, a, scenario, omit);
+  return [atOnce, ...holdsOfA, ...holdsOfB];
 }
 
 /**
@@ -111,6 +115,7 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
  */
 const LOCK_HOLD = 0.6;
 
+/** Returns the tests in which one request is held at a step while the other runs. */
 function planHoldsOf(
   held: StudiedRequest,
   other: StudiedRequest,
@@ -152,13 +157,13 @@ function planHoldsOf(
   return tests;
 }
 
-/** Crashes come first, because a member that exits at a lost reply ends the run. */
-export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
+/** Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits at a lost reply ends the run. */
+export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
   const { crashes, loss } = faultModelOf(scenario);
   const steps = limitSteps(studied.steps, scenario, omit);
   if (studied.irregular.length > 0)
     omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
-  // The request has changed the state, so one of its reads must have called a function.
+  // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
   const plan = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
     // A request can be lost wherever its reply can.
@@ -181,17 +186,20 @@ export function planBreaks(studied: StudiedRequest, scenario: Scenario, omit: (t
   const { widerTrials } = revisionOf(scenario);
   const unawaited = widerTrials ? findUnawaitedWrite(steps) : undefined;
   const unsure = widerTrials ? listUnsureRollbacks(steps) : [];
-  return [
-    ...steps.flatMap((step) =>
-      crashes && (hasUnseenWrite || isCrashPoint(step) || unsure.includes(step)) ? plan('crash', step) : [],
-    ),
-    ...(crashes && unawaited ? plan('lose-request', unawaited) : []).map(({ plans }) => ({
-      name: `crash before ${labelOf(unawaited!)}`,
-      plans: plans.map((one) => ({ ...one, crashesSender: true })),
-    })),
-    ...steps.flatMap((step) => (loss ? plan('lose-reply', step) : [])),
-    ...steps.flatMap((step) => (loss && widerTrials && isLastingCall(step) ? plan('lose-request', step) : [])),
-  ];
+  const tests: PlannedTest[] = [];
+  if (crashes) {
+    const crashPoints = steps.filter((step) => hasUnseenWrite || isCrashPoint(step) || unsure.includes(step));
+    tests.push(...crashPoints.flatMap((step) => plan('crash', step)));
+  }
+  if (crashes && unawaited) {
+    // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
+    const name = `crash before ${labelOf(unawaited)}`;
+    for (const { plans } of plan('lose-request', unawaited))
+      tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true })) });
+  }
+  if (loss) tests.push(...steps.flatMap((step) => plan('lose-reply', step)));
+  if (loss && widerTrials) tests.push(...steps.filter(isLastingCall).flatMap((step) => plan('lose-request', step)));
+  return tests;
 }
 
 const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
@@ -202,7 +210,7 @@ const CRASH_NAMES: Record<StepBreak['moment'], string> = {
   reply: 'crash at the reply to',
 };
 
-/** A crash after a read or within a transaction leaves what one after the last lasting write leaves. */
+/** A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous lasting write. */
 function isCrashPoint({ effect, breaks }: WireStep): boolean {
   return effect === 'lasting' || effect === 'repeated' || breaks.some(({ moment }) => moment !== 'request');
 }
@@ -227,6 +235,7 @@ function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
 
 function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
   const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
+  // An omission is a phrase, so each sentence loses its full stop.
   for (const sentence of omissions) omit(sentence.slice(0, -1));
   return chosen;
 }

@@ -4,23 +4,31 @@ import type { StateCall } from '../../../runtime/members/api/adapter-protocol.js
 import { hasSavedStore, memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import { pauseBeforeRepeat } from '../../run/members/first-answer.js';
-import { awaitCallback, type TrialTask } from './task.js';
+import { sleep, type TrialTask } from './task.js';
 
 /**
- * How trials wait for a service that listens before it can serve (see first-answer.ts). They send nothing extra to find that out,
- * because a request may leave traces in the members' memory. Instead they repeat the work whose first request was unserved.
- * That request may have written something, so the stores go back to their first mark, which precedes all requests.
+ * How trials wait for a service that listens before it can serve, as a gateway does until its back end has connected. Its first
+ * requests are then unserved: they get no reply, or a 502, 503 or 504. The trials send no probe, because any request may change the
+ * members' memory. Instead they repeat the work whose first request was unserved. That request may have written something, so the
+ * stores go back to their first mark, a copy that was made before all requests.
  */
 
+/** In real time, the user is told why nothing happens after this attempt. The first has the number 0. */
 const NOTED_ATTEMPT = 4;
 const WAITING_NOTE =
   'Note: the first request still gets no reply, or 502, 503 or 504. It is repeated until members.timeout has passed.';
 
-/** Returns the result of the first attempt that began with a served request, or of the last one within `members.timeout`. */
+/**
+ * Returns the result of the first attempt that began with a served request, or of the last one within `members.timeout`.
+ *
+ * `runGiven` has a similar loop with the same pauses, but other rules. It repeats any of its requests that is unserved, and fails at
+ * the deadline. This repeats a whole attempt, and only until the service's first answer, after which a 503 is a result like any other.
+ */
 export function* repeatUntilServed<Result>(
-  { run, context, members }: MemberRunPorts,
+  ports: MemberRunPorts,
   attempt: (isRepeated: boolean) => TrialTask<Result>,
 ): TrialTask<Result> {
+  const { run, context, members } = ports;
   let deadline: number | undefined;
   for (let count = 0; ; count++) {
     const before = members.firstAnswer.countUnserved();
@@ -32,7 +40,7 @@ export function* repeatUntilServed<Result>(
       return result;
     }
     if (count === NOTED_ATTEMPT && context.isRealTime) run.notify(WAITING_NOTE);
-    yield* awaitCallback((then) => run.scheduleTimeout(context.now() + pauseBeforeRepeat(count), then));
+    yield* sleep(ports, pauseBeforeRepeat(count));
   }
 }
 
@@ -43,7 +51,7 @@ export function markBeforePreparation(ports: MemberRunPorts, then: () => void): 
   else callStores(ports, { hook: 'mark-state' }, () => then());
 }
 
-/** Goes back to the first mark, once the members' work has ended. Says whether that has undone anything. */
+/** Goes back to the first mark, once the members' work has ended. `then` learns whether that has undone anything. */
 export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolean) => void): void {
   if (!canRestore(ports)) return then(false);
   ports.members.settling.waitBetweenRequests(() =>

@@ -1,0 +1,162 @@
+import { mayDifferInDuration } from '../../../../checkers/compare/durations.js';
+import type { Unsteadiness } from '../../../../checkers/compare/serial-runs.js';
+import { revisionOf } from '../../../history/revisions.js';
+import { addIfAbsent, getOrCreate } from '../../../support/collections.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import { limitTimerWatch } from '../waits.js';
+import type { RecordedSerialRun } from './cross-trial-state.js';
+import { checkMovedCounters } from './moved-counters.js';
+import { runSerially, runSlowed } from './reference-trials.js';
+import {
+  addReference,
+  findSerialRuns,
+  hasTimeout,
+  haveDifferentStates,
+  keyOfOrder,
+  observeTrial,
+  type Round,
+  tracesOf,
+} from './round.js';
+import type { TrialTask } from './task.js';
+
+/**
+ * Adds serial runs to a round, and makes sure that they repeat. An order is the list of requests of a serial run, and the empty order
+ * is the idle run. Two runs of one order must leave the same state, apart from masked values, or else no trial can be compared with them.
+ *
+ * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: a third run shows a random
+ * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with UnsteadyError.
+ */
+
+export class UnsteadyError extends Error {
+  constructor(readonly unsteadiness: Unsteadiness) {
+    super('the serial runs do not repeat');
+  }
+}
+
+type Order = readonly OperationStep[];
+
+const ATTEMPTS_AFTER_TIMEOUT = 2;
+
+/** Adds one run of the order, unless the round already has `count` of them. An idle run that changes nothing is never repeated. */
+export function* ensureSerialRun(round: Round, order: Order, count: number): TrialTask {
+  const isQuietIdle = order.length === 0 && findSerialRuns(round, [])[0]?.changes.length === 0;
+  if (tracesOf(round, order).length < count && !isQuietIdle)
+    yield* addSerialRun(round, order, undefined, reuseOrPerform);
+}
+
+/** Adds a run of the order, and watches it for `furtherWait` ns unless an earlier one has been watched as long. */
+export function* addPatientSerialRun(round: Round, order: Order, furtherWait: number): TrialTask {
+  const key = keyOfOrder(round, order);
+  const wasWatched = (round.watchedFor.get(key) ?? 0) >= furtherWait;
+  if (!wasWatched) round.watchedFor.set(key, furtherWait);
+  const hasChangedLate = yield* addSerialRun(round, order, wasWatched ? undefined : furtherWait);
+  if (!hasChangedLate) return;
+  // A second run shows which values of the late change vary, and an idle run shows whether it happens without any request.
+  yield* addSerialRun(round, order, furtherWait);
+  yield* addSerialRun(round, [], furtherWait);
+}
+
+/** Adds a run of the order. With `furtherWait`, its state is read again that many ns later. Returns whether it had changed by then. */
+export function* addSerialRun(
+  round: Round,
+  order: Order,
+  furtherWait?: number,
+  obtainRun = performSerialRun,
+): TrialTask<boolean> {
+  const { observation: settled, trace } = yield* obtainRun(round, order);
+  const runCount = tracesOf(round, order).push(trace);
+  let late = settled;
+  if (furtherWait !== undefined) {
+    yield* round.runner.settle(furtherWait);
+    late = yield* observeTrial(round, settled, 'late');
+  }
+  // Each of these runs updates `round.serial`, and may explain the difference.
+  // It takes three runs to distinguish a short random value from a counter.
+  if (round.serial.unsteady && runCount === 2) yield* addSerialRun(round, order, undefined, obtainRun);
+  if (mayDifferInDuration(round.serial.unsteady?.rows ?? []))
+    for (const step of order) yield* addSlowedRuns(round, step);
+  if (round.serial.unsteady) yield* watchTimers(round, round.serial.unsteady.paths);
+  if (round.serial.unsteady) throw new UnsteadyError(round.serial.unsteady);
+  return haveDifferentStates(round, settled, late);
+}
+
+/** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials, so it is retried. */
+function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerialRun> {
+  for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
+    const { trace, ...trial } = yield* runSerially(round.runner, order, idleTimeOf(round));
+    if (retriesLeft === 0 || !hasTimeout(trial)) {
+      const observation = yield* observeTrial(round, trial, 'settled');
+      return { observation, trace, rows: [trial.since, round.lastRow + 1] };
+    }
+    round.runner.state.omissions.add('serial runs that timed out, and were repeated');
+  }
+}
+
+/** Takes the order's next run from an earlier scenario with the same starting state, or else performs it and keeps it for later ones. */
+function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRun> {
+  const { runner } = round;
+  const index = tracesOf(round, order).length;
+  let serialRun: RecordedSerialRun | undefined = listReusableRuns(round, order)[index];
+  if (serialRun !== undefined) addReference(round, serialRun.observation);
+  else {
+    serialRun = yield* performSerialRun(round, order);
+    if (index === 0 && revisionOf(runner.ports.run.scenario).widerTrials)
+      yield* checkMovedCounters(runner, order, { ...serialRun.observation, trace: serialRun.trace });
+  }
+  // The state may have been saved only by this run, so the list must be looked up again.
+  const reusable = listReusableRuns(round, order);
+  if (reusable.length === index && !hasTimeout(serialRun.observation)) reusable.push(serialRun);
+  runner.crossTrial.usedSerialRuns.push(serialRun);
+  return serialRun;
+}
+
+/** Only a first round that restores the stores shares its runs. Any other gets an empty list that is not kept. */
+function listReusableRuns(round: Round, order: Order): RecordedSerialRun[] {
+  const { crossTrial, pace } = round.runner;
+  if (round.number !== 1 || round.usesFreshMembers || crossTrial.saved === undefined) return [];
+  const key = order.length > 0 ? keyOfOrder(round, order) : `idle for ${Math.ceil(idleTimeOf(round) / pace.idle)}`;
+  return getOrCreate(crossTrial.saved.serialRuns, key, () => []);
+}
+
+function idleTimeOf({ runner, wait }: Round): number {
+  return Math.max(runner.pace.idle, 2 * wait);
+}
+
+/** Runs a request with short delays, with long ones and with none, once in a round. That shows which stored numbers are durations. */
+export function* addSlowedRuns(round: Round, step: OperationStep): TrialTask {
+  const { runner } = round;
+  const [{ exchanges, start }] = tracesOf(round, [step]);
+  const exchangeCount = exchanges.filter((exchange) => exchange.start >= start).length;
+  if (!revisionOf(runner.ports.run.scenario).widerTrials || exchangeCount === 0) return;
+  if (!addIfAbsent(round.slowedRequests, runner.crossTrial.idOf(step))) return;
+  for (const share of [0.4, 1]) {
+    const trial = yield* runSlowed(runner, step, exchangeCount, share);
+    yield* observeTrial(round, trial, 'slowed');
+  }
+  yield* performSerialRun(round, [step]);
+}
+
+/**
+ * Adds a long idle run, to see whether a timer changes the data at `paths`. Data that the requests do not always change may be the work
+ * of a timer that is too slow for the usual idle run. Such a timer has just fired, so its period is at most the age of the members,
+ * and a watch of that length shows it again. A caller that suspects a timer because of the traffic passes no `paths`.
+ */
+export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask {
+  const { runner } = round;
+  const { crossTrial } = runner;
+  const { scenario, host } = runner.ports.run;
+  const canWatch =
+    !round.usesFreshMembers && scenario.trials!.first === undefined && revisionOf(scenario).watchedTimers;
+  if (!canWatch || paths?.every(round.serial.isAlwaysChanged)) return;
+  const age = host.now();
+  const limit = limitTimerWatch(tracesOf(round, [])[0]);
+  // The limit varies a little with each idle run. Without the margin, that could cause one watch after another.
+  const hasWatchedEnough = (crossTrial.timers?.span ?? 0) >= Math.min(age, 0.9 * limit);
+  if (hasWatchedEnough) return;
+  const span = Math.min(2 * age, limit);
+  // The late work of a request must end first, or it would be mistaken for that of a timer.
+  yield* runner.settle(runner.pace.slowWait);
+  const { trace, ...trial } = yield* runSerially(runner, [], span);
+  const { changes } = yield* observeTrial(round, trial, 'idle');
+  crossTrial.timers = { span, trace, changes };
+}

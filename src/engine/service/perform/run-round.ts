@@ -1,0 +1,153 @@
+import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
+import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
+import { revisionOf } from '../../../history/revisions.js';
+import { isUpdateIn } from '../../../history/updates.js';
+import { groupByKey } from '../../../support/collections.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import { omitTimerWork, PROMPT_WORK } from '../model/timer-work.js';
+import { canTestRecovery } from './follow-up.js';
+import { runSerially } from './reference-trials.js';
+import { findSerialRuns, type Round, tracesOf } from './round.js';
+import { addSerialRun, ensureSerialRun, watchTimers } from './round-serial-runs.js';
+import type { TrialTask } from './task.js';
+import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
+import { planFaults, planRace, type StudiedRequest, studyRequest } from './trial-plans.js';
+import { TrialError } from './trial-ports.js';
+
+/**
+ * Runs one round: all serial runs and trials of one attempt at a scenario. For `book + cancel`, each request first runs alone twice,
+ * which shows its steps and the values that vary by themselves. Then come both serial orders of the pair, the races, and the faults
+ * if the scenario lists any under `breaks`. At the end each update runs alone again, which shows that the service still works.
+ */
+
+export interface RoundListener {
+  /** Receives for how many ns the requests were seen to cause work after their replies. Only a hurried round calls it. */
+  onMeasured(background: number): void;
+  onTest(name: string): void;
+}
+
+/** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
+export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
+  const { ports, pace } = round.runner;
+  const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
+  const updates = [...races.flat(), ...faulted];
+  yield* runEachAlone(round, reads, updates);
+
+  // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
+  const hasLateStep = (step: OperationStep) =>
+    study(round, step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK);
+  if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
+  if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((step) => study(round, step).backgroundMs)));
+
+  const tests = createTestRunner(round, onTest);
+  for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
+  for (const step of faulted.filter((one) => hasEffect(round, one))) yield* testFaults(round, tests, step);
+  noteUntestedPairs(round, races);
+
+  const effective = updates.filter((step) => hasEffect(round, step));
+  const onePerOperation = new Map(effective.map((step) => [step.operation, step]));
+  for (const step of onePerOperation.values()) yield* addSerialRun(round, [step]);
+  return effective.length > 0;
+}
+
+/** Performs the idle run, and the serial runs of single requests. */
+function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
+  const { scenario, header } = round.runner.ports.run;
+  const requests = [...reads, ...updates];
+  const orders = [[], ...requests.map((step) => [step])];
+  // The requests take turns, so that what one leaves in a member's memory shows in the second run of another.
+  for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
+  if (!revisionOf(scenario).widerTrials) return;
+
+  const isRead = ({ operation }: OperationStep) => !isUpdateIn(header.spec, { do: operation });
+  for (const read of requests.filter(isRead)) {
+    // What every read writes, such as a log, is not compared. What only the first of two reads writes is data.
+    const writes = findSerialRuns(round, [read])[0].changes.some(({ kind }) => kind !== 'answer');
+    if (writes) yield* ensureSerialRun(round, [read, read], 1);
+    // An update may have emptied a cache in memory before each run so far. Two more runs rule out the steps that only fill it,
+    // which a trial could not rely on reaching.
+    const isTested = updates.includes(read);
+    if (isTested && !round.usesFreshMembers) for (const count of [3, 4]) yield* ensureSerialRun(round, [read], count);
+  }
+}
+
+/** Finds the steps of a request in the traces of its serial runs. */
+function study(round: Round, step: OperationStep): StudiedRequest {
+  const { crossTrial, ports } = round.runner;
+  const { timers } = crossTrial;
+  const traces = tracesOf(round, [step]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
+  return studyRequest(step, traces, tracesOf(round, [])[0], ports.run.scenario);
+}
+
+/** Returns whether the request changes the state when it runs alone. */
+function hasEffect(round: Round, step: OperationStep): boolean {
+  return findSerialRuns(round, [step]).some(round.serial.hasEffect);
+}
+
+/** Adds to the report's list of what was not tested. */
+function noteOmission({ runner }: Round, text: string): void {
+  runner.state.omissions.add(text);
+}
+
+function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index: number): TrialTask {
+  const { ports, crossTrial } = round.runner;
+  const { scenario } = ports.run;
+  if (!pair.some((step) => hasEffect(round, step)) || tests.isFinished(subjectOf(pair))) return;
+  const [a, b] = pair;
+  const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
+  if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
+  for (const order of [pair, pair.toReversed()]) yield* ensureSerialRun(round, order, 1);
+  const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
+  yield* tests.runTests({ list: 'races', index }, planned);
+  if (revisionOf(scenario).forcedOverlaps)
+    yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
+}
+
+/**
+ * Equal requests share their serial runs, whichever member they go to. If the second member lacks the login of `given`, it refuses its
+ * request, and the race would pass without having happened.
+ */
+function* requireSharedLogin(round: Round, step: OperationStep): TrialTask {
+  const [request] = (yield* runSerially(round.runner, [step])).requests;
+  if (request.outcome === 'acknowledged' || hasWaiver(round, subjectOf([step, step]))) return;
+  throw new TrialError(
+    `"${step.operation}" succeeds at one member, but at ${step.at} it ${describeTrialReply(request)}. If it needs a login, all members must share their sessions. An adapter must get the token as an argument, as in {from: login.token}, because in real time its variables are separate for each member`,
+  );
+}
+
+function* testFaults(round: Round, tests: TestRunner, request: OperationStep): TrialTask {
+  const { scenario } = round.runner.ports.run;
+  const { breaks: faulted } = scenario.trials!;
+  const omit = (text: string) => noteOmission(round, text);
+  const studied = study(round, request);
+  if (!(yield* canTestRecovery(round, request))) {
+    tests.skipRecoveryOf(request);
+    omit(`whether the service recovers from a fault in ${request.operation}, which fails whenever it is repeated`);
+  }
+  // An operation's first arguments get a fault at every step. Further arguments get one only at the client's own exchange. They are
+  // still needed, because the first may take the last unit of something, which would make the client's retry harmless.
+  const hasFirstArguments =
+    request === faulted.find((one) => one.operation === request.operation && hasEffect(round, one));
+  const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
+  if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
+  const planned = planFaults({ ...studied, steps }, scenario, omit);
+  yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
+}
+
+/** A race proves little if neither request changes anything, or if one is refused in every serial run. */
+function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): void {
+  for (const [subject, pairs] of groupByKey(races, subjectOf)) {
+    const alwaysRefused = pairs.map((pair) => pair.find((step) => !isEverAcknowledged(round, step, pair)));
+    if (!pairs.flat().some((step) => hasEffect(round, step)))
+      noteOmission(round, `${subject} in a state in which neither changes anything`);
+    else if (alwaysRefused.every((step) => step !== undefined))
+      noteOmission(round, `${subject} in a state in which ${alwaysRefused[0].operation} is always refused`);
+  }
+}
+
+function isEverAcknowledged(round: Round, step: OperationStep, pair: OperationStep[]): boolean {
+  const serialRuns = [[step], pair, pair.toReversed()].flatMap((order) => findSerialRuns(round, order));
+  const id = round.runner.crossTrial.idOf(step);
+  return serialRuns.some(({ requests }) => requests.some((request) => request.id === id && isAcknowledged(request)));
+}

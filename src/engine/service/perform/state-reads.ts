@@ -1,0 +1,71 @@
+import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
+import type { TrialRequest } from '../../../history/trials.js';
+import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
+import { getOrCreate } from '../../../support/collections.js';
+import { listTrialRequests, type OperationStep } from '../../scenario/scenario.js';
+import { isPlainMap } from '../../scenario/system-file/source.js';
+import { awaitCallback, type TrialTask } from './task.js';
+import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
+
+/**
+ * Reads state through the service's own API, for data that no store shows. The replies become tables, so that they are compared like
+ * stored data. If `list` returns `{total: 2, bookings: [a, b]}`, the table `list` gets one row with the total, and the table
+ * `list.bookings` gets the rows a and b.
+ */
+
+export type ReplyTables = Map<string, StoredRow[]>;
+
+/** Sends the system file's `finalRead`. Throws TrialError if a read fails, because the state is then unknown. */
+export function* sendFinalReads(ports: TrialPorts, reads: readonly OperationRequest[]): TrialTask<ReplyTables> {
+  const tables: ReplyTables = new Map();
+  for (const request of reads) {
+    const read = yield* sendRead(ports, request);
+    if (read.outcome !== 'acknowledged' && read.outcome !== 'not-found')
+      throw new TrialError(`the final read "${request.name}" ${describeTrialReply(read)}`);
+    const { key } = request.arguments;
+    addAsRows(tables, request.name, key === undefined ? read.reply : { key, result: read.reply });
+  }
+  return tables;
+}
+
+/** Sends the scenario's `readsAfter`, which show a stale cache in a member's memory. */
+export function* sendReadsAfter(
+  ports: TrialPorts,
+  requestOf: (step: OperationStep) => OperationRequest,
+): TrialTask<ReplyTables> {
+  const tables: ReplyTables = new Map();
+  for (const step of ports.run.scenario.trials!.readsAfter ?? []) {
+    const { reply } = yield* sendRead(ports, requestOf(step));
+    addAsRows(tables, `reply of ${step.operation}`, reply);
+  }
+  return tables;
+}
+
+function* sendRead({ run, context }: TrialPorts, request: OperationRequest): TrialTask<TrialRequest> {
+  const [{ client }] = listTrialRequests(run.scenario.trials);
+  const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
+    context.clients.get(client)!.perform(request, then),
+  );
+  return toTrialRequest(0, request.name, completion!, run);
+}
+
+/** Returns a change for each table that removes all of its old rows and adds all of its new ones. */
+export function listReplacements(kind: StoreChange['kind'], before: ReplyTables, after: ReplyTables): StoreChange[] {
+  const names = new Set([...before.keys(), ...after.keys()]);
+  return Array.from(names, (name) => ({ kind, name, added: after.get(name) ?? [], removed: before.get(name) ?? [] }));
+}
+
+/** Each list in a result becomes a table, so that its order does not count. What remains is one row. */
+function addAsRows(tables: ReplyTables, name: string, result: unknown): void {
+  const add = (table: string, value: unknown) =>
+    getOrCreate(tables, table, () => []).push(isPlainMap(value) ? value : { value });
+  function withoutLists(value: unknown, path: string): unknown {
+    if (isPlainMap(value))
+      return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withoutLists(one, `${path}.${key}`)]));
+    if (!Array.isArray(value)) return value;
+    for (const item of value) add(path, item);
+    return null;
+  }
+  add(name, withoutLists(result, name));
+}

@@ -1,0 +1,125 @@
+import { findAnomaly, hasLeasedJob, listDifferingPaths } from '../../../../checkers/compare/compare-trial.js';
+import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
+import { revisionOf } from '../../../history/revisions.js';
+import { findWaiver, hasOverlap, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
+import { maskSecrets } from '../../../support/redact.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './follow-up.js';
+import { runPlan } from './planned-trials.js';
+import { observeTrial, type Round } from './round.js';
+import { addSerialRun, ensureSerialRun } from './round-serial-runs.js';
+import type { TrialTask } from './task.js';
+import type { PlannedTest, TrialPlan } from './trial-plans.js';
+import { TrialError } from './trial-ports.js';
+
+/**
+ * Runs the tests of a round. A test is a named race or fault, such as "book held at UPDATE seats", with one trial for each of its plans.
+ * Its subject is what it tests, such as `book + cancel` or `book + fault`.
+ *
+ * The checker's own rule is applied to each trial, but only to decide what to run next. A failing trial is investigated, which is slow.
+ * So the symptoms of each subject are remembered, and a later trial that shows only those is not investigated again.
+ */
+
+export type TestRunner = ReturnType<typeof createTestRunner>;
+
+export function subjectOf(steps: readonly OperationStep[]): string {
+  return nameTrialSubject(steps.map(({ operation }) => operation));
+}
+
+export function hasWaiver({ runner }: Round, subject: string): boolean {
+  return findWaiver(runner.ports.run.header.spec.compare || {}, subject) !== undefined;
+}
+
+export function createTestRunner(round: Round, onTest: (name: string) => void) {
+  const { runner } = round;
+  const { first } = runner.ports.run.scenario.trials!;
+  /** The symptoms of the findings so far, by subject. */
+  const knownSymptoms = new Map<string, Set<string>>();
+  /** The subjects whose two requests have overlapped in some trial. */
+  const overlapped = new Set<string>();
+  /** The requests after whose faults it cannot be tested whether the service recovers. */
+  const unrepeatable = new Set<OperationStep>();
+
+  /** One finding is enough if the run only confirms a finding, or if a waiver accepts all of them anyway. */
+  const isFinished = (subject: string) =>
+    knownSymptoms.has(subject) && (first !== undefined || hasWaiver(round, subject));
+
+  /** Returns whether the trial has reached its step and settled. */
+  function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
+    onTest(test.name);
+    const trial = yield* runPlan(runner, plan);
+    const observations = [yield* observeTrial(round, trial, 'settled', test)];
+    const subject = subjectOf(plan.requests);
+    if (plan.requests.length > 1) {
+      if (hasOverlap(trial)) overlapped.add(subject);
+      yield* learnGeneratedReplies(round, observations, plan);
+    }
+    const known = knownSymptoms.get(subject);
+    const isKnown = () => known !== undefined && listSymptoms(round, observations).every((one) => known.has(one));
+    if (trial.problem === undefined && isFailingTrial(round, observations) && !isKnown()) {
+      yield* investigate(round, trial, observations, plan);
+      // An undecided trial must not hide a later finding in the same data.
+      const isUndecided = !runner.pace.isHurried && hasLeasedJob(observations, round.serial);
+      if (isFailingTrial(round, observations) && !isUndecided)
+        knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
+    }
+    if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
+    return trial.problem === undefined;
+  }
+
+  /** `place` says which entry of the scenario's `races` or `breaks` the tests belong to. */
+  function* runTests(place: Omit<TrialTest, 'name'>, tests: readonly PlannedTest[]): TrialTask {
+    // A race may need luck to repeat a finding. A fault does not, and may take a minute in real time.
+    const repetitions = runner.pace.isRealTime && place.list === 'breaks' ? 1 : TRIAL_ATTEMPTS;
+    for (const { name, plans } of moveToFront(tests, first, repetitions))
+      for (const plan of plans)
+        for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !isFinished(subjectOf(plan.requests)); attempt++) {
+          const isComplete = yield* runTrial({ ...place, name }, plan);
+          if (isComplete) break;
+          yield* addSerialRun(round, plan.requests.slice(0, 1));
+        }
+  }
+
+  /** A fast service may have answered one request of each race while the other still opened its connection, or waited for a CPU. */
+  function* forceOverlap(test: TrialTest, requests: OperationStep[]): TrialTask {
+    const subject = subjectOf(requests);
+    for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !overlapped.has(subject) && !isFinished(subject); attempt++)
+      yield* runTrial(test, { requests, awaitsSecond: true });
+  }
+
+  function skipRecoveryOf(step: OperationStep): void {
+    unrepeatable.add(step);
+  }
+
+  return { runTests, forceOverlap, isFinished, skipRecoveryOf };
+}
+
+/** Puts the test that a scenario names as `first` before the others, and repeats it. A saved name has its secrets masked. */
+function moveToFront(tests: readonly PlannedTest[], first: string | undefined, repetitions: number): PlannedTest[] {
+  const isFirst = ({ name }: PlannedTest) => name === first || maskSecrets(name) === first;
+  const repeated = tests.filter(isFirst).flatMap((test) => Array<PlannedTest>(repetitions).fill(test));
+  return [...repeated, ...tests.filter((test) => !isFirst(test))];
+}
+
+/** Returns the rule that a failing trial violates, and the paths of the data in which it differs. */
+function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
+  return [findAnomaly(observations, serial)!, ...listDifferingPaths(observations, serial)];
+}
+
+/**
+ * A race that differs only in its replies gets a note, and is not investigated. The difference may be a generated value, and it takes
+ * two serial runs of each order to see that.
+ */
+function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requests }: TrialPlan): TrialTask {
+  if (!revisionOf(round.runner.ports.run.scenario).widerTrials || isFailingTrial(round, observations)) return;
+  if (findAnomaly(observations, round.serial) !== 'replies') return;
+  for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
+}
+
+function* requireRecovery(round: Round, test: TrialTest, plan: TrialPlan): TrialTask {
+  const failed = yield* awaitRecovery(round, plan);
+  if (failed === undefined || hasWaiver(round, subjectOf(plan.requests))) return;
+  throw new TrialError(
+    `the service did not recover from a ${test.name} within limits.patience: "${failed.operation}" still ${describeTrialReply(failed)}`,
+  );
+}

@@ -1,0 +1,62 @@
+import type { ScenarioStep } from '../../scenario/scenario.js';
+import type { TrialTask } from './task.js';
+
+/**
+ * Finds out whether shared members still behave like new ones. Rewinding the stores does not reset a member's memory, so a rate limiter
+ * or a cache may refuse a request that new members would serve. It does so every time, and no comparison of serial runs shows it.
+ *
+ * An operation is therefore a suspect if it was refused or changed nothing in the current scenario. Its witness is a list of steps in
+ * which it has worked on these members before. Suppose that `book` worked in the first scenario, and is refused in the fifth. If the
+ * steps of the first still work, the fifth scenario's own state explains the refusal. If they fail too, the members are at fault.
+ */
+
+export interface Witness {
+  steps: readonly ScenarioStep[];
+  hasChangedState: boolean;
+}
+
+export interface Witnesses {
+  byOperation: Map<string, Witness>;
+  /** The operations that have done nothing in the current scenario. */
+  suspects: Map<string, 'refused' | 'unchanged'>;
+}
+
+/** How a witness is sent again. */
+export interface WitnessPorts {
+  /** Rewinds the stores, and sends the steps. Returns for each operation whether any of its requests was acknowledged. */
+  replay(steps: readonly ScenarioStep[]): TrialTask<Map<string, boolean>>;
+  hasChangedState(): TrialTask<boolean>;
+  /** The longest wait between two requests, in ns, if only their replies matter. */
+  shortWait: number;
+}
+
+/** Keeps an operation's first witness, which tends to be the shortest, unless only a later one has changed the state. */
+export function addWitness({ byOperation }: Witnesses, operation: string, witness: Witness): void {
+  const known = byOperation.get(operation);
+  if (known === undefined || (witness.hasChangedState && !known.hasChangedState)) byOperation.set(operation, witness);
+}
+
+/** Returns the operations whose witnesses must be sent again. For a suspect without a witness, the first witness of any stands in. */
+export function listOperationsToCheck({ byOperation, suspects }: Witnesses): string[] {
+  const [standIn] = byOperation.keys();
+  const operations = [...suspects.keys()].flatMap((suspect) => (byOperation.has(suspect) ? suspect : (standIn ?? [])));
+  return [...new Set(operations)];
+}
+
+/** Returns the first of these operations whose witness no longer works. */
+export function* findFailingWitness(
+  { byOperation, suspects }: Witnesses,
+  operations: readonly string[],
+  { replay, hasChangedState, shortWait }: WitnessPorts,
+): TrialTask<string | undefined> {
+  // A long wait is for background work, which has no bearing on a refusal.
+  const shorten = (step: ScenarioStep) => ('wait' in step ? { wait: Math.min(step.wait, shortWait) } : step);
+  for (const operation of operations) {
+    const witness = byOperation.get(operation)!;
+    const mustChangeState = witness.hasChangedState && suspects.get(operation) === 'unchanged';
+    const acknowledged = yield* replay(mustChangeState ? witness.steps : witness.steps.map(shorten));
+    if (!acknowledged.get(operation)) return operation;
+    if (mustChangeState && !(yield* hasChangedState())) return operation;
+  }
+  return undefined;
+}
