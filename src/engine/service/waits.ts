@@ -45,7 +45,10 @@ const SIMULATED = {
   connecting: 100 * MS,
   /** How far a trial's hold may outlast the other request. A longer one would let leases expire, and would no longer be a race. */
   backgroundHold: 2 * SECOND,
-  /** The same limit if a client waits for the held statement. The other request may wait for its locks, so a longer hold would make both time out. */
+  /**
+   * The same limit if a client waits for the held statement. The other request may wait for its locks, so a longer hold would make
+   * both time out.
+   */
   awaitedHold: Infinity,
   /** How long a request is kept back until the adapter sends the other. It must not make a client time out. */
   secondRequest: 400 * MS,

@@ -186,7 +186,10 @@ export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask
   }
 }
 
-/** With fresh members, `awaitRecovery` repeats a request without a reset. That proves nothing if a repetition fails even without a fault. */
+/**
+ * With fresh members, `awaitRecovery` repeats a request without a reset. That proves nothing if a repetition fails even without a
+ * fault.
+ */
 export function* canTestRecovery(round: Round, step: OperationStep): TrialTask<boolean> {
   if (!round.usesFreshMembers) return true;
   const { requests } = yield* runSerially(round.runner, [step, step]);

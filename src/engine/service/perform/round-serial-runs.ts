@@ -24,7 +24,8 @@ import type { TrialTask } from './task.js';
  * is the idle run. Two runs of one order must leave the same state, apart from masked values, or else no trial can be compared with them.
  *
  * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: a third run shows a random
- * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with UnsteadyError.
+ * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with
+ * UnsteadyError.
  */
 
 export class UnsteadyError extends Error {

@@ -34,7 +34,10 @@ export interface Round extends TrialMode {
   watchedFor: Map<string, number>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
-  /** Whether a serial run that times out is repeated. That ends at the first test, which may leave the service stuck, or recorded timeout. */
+  /**
+   * Whether a serial run that times out is repeated. That ends at the first test, which may leave the service stuck, or recorded
+   * timeout.
+   */
   repeatsTimeouts: boolean;
   /** The index of the latest observation in the history. */
   lastRow: number;
@@ -99,7 +102,10 @@ export function addReference(round: Round, observation: TrialEvent): void {
   round.serial = studySerialRuns(round.references, round.runner.ports.run.header);
 }
 
-/** GraphQL and JSON-RPC refuse with status 200 and an error in the body. An error that the request also gets alone may be a mere warning. */
+/**
+ * GraphQL and JSON-RPC refuse with status 200 and an error in the body. An error that the request also gets alone may be a mere
+ * warning.
+ */
 function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
   const [alone] = serial.find([request]);

@@ -92,7 +92,10 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     stopped: () => ({ broken: run.outcome()?.broken, silent: run.outcome()?.silent, hung: run.outcome()?.hung }),
     listConnections: run.listConnections,
     readTraffic: run.readTraffic,
-    /** Each returns what the members have printed since its own last call. They are separate, because a report also quotes the output of traces. */
+    /**
+     * Each returns what the members have printed since its own last call. They are separate, because a report also quotes the output
+     * of traces.
+     */
     takeOutput: createOutputCursor(run.readOutput),
     takeTraceOutput: createOutputCursor(run.readOutput),
   };

@@ -212,7 +212,10 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Scen
   return createTrials(scenarioPorts, shared.crossTrial);
 }
 
-/** Sends the steps from the state after `given`, and repeats them while the service is starting. Returns undefined if `given` has failed. */
+/**
+ * Sends the steps from the state after `given`, and repeats them while the service is starting. Returns undefined if `given` has
+ * failed.
+ */
 function* rewindAndSend(shared: SharedState, steps: readonly ScenarioStep[], mustRenewGiven?: boolean) {
   const { ports, marks } = shared;
   if (!(yield* marks.rewind(mustRenewGiven))) return undefined;

@@ -9,7 +9,8 @@ import { callStateHook, sendGiven, type TrialPorts } from './trial-ports.js';
  * There are two: one before the requests of `given`, such as a login, and one after them. A scenario usually begins at the second.
  * Before the login's token can expire, the stores go back to the first mark instead, and `given` is sent again.
  *
- * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are the same.
+ * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
+ * the same.
  */
 
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */

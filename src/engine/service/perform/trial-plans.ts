@@ -157,7 +157,10 @@ function planHoldsOf(
   return tests;
 }
 
-/** Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits at a lost reply ends the run. */
+/**
+ * Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits
+ * at a lost reply ends the run.
+ */
 export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
   const { crashes, loss } = faultModelOf(scenario);
   const steps = limitSteps(studied.steps, scenario, omit);
@@ -210,7 +213,10 @@ const CRASH_NAMES: Record<StepBreak['moment'], string> = {
   reply: 'crash at the reply to',
 };
 
-/** A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous lasting write. */
+/**
+ * A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous
+ * lasting write.
+ */
 function isCrashPoint({ effect, breaks }: WireStep): boolean {
   return effect === 'lasting' || effect === 'repeated' || breaks.some(({ moment }) => moment !== 'request');
 }
