@@ -58,7 +58,7 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
   return describeStage;
 }
 
-export type ScenarioTrials = ReturnType<typeof createTrials>;
+export type PreparedTrials = ReturnType<typeof createTrials>;
 
 export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run } = ports;

@@ -7,7 +7,7 @@ import type { OperationStep, Scenario, ScenarioStep } from '../../scenario/scena
 import { serviceWaitsOf } from '../waits.js';
 import { type CrossTrialState, createCrossTrialState } from './cross-trial-state.js';
 import type { RowRange } from './excerpt.js';
-import { createTrials, type ScenarioTrials } from './run-trials.js';
+import { createTrials, type PreparedTrials } from './run-trials.js';
 import { createStoreMarks, type StoreMarks, WornError } from './store-marks.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { readStoreChanges, type TrialPorts, toTrialRequest } from './trial-ports.js';
@@ -191,7 +191,7 @@ function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps
 }
 
 /** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
-function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<ScenarioTrials | undefined> {
+function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<PreparedTrials | undefined> {
   const { ports, marks } = shared;
   const { steps = [], limits } = scenario;
   const key = canonicalJson(Object(scenario.source).steps ?? []);
