@@ -4,9 +4,9 @@ import { type Checker, safetyRules } from '../core/checker.js';
 import { createFindings, uncheckedFindings } from '../core/findings.js';
 import type { ComparisonFacts } from '../core/verdict.js';
 import {
-  findAttemptTraces,
   findFinalObservation,
   findMissingResidue,
+  findResidue,
   isFailingAnomaly,
   listDifferingTables,
 } from './compare-trial.js';
@@ -88,7 +88,7 @@ export const compare: Checker = {
  * a real bug differs in further tables.
  */
 function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): TrialResult {
-  const countTables = (result: TrialResult) => listDifferingTables(result.looks, serial).length;
+  const countTables = (result: TrialResult) => listDifferingTables(result.observations, serial).length;
   return failed.reduce((widest, result) => (countTables(result) > countTables(widest) ? result : widest));
 }
 
@@ -163,7 +163,7 @@ function listNotes(
 
 /** Returns the timestamps or counters that an anomaly is about, if it is about residue. */
 function findResidueOfAnomaly(result: TrialResult, serial: SerialRuns): ChangedRow[] | undefined {
-  const final = findFinalObservation(result.looks);
-  if (result.anomaly === 'attempt-trace') return findAttemptTraces(final, serial);
+  const final = findFinalObservation(result.observations);
+  if (result.anomaly === 'attempt-trace') return findResidue(final, serial);
   return result.anomaly === 'lost-trace' ? findMissingResidue(final, serial) : undefined;
 }

@@ -99,7 +99,7 @@ export function findFinalObservation(observations: readonly TrialEvent[]): Trial
 }
 
 /** Returns the rows by which a trial differs from a serial run of one of these orders, if they are all residue. */
-export function findAttemptTraces(
+export function findResidue(
   trial: TrialEvent,
   serial: SerialRuns,
   orders = listAllowedOrders(trial.requests),
@@ -137,12 +137,12 @@ function isResidueTolerated({ requests }: TrialEvent, serial: SerialRuns): boole
 function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: SerialRuns): boolean {
   const final = findFinalObservation(observations);
   const { requests } = final;
-  if (findAttemptTraces(final, serial) === undefined) return false;
+  if (findResidue(final, serial) === undefined) return false;
   // After a fault, a retry has already done the work. In a race with two successes, no attempt has failed.
   if (requests.every(isAcknowledged)) return requests.length === 1;
   const resent = observations.find(isAfterResend);
   const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
-  return resent !== undefined && findAttemptTraces(resent, serial, completeOrders) !== undefined;
+  return resent !== undefined && findResidue(resent, serial, completeOrders) !== undefined;
 }
 
 /** Compares the replies of a race with those of the serial runs that have its state. */

@@ -31,14 +31,14 @@ export function explainFinding(
   { serial, rows }: TrialResults,
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
-  const observations = result.looks;
+  const { observations } = result;
   const trial = findFinalObservation(observations);
   const nearest = listNearestRuns(observations, serial);
   const describeRun = (run: TrialEvent) => describeRunBesideTrial(history, run, rows.get(run)!, trial);
   const listPaths = (difference: readonly ChangedRow[]) => [
     ...new Set(listChangedPaths(difference).map(({ path, row }) => generalizePath(history, trial, path, row))),
   ];
-  const listPathsOf = (other: TrialResult) => listPaths(listNearestRuns(other.looks, serial)[0].rows);
+  const listPathsOf = (other: TrialResult) => listPaths(listNearestRuns(other.observations, serial)[0].rows);
 
   // An error after a fault may follow a write, but one in a race is more often a refusal.
   const meaning = trial.requests.length > 1 ? 'refused' : 'unknown';
@@ -103,7 +103,7 @@ function generalizePath(history: History, trial: TrialEvent, path: string, { tab
 
 function describeAnomaly(result: TrialResult): string {
   const { anomaly } = result;
-  const { requests, test } = result.looks[0];
+  const { requests, test } = result.observations[0];
   const names = requests.map(({ operation }) => operation).join(' and ');
   if (anomaly === 'not-atomic')
     return isAcknowledged(requests[0])

@@ -27,7 +27,7 @@ export function listTrialObligations(history: History): Obligation[] {
     return [finishes.open(findGivenFailure(history) ?? findExceededLimit(history) ?? problem, { cause: 'defect' })];
   const ofTrials = tests.map((result) => {
     const { subject, problem, isSuspect } = result;
-    const { test } = result.looks[0];
+    const { test } = result.observations[0];
     const trial = `the trial "${subject}: ${test!.name}"`;
     const obligation = obligate('effect', `${trial} is decided`, 'trials', !isWaived(history, subject));
     if (problem === undefined) return obligation.met();
@@ -85,7 +85,7 @@ function requireEffects(history: History): Obligation[] {
   const why =
     'all that the requests changed is ignored or varies by itself, so nothing was compared. Remove entries from compare.ignore';
   const isCompared = tests.some((result) =>
-    result.looks[0].requests.some((one) => serial.find([one]).some((run) => serial.stateOf(run).size > 0)),
+    result.observations[0].requests.some((one) => serial.find([one]).some((run) => serial.stateOf(run).size > 0)),
   );
   return [
     ...ofUpdates,
@@ -114,7 +114,7 @@ export const SERIAL_ADAPTER_ADVICE =
  * first reply.
  */
 function requireOverlaps(history: History): Obligation[] {
-  const races = trialResultsOf(history).tests.filter((result) => result.looks[0].requests.length > 1);
+  const races = trialResultsOf(history).tests.filter((result) => result.observations[0].requests.length > 1);
   return [...groupByKey(races, ({ subject }) => subject)].map(([subject, group]) => {
     const obligation = obligate(
       'effect',
@@ -122,7 +122,7 @@ function requireOverlaps(history: History): Obligation[] {
       'trials',
       !isWaived(history, subject),
     );
-    if (group.some((result) => hasOverlap(result.looks[0]))) return obligation.met();
+    if (group.some((result) => hasOverlap(result.observations[0]))) return obligation.met();
     return obligation.open(
       `"${subject}" was not tested for races: in every trial, one request had ended before the other was sent. ${SERIAL_ADAPTER_ADVICE}. To do without, add: ${formatWaiver('allow', [subject])}`,
     );

@@ -38,7 +38,7 @@ export interface TrialResult {
   /** Its operations, such as `book + cancel` for a race, or `book + fault`. */
   subject: string;
   /** One event for each time that the trial's state was read. */
-  looks: TrialEvent[];
+  observations: TrialEvent[];
   anomaly?: Anomaly | undefined;
   /** Why it proves nothing. */
   problem?: string | undefined;
@@ -79,7 +79,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const trials = [...groupByKey(events, ({ number }) => number).values()].filter(([{ test }]) => test);
   const tests = trials.map((observations): TrialResult => {
     const subject = nameTrialSubject(observations[0].requests.map(({ operation }) => operation));
-    return { subject, looks: observations, ...decideTrial(observations, round) };
+    return { subject, observations, ...decideTrial(observations, round) };
   });
   const problem = ended.problem ?? observed.problem ?? ending.problem ?? round.problem;
   return { rows, serial, tests, ...ending, problem };

@@ -15,7 +15,7 @@ import type { OperationRow } from '../../engine/service/model/operation-row.js';
 import type { TracedRun } from '../../engine/service/model/traced-run.js';
 import { listGivenRows } from '../../engine/service/observe/operation-rows.js';
 import type { SessionPool } from '../../engine/service/perform/session-pool.js';
-import { WornError } from '../../engine/service/perform/shared-members.js';
+import { UnusableMembersError } from '../../engine/service/perform/store-marks.js';
 import { chooseComparisonUse } from '../../engine/service/suite/comparison.js';
 import { deriveSuite } from '../../engine/service/suite/derive-suite.js';
 import type { DerivedSuite, SuiteInputs } from '../../engine/service/suite/suite.js';
@@ -162,7 +162,7 @@ export async function saveDerivedSuite(
       try {
         return await derive(traceOnSharedMembers, { ...inputs, sharesMembers: true });
       } catch (error) {
-        if (!(error instanceof WornError)) throw error;
+        if (!(error instanceof UnusableMembersError)) throw error;
         onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);
         await sessions.stopSharing();
       }

@@ -154,7 +154,7 @@ async function repeatFirstRequests(
   const progress = context.openProgress();
   const onProgress = () => progress.show('repeating', 'the first requests, to test that the members are deterministic');
   const repeated = await sessions
-    .repeatBeginning({ host: { kind: 'sim' }, signal, onProgress })
+    .repeatFirstTraces({ host: { kind: 'sim' }, signal, onProgress })
     .finally(progress.clear);
   return repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
 }

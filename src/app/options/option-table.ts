@@ -217,7 +217,7 @@ export const RUN_OPTIONS = {
   },
   maxSteps: {
     flag: '--max-steps <n>',
-    help: `break at most this many steps in the derived scenarios (default: ${DEFAULT_MAX_STEPS}, and not every turn of a loop)`,
+    help: `inject faults at no more than this many steps in the derived scenarios (default: ${DEFAULT_MAX_STEPS}, and not in every iteration of a loop)`,
     value: VALUES.positive,
   },
   maxPairs: {

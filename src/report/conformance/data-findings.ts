@@ -37,11 +37,13 @@ export function listDataFindings(checks: readonly Verdict[], history?: History):
     .filter((one): one is ComparisonFinding => one.details?.kind === 'comparison');
   const reported = findings.flatMap((one) => nameDataFindings(findingIdOf('compare', one), one.details.allPaths));
   const ids = new Set(reported.map(omitFindingData));
-  const others = (history && ids.size > 0 ? listFailingTrials(history) : []).flatMap(({ id, subject, looks }) => {
-    if (ids.has(id)) return [];
-    const hasData = listDifferingTables(looks, trialResultsOf(history!).serial).length > 0;
-    return nameDataFindings(id, (hasData && findings.find(({ name }) => name === subject)?.details.allPaths) || []);
-  });
+  const others = (history && ids.size > 0 ? listFailingTrials(history) : []).flatMap(
+    ({ id, subject, observations }) => {
+      if (ids.has(id)) return [];
+      const hasData = listDifferingTables(observations, trialResultsOf(history!).serial).length > 0;
+      return nameDataFindings(id, (hasData && findings.find(({ name }) => name === subject)?.details.allPaths) || []);
+    },
+  );
   return [...new Set([...reported, ...others])];
 }
 

@@ -11,7 +11,7 @@ import type { WireTrace } from './wire-steps.js';
  */
 
 /** An exchange within this many ns of a request's reply is kept. caused-exchanges.ts decides whether it was caused. */
-export const PROMPT_WORK = 1e9;
+export const PROMPT_WORK_NS = 1e9;
 
 /** Returns a trace without the late exchanges that the members also had in the watch. */
 export function omitTimerWork<Trace extends WireTrace>(trace: Trace, watch: TracedTraffic): Trace {
@@ -19,7 +19,7 @@ export function omitTimerWork<Trace extends WireTrace>(trace: Trace, watch: Trac
   const watched = new Set(watch.exchanges.map(signatureOf));
   const requests = trace.exchanges.filter(({ from }) => from === ADAPTER_NAME);
   const isPrompt = ({ start: time }: TrafficExchange) =>
-    requests.some(({ start, end = start }) => start <= time && time <= end + PROMPT_WORK);
+    requests.some(({ start, end = start }) => start <= time && time <= end + PROMPT_WORK_NS);
   const isKept = (one: TrafficExchange) => one.start < trace.start || isPrompt(one) || !watched.has(signatureOf(one));
   return { ...trace, exchanges: trace.exchanges.filter(isKept) };
 }

@@ -5,14 +5,14 @@ import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { createRealTimeTrigger, type GroupLookup } from '../plan/aim.js';
+import { createRealTimeTrigger, type GroupLookup } from '../plan/step-address.js';
 import {
   type ConnectedTraffic,
   createSimulatedTrigger,
   isSentByServer,
   listStepFaults,
-  type StepBreak,
-} from '../plan/step-breaks.js';
+  type StepFault,
+} from '../plan/step-faults.js';
 import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
 import { findMiddleIterations } from './loops.js';
 
@@ -69,7 +69,7 @@ export interface WireStep extends CausedExchange {
   /** Whether its caller may hold the lease of a job. After a crash, such a job is retried only when the lease ends. */
   isLeased: boolean;
   /** The faults that can be injected at this step. */
-  breaks: StepBreak[];
+  faults: StepFault[];
   /** Returns the `when` of a scenario's fault that matches only this step. Its exchange must have a `message`. */
   toTrigger(): Readonly<Record<string, unknown>>;
   /** Whether an earlier version of the suite may have skipped this step, so that an old baseline lacks its findings. */
@@ -198,7 +198,7 @@ function listRequestSteps(
       afterReplyMs: (time - replyTime) / 1e6,
       isOfFirstRequest,
       isLeased: leased.has(exchange),
-      breaks: faults,
+      faults,
       toTrigger,
       mayBeNew:
         nameCount > FORMER_MAX_REPEATS ||

@@ -11,7 +11,7 @@ import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { omitTimerWork } from '../model/timer-work.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { findWireSteps, type WireTrace } from '../model/wire-steps.js';
-import type { GroupLookup } from '../plan/aim.js';
+import type { GroupLookup } from '../plan/step-address.js';
 import type { OperationScript } from './operation-scripts.js';
 import type { ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';

@@ -54,8 +54,8 @@ function findSteps(sent: Sent[], idle: Sent[] = [], requestsMs = [0]): WireStep[
 }
 
 const listFaults = (steps: WireStep[]) =>
-  steps.flatMap(({ breaks }) =>
-    breaks.flatMap(({ kind, title, toFaultEntry }) => (kind === 'restart' ? [] : { title, ...toFaultEntry() })),
+  steps.flatMap(({ faults }) =>
+    faults.flatMap(({ kind, title, toFaultEntry }) => (kind === 'restart' ? [] : { title, ...toFaultEntry() })),
   );
 const listLags = (steps: WireStep[]) => steps.map(({ lagMs }) => lagMs);
 
@@ -295,7 +295,7 @@ describe('generated services', () => {
       const { total, chosen, omissions } = chooseSteps(found, limit);
       expect([total, listLags(found)]).toEqual([program.length, [...truth, ...truth].map(({ start }) => start / MS)]);
       const { exchanges } = createTraffic(sent);
-      const hits = chosen.map(({ breaks }) => findHit(breaks[0].toFaultEntry(), exchanges)!.start % (4000 * MS));
+      const hits = chosen.map(({ faults }) => findHit(faults[0].toFaultEntry(), exchanges)!.start % (4000 * MS));
       const tried = truth.map(({ start }) => hits.includes(start));
       expect(found.slice(0, total).map((step) => !isListed(step, omissions))).toEqual(tried);
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);

@@ -3,7 +3,7 @@ import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import { estimateLagMs, type WireStep, type WireTrace } from '../model/wire-steps.js';
-import type { GroupLookup } from '../plan/aim.js';
+import type { GroupLookup } from '../plan/step-address.js';
 import { limitTimerWatch } from '../waits.js';
 import { createRowReporter } from './operation-rows.js';
 import {

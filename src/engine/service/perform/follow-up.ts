@@ -1,6 +1,6 @@
 import {
   findAnomaly,
-  findAttemptTraces,
+  findResidue,
   isFailingAnomaly,
   listAllowedOrders,
   listDifferingPaths,
@@ -99,7 +99,7 @@ function* sendAgain(round: Round, { trial, observations, plan }: Investigation):
   const unacknowledged = plan.requests.filter((_, i) => !isAcknowledged(latest.requests[i]));
   if (unacknowledged.length === 0) return;
   const isRace = plan.requests.length > 1;
-  if (isRace && findAttemptTraces(latest, round.serial) === undefined) return;
+  if (isRace && findResidue(latest, round.serial) === undefined) return;
   for (const step of unacknowledged) {
     yield* sendUntilServed(round.runner, step);
     yield* round.runner.settle();

@@ -5,7 +5,7 @@ import { revisionOf } from '../../../history/revisions.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { omitTimerWork, PROMPT_WORK } from '../model/timer-work.js';
+import { omitTimerWork, PROMPT_WORK_NS } from '../model/timer-work.js';
 import { canTestRecovery } from './follow-up.js';
 import { runSerially } from './reference-trials.js';
 import { findSerialRuns, type Round, tracesOf } from './round.js';
@@ -36,7 +36,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
   const hasLateStep = (step: OperationStep) =>
-    study(round, step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK);
+    study(round, step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
   if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
   if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((step) => study(round, step).backgroundMs)));
 

@@ -7,11 +7,11 @@ import type { Scenario } from '../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../model/traced-run.js';
 import { type MemberSessionOptions, openSession, type Session } from './session.js';
 import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
-import { WornError } from './store-marks.js';
+import { UnusableMembersError } from './store-marks.js';
 
 /**
  * Keeps members running between the scenarios of one command, in one process. A session is one set of running members. A scenario gets
- * a free session, and new members start only if there is none. Used members may turn out to be worn: a rate limiter in their memory,
+ * a free session, and new members start only if there is none. Used members may turn out to be unusable: a rate limiter in their memory,
  * for example, now refuses a booking that new ones would accept. The scenario is then repeated on new members.
  */
 
@@ -50,7 +50,7 @@ export function createSessionPool() {
     await Promise.all(free.splice(0).map((session) => session.close()));
   }
 
-  /** Calls `use` with a session, and repeats that with new members if they were worn. Throws WornError if even new ones are. */
+  /** Calls `use` with a session, and repeats that with new members if they were unusable. Throws UnusableMembersError if even new ones are. */
   async function withSession<Result>(
     scenario: Scenario,
     options: MemberSessionOptions,
@@ -67,8 +67,8 @@ export function createSessionPool() {
       return result;
     } catch (error) {
       await session.close();
-      if (firstTraces?.session === session && !(error instanceof WornError)) firstTraces = undefined;
-      if (!(error instanceof WornError) || !used.has(session)) throw error;
+      if (firstTraces?.session === session && !(error instanceof UnusableMembersError)) firstTraces = undefined;
+      if (!(error instanceof UnusableMembersError) || !used.has(session)) throw error;
       options.onNotice?.(`Note: the members start again, because ${error.message}.`);
       return withSession(scenario, options, use);
     }
@@ -102,7 +102,7 @@ export function createSessionPool() {
         return await withSession(scenario, options, (session) => compareOnSession(session, scenario, options));
       } catch (error) {
         await stopSharing();
-        if (error instanceof WornError) return undefined;
+        if (error instanceof UnusableMembersError) return undefined;
         throw error;
       }
     },
@@ -114,7 +114,7 @@ export function createSessionPool() {
     },
 
     /** Repeats the first traces on new members, once. Returns both histories, or undefined if there were no traces. */
-    async repeatBeginning(options: MemberSessionOptions) {
+    async repeatFirstTraces(options: MemberSessionOptions) {
       const traces = firstTraces;
       firstTraces = undefined;
       return traces && repeatTraces(traces, options);

@@ -13,7 +13,7 @@ import {
 } from '../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../test/support/fake-service/services.js';
 import type { RunResult } from '../../run/result.js';
-import { WornError } from './shared-members.js';
+import { UnusableMembersError } from './store-marks.js';
 
 // Several scenarios on a fake service that has started once. Each is checked on its own excerpt of the history.
 
@@ -79,15 +79,15 @@ describe('members that refuse a request', () => {
     },
   });
 
-  test('are worn if a request that has worked no longer does', () => {
+  test('are unusable if a request that has worked no longer does', () => {
     const { compare } = shareFakeService(limitedTo(1), PAY_TWICE);
     compare(PAY_TWICE);
     expect(() => compare(CANCEL_TWICE)).toThrow(
-      new WornError('"pay" worked at first, but not after the stores were restored'),
+      new UnusableMembersError('"pay" worked at first, but not after the stores were restored'),
     );
   });
 
-  test('are worn too if they acknowledge what they remember, and no longer write it', () => {
+  test('are unusable too if they acknowledge what they remember, and no longer write it', () => {
     const forgetful: FakeService = {
       *pay({ memory }) {
         if (!memory.isDone) yield* add('total', 5);
@@ -100,10 +100,10 @@ describe('members that refuse a request', () => {
     const { compare } = shareFakeService(forgetful, PAY_TWICE);
     compare(PAY_TWICE);
     compare(CANCEL_TWICE);
-    expect(() => compare(PAY_TWICE)).toThrow(WornError);
+    expect(() => compare(PAY_TWICE)).toThrow(UnusableMembersError);
   });
 
-  test('are not worn if the state explains it', () => {
+  test('are not unusable if the state explains it', () => {
     const { compare } = shareFakeService(limitedTo(Infinity), PAY_TWICE);
     compare(PAY_TWICE);
     expect(describeFakeRun(compare(CANCEL_TWICE))).toMatch(/^unknown: "cancel" returned \{"status":409\}/);

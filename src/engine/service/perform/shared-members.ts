@@ -8,7 +8,7 @@ import { serviceWaitsOf } from '../waits.js';
 import { type CrossTrialState, createCrossTrialState } from './cross-trial-state.js';
 import type { RowRange } from './excerpt.js';
 import { createTrials, type PreparedTrials } from './run-trials.js';
-import { createStoreMarks, type StoreMarks, WornError } from './store-marks.js';
+import { createStoreMarks, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { readStoreChanges, type TrialPorts, toTrialRequest } from './trial-ports.js';
 import { repeatUntilServed } from './unserved-requests.js';
@@ -27,10 +27,8 @@ import {
  *
  * Rewinding does not reset a member's memory. So when an operation has done nothing, its witness is sent again: steps in which it has
  * worked on these members before. If they work only after a new `given`, its tokens have expired, and the scenario is repeated. If
- * they do not work even then, the members are worn, and the scenario needs new ones.
+ * they do not work even then, the members are unusable, and the scenario needs new ones.
  */
-
-export { WornError };
 
 /** How a scenario has ended. */
 export interface SharedOutcome {
@@ -89,7 +87,7 @@ export function shareMembers(ports: TrialPorts) {
   };
 }
 
-/** Runs `trace` or `compare`, and makes sure that no earlier scenario has spoiled it. Throws WornError. */
+/** Runs `trace` or `compare`, and makes sure that no earlier scenario has spoiled it. Throws UnusableMembersError. */
 function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRepeat = true): TrialTask<SharedOutcome> {
   const { ports, marks, witnesses } = shared;
   const wereUsed = marks.areUsed();
@@ -108,9 +106,10 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
     hasGivenExpired = stillFailing === undefined;
   }
   beginNextExcerpt(shared);
-  if (ports.members.hasExit()) throw new WornError('a member has exited between two scenarios');
+  if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
   if (failing === undefined) return { ...outcome, rows };
-  if (!hasGivenExpired) throw new WornError(`"${failing}" worked at first, but not after the stores were restored`);
+  if (!hasGivenExpired)
+    throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
   marks.renewGivenSooner(ageOfGiven);
   return yield* serve(shared, task, false);
 }
@@ -122,7 +121,7 @@ function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean)
       return yield* sendSteps(ports, steps);
     },
     *hasChangedState() {
-      return (yield* readStoreChanges(ports, WornError)).length > 0;
+      return (yield* readStoreChanges(ports, UnusableMembersError)).length > 0;
     },
     shortWait: serviceWaitsOf(ports.context.isRealTime).betweenRequests,
   };
@@ -133,11 +132,11 @@ function* trace(shared: SharedState, { steps = [] }: Scenario, changesFrom = 0):
   const hasPreparingSteps = changesFrom > 0;
   const sent = yield* rewindAndSend(shared, hasPreparingSteps ? steps.slice(0, changesFrom) : steps);
   if (sent === undefined) return { isLast: true };
-  const before = hasPreparingSteps ? yield* readStoreChanges(ports, WornError) : [];
+  const before = hasPreparingSteps ? yield* readStoreChanges(ports, UnusableMembersError) : [];
   const acknowledged = hasPreparingSteps ? yield* sendSteps(ports, steps.slice(changesFrom)) : sent.acknowledged;
   const window = { start: sent.start, end: ports.context.now() };
   if (ports.members.hasExit()) return { window, isLast: true };
-  const after = yield* readStoreChanges(ports, WornError);
+  const after = yield* readStoreChanges(ports, UnusableMembersError);
   for (const [operation, isAcknowledged] of acknowledged) {
     if (isAcknowledged) addWitness(witnesses, operation, { steps, hasChangedState: after.length > 0 });
     else witnesses.suspects.set(operation, 'refused');
@@ -165,10 +164,10 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
   for (const request of [...races.flat(), ...breaks])
     noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);
   if (neededFreshMembers || ports.members.hasExit()) return { isLast: true };
-  if (wereUsed && problem !== undefined) throw new WornError(`an earlier scenario may be why ${problem}`);
+  if (wereUsed && problem !== undefined) throw new UnusableMembersError(`an earlier scenario may be why ${problem}`);
   // Only the very first request may have shown the cause, such as a wrong password.
   const hasNothingWorked = witnesses.byOperation.size === 0 && witnesses.suspects.size > 0;
-  if (wereUsed && hasNothingWorked) throw new WornError('no request has worked on them');
+  if (wereUsed && hasNothingWorked) throw new UnusableMembersError('no request has worked on them');
   return { isLast: problem !== undefined };
 }
 

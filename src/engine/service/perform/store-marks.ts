@@ -14,7 +14,7 @@ import { callStateHook, sendGiven, type TrialPorts } from './trial-ports.js';
  */
 
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
-export class WornError extends Error {}
+export class UnusableMembersError extends Error {}
 
 const MARKS = { beforeGiven: 0, afterGiven: 1 };
 
@@ -55,7 +55,11 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     const isFirst = given === undefined;
     const sendsGiven = isFirst || (mustRenewGiven ?? isGivenOld());
     const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
-    yield* callStateHook(ports, isFirst ? { hook: 'mark-state' } : { hook: 'rewind-state', mark }, WornError);
+    yield* callStateHook(
+      ports,
+      isFirst ? { hook: 'mark-state' } : { hook: 'rewind-state', mark },
+      UnusableMembersError,
+    );
     if (sendsGiven) forgetAllResults();
     else given!.forgetLaterResults();
     yield* sleep(ports, waits.afterRestore);
@@ -63,10 +67,10 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
 
     const firstRow = context.eventCount();
     const why = yield* sendGiven(ports);
-    if (why !== undefined && !isFirst) throw new WornError('"given" cannot be repeated on them');
+    if (why !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
     if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
     if (why !== undefined) return false;
-    yield* callStateHook(ports, { hook: 'mark-state' }, WornError);
+    yield* callStateHook(ports, { hook: 'mark-state' }, UnusableMembersError);
     given = { ...endPreparation(firstRow), time: context.now() };
     return true;
   }

@@ -11,10 +11,10 @@ import {
   type WireStep,
   type WireTrace,
 } from '../model/wire-steps.js';
-import { aimWithMatcher, type GroupLookup } from '../plan/aim.js';
 import { chooseSteps } from '../plan/choose-steps.js';
 import { findHeldReply, findWriteUnderLock, type LoneRequest, type PlannedHold, planHolds } from '../plan/holds.js';
-import type { StepBreak } from '../plan/step-breaks.js';
+import { createStepMatcher, type GroupLookup } from '../plan/step-address.js';
+import type { StepFault } from '../plan/step-faults.js';
 import { serviceWaitsOf } from '../waits.js';
 import type { AimedFault } from './trial-faults.js';
 
@@ -126,7 +126,7 @@ function planHoldsOf(
   const plan = (steps?: WireStep[]) =>
     planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6, steps);
   function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
-    const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: aimWithMatcher(step, atReply, held) };
+    const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
     return {
       name: `${step.operation} held at ${place}`,
       plans: [{ requests: [held.request, other.request], fault, offset }],
@@ -171,11 +171,11 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   const plan = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
     // A request can be lost wherever its reply can.
     const place = kind === 'crash' ? kind : 'lose-reply';
-    return step.breaks
+    return step.faults
       .filter((one) => one.kind === place && !listSparedMembers(scenario.definition, place).includes(one.member))
       .map(({ member, moment }) => {
         const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
-        const fault = { kind, victim, matches: aimWithMatcher(step, moment === 'reply', studied) } as const;
+        const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
         const { request, latencyMs } = studied;
         return {
           name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
@@ -207,7 +207,7 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
 
 const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
 
-const CRASH_NAMES: Record<StepBreak['moment'], string> = {
+const CRASH_NAMES: Record<StepFault['moment'], string> = {
   request: 'crash after',
   delivery: 'crash at',
   reply: 'crash at the reply to',
@@ -217,8 +217,8 @@ const CRASH_NAMES: Record<StepBreak['moment'], string> = {
  * A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous
  * lasting write.
  */
-function isCrashPoint({ effect, breaks }: WireStep): boolean {
-  return effect === 'lasting' || effect === 'repeated' || breaks.some(({ moment }) => moment !== 'request');
+function isCrashPoint({ effect, faults }: WireStep): boolean {
+  return effect === 'lasting' || effect === 'repeated' || faults.some(({ moment }) => moment !== 'request');
 }
 
 /** A member that answers before its write has ended can crash in between. Returns the first such write. */

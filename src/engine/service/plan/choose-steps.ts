@@ -28,9 +28,9 @@ export interface ChosenSteps<Step> {
 export function chooseSteps<Step extends WireStep>(found: readonly Step[], maxSteps?: number): ChosenSteps<Step> {
   const isRepeated = ({ effect }: Step) => effect === 'repeated';
   const steps = [...groupByKey(found, ({ id }) => id).values()].map(
-    (same) => same.find((one) => one.breaks.length > 0 && !isRepeated(one)) ?? same[0]!,
+    (same) => same.find((one) => one.faults.length > 0 && !isRepeated(one)) ?? same[0]!,
   );
-  const withFaults = steps.filter(({ breaks }) => breaks.length > 0);
+  const withFaults = steps.filter(({ faults }) => faults.length > 0);
   const skippedInLoops = maxSteps === undefined ? withFaults.filter(isRepeated) : [];
   const wanted = maxSteps === undefined ? withFaults.filter((step) => !isRepeated(step)) : withFaults;
   const limit = maxSteps ?? DEFAULT_MAX_STEPS;

@@ -12,7 +12,7 @@ import { chooseLoad, faultEachGroup } from './group-faults.js';
 import { holdEachRace } from './pair-holds.js';
 import { reviewOverlap } from './serial-adapter.js';
 import { observeSpecialStates } from './special-races.js';
-import { faultEachStep, selectStepFaults } from './step-faults.js';
+import { faultEachStep, selectStepFaults } from './step-fault-scenarios.js';
 import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
 
 /**

@@ -8,7 +8,7 @@ import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInp
 /**
  * Writes the scenarios in which one member of each group gets a fault under a light load, such as a crash of `db1` or a
  * partition of `n1`. A group is a set of members of one kind, such as the database servers or the workers. Unlike the
- * faults of step-faults.ts, these happen at a fixed time, whatever the service is doing then.
+ * faults of step-fault-scenarios.ts, these happen at a fixed time, whatever the service is doing then.
  */
 
 const FAULT_LOAD_MS = 5000;

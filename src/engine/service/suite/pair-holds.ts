@@ -8,7 +8,7 @@ import type { RaceScript } from '../observe/operation-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
 import { type LoneRequest, planHolds } from '../plan/holds.js';
-import type { ConnectedTraffic } from '../plan/step-breaks.js';
+import type { ConnectedTraffic } from '../plan/step-faults.js';
 import { serviceWaitsOf } from '../waits.js';
 
 /**

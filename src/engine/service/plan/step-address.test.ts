@@ -1,8 +1,8 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import type { CausedExchange } from '../model/caused-exchanges.js';
-import { createRealTimeTrigger } from './aim.js';
-import { createRealTimeFaultEntry, type StepBreak } from './step-breaks.js';
+import { createRealTimeTrigger } from './step-address.js';
+import { createRealTimeFaultEntry, type StepFault } from './step-faults.js';
 
 let time = 0;
 function send(from: string, connection: number, message: string, to = 'db1'): TrafficExchange {
@@ -37,7 +37,7 @@ const [wait, request, push, , increment, , commit] = exchanges.map((exchange) =>
 const trafficOf = (all: TrafficExchange[]) => ({ exchanges: all, start: 0, end: time });
 const createTrigger = (step: CausedExchange) =>
   createRealTimeTrigger(step, trafficOf(exchanges), trafficOf(idle), (member) => member.slice(0, -1));
-const createFaultEntry = (step: CausedExchange, how: StepBreak) =>
+const createFaultEntry = (step: CausedExchange, how: StepFault) =>
   createRealTimeFaultEntry({ ...step, toTrigger: () => createTrigger(step) }, how);
 const SECOND_INCREMENT = { message: 'INCR total', from: 'worker', to: 'db', nth: 2 };
 
@@ -52,11 +52,11 @@ test('counts the end of a transaction from its own statement, and skips that of 
 test('a blocking read follows the request that wakes it', () => {
   const woken = { ...wait, wasWoken: true, time: push.time + 0.5 };
   const waking = { message: 'LPUSH jobs', nth: 1 };
-  expect(createFaultEntry(woken, { kind: 'crash', member: 'worker1', moment: 'reply' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(woken, { kind: 'crash', member: 'worker1', moment: 'reply' } as StepFault)).toMatchObject({
     when: { message: 'BLPOP jobs', replied: true, following: waking },
     crash: 'sender',
   });
-  expect(createFaultEntry(woken, { kind: 'lose-reply', member: 'db1' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(woken, { kind: 'lose-reply', member: 'db1' } as StepFault)).toMatchObject({
     when: { message: 'BLPOP jobs', replied: true, following: waking },
     'lose-reply': 'receiver',
     to: 'sender',
@@ -65,7 +65,7 @@ test('a blocking read follows the request that wakes it', () => {
 });
 
 test('names the adapter "clients"', () => {
-  expect(createFaultEntry(request, { kind: 'lose-reply', member: 'api1' } as StepBreak)).toMatchObject({
+  expect(createFaultEntry(request, { kind: 'lose-reply', member: 'api1' } as StepFault)).toMatchObject({
     when: { from: 'clients' },
     'lose-reply': 'receiver',
     to: 'clients',

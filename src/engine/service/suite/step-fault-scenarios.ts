@@ -8,7 +8,7 @@ import { createGroupLookup } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
-import type { StepBreak } from '../plan/step-breaks.js';
+import type { StepFault } from '../plan/step-faults.js';
 import {
   createSuiteScenario,
   type DerivedScenario,
@@ -38,7 +38,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceMo
   // works.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
   const withLostReplies = idle.isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
-  const isAllowed = ({ kind, member }: StepBreak): boolean => {
+  const isAllowed = ({ kind, member }: StepFault): boolean => {
     if (kind === 'restart') return isToleratedAt(inputs, 'crash', member) && isToleratedAt(inputs, kind, member);
     if (isToleratedAt(withLostReplies, kind, member)) return true;
     const isSpared = listSparedMembers(inputs.pilot.definition, kind).includes(member);
@@ -54,7 +54,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceMo
     );
     return false;
   };
-  const allowed = found.map((step) => ({ ...step, breaks: isRecognizable(step) ? step.breaks.filter(isAllowed) : [] }));
+  const allowed = found.map((step) => ({ ...step, faults: isRecognizable(step) ? step.faults.filter(isAllowed) : [] }));
   return { allowed, omissions: [...new Set(omissions)] };
 }
 
@@ -74,7 +74,7 @@ export function faultEachStep(
     // The first version of the suite tested only the first of the steps that have the same name.
     const isFirstOfName = byName.get(name)?.[0].id === id;
     const mayBeNew = step.mayBeNew || leaseWaitMs > 0 || total > FORMER_MAX_STEPS || !isFirstOfName;
-    return step.breaks.map(({ kind, member, title, toFaultEntry }) => {
+    return step.faults.map(({ kind, member, title, toFaultEntry }) => {
       const steps = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
       const distinctTitle = makeDistinct(`${operation}: ${title}`);
       const fields = { steps, faults: [toFaultEntry()] };
@@ -104,11 +104,11 @@ function scriptFault(
 function withoutRepeats(step: FoundStep): FoundStep[] {
   const { name, script, effect, isOfFirstRequest } = step;
   if (script.unrepeated === undefined || !isOfFirstRequest || effect === 'none') return [];
-  const crashes = step.breaks
+  const crashes = step.faults
     .filter(({ kind }) => kind === 'crash')
     .map((one) => ({ ...one, title: `${one.title}, with no second request` }));
   return [
-    { ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, breaks: crashes, mayBeNew: true },
+    { ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, faults: crashes, mayBeNew: true },
   ];
 }
 

@@ -13,7 +13,7 @@ import { serviceWaitsOf } from '../waits.js';
  *
  * Each fault can be written as an entry of a scenario's `faults`. A simulated run with one fault is identical to the
  * recorded run (the trace) up to that fault, so a count or a time from the trace selects exactly that step. In real
- * time, runs differ, and the step is recognized as aim.ts describes.
+ * time, runs differ, and the step is recognized as step-address.ts describes.
  */
 
 export interface ConnectedTraffic extends TracedTraffic {
@@ -22,7 +22,7 @@ export interface ConnectedTraffic extends TracedTraffic {
 }
 
 /** One fault at one step. */
-export interface StepBreak {
+export interface StepFault {
   /** A `restart` is a graceful one, with work in flight. */
   kind: 'crash' | 'restart' | 'lose-reply';
   /** The member that stops, or whose reply is lost. */
@@ -47,8 +47,8 @@ export function listStepFaults(
   findNext: (member: string) => string | undefined,
   trace: ConnectedTraffic,
   isServing: boolean,
-): StepBreak[] {
-  const faults: StepBreak[] = [];
+): StepFault[] {
+  const faults: StepFault[] = [];
   if (step.exchange.from !== ADAPTER_NAME) faults.push(...stopCaller(step, findNext, trace));
   else if (isServing) faults.push(...crashAfterReply(step, trace));
   faults.push(...loseReply(step, trace));
@@ -59,7 +59,7 @@ export function listStepFaults(
 /** In real time, any member of a group may do the work, so the entry names its target as the sender or the receiver. */
 export function createRealTimeFaultEntry(
   { exchange: { message, from }, wasWoken, toTrigger }: Omit<TitledExchange, 'title'>,
-  { kind, member, moment }: Pick<StepBreak, 'kind' | 'member' | 'moment'>,
+  { kind, member, moment }: Pick<StepFault, 'kind' | 'member' | 'moment'>,
 ): Record<string, unknown> {
   if (kind === 'lose-reply') {
     const when = wasWoken ? { ...toTrigger(), replied: true } : toTrigger();
@@ -86,7 +86,7 @@ function stopCaller(
   { exchange, wasWoken, time, title }: TitledExchange,
   findNext: (member: string) => string | undefined,
   trace: ConnectedTraffic,
-): StepBreak[] {
+): StepFault[] {
   const { from, to, message, role } = exchange;
   const isDelivery = isSentByServer(exchange, trace);
   const member = isDelivery ? to : from;
@@ -97,7 +97,7 @@ function stopCaller(
     if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
     return { when: { ...createSimulatedTrigger(exchange, trace), arrived: true } };
   };
-  const kinds: StepBreak['kind'][] = role === 'read' ? ['crash'] : ['crash', 'restart'];
+  const kinds: StepFault['kind'][] = role === 'read' ? ['crash'] : ['crash', 'restart'];
   return kinds.map((kind) => ({
     kind,
     member,
@@ -108,7 +108,7 @@ function stopCaller(
 }
 
 /** Crashes a member just after it has replied to a client. */
-function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepBreak[] {
+function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepFault[] {
   const { to: member, replied } = exchange;
   if (replied === undefined) return [];
   const toFaultEntry = () => ({
@@ -121,7 +121,7 @@ function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTr
   ];
 }
 
-function loseReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepBreak[] {
+function loseReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepFault[] {
   const { from, to: member, message, start, replied } = exchange;
   // An exchange that is not decoded is selected by the time of its request, which must not precede the workload.
   if (replied === undefined || exchange.protocol === 'udp' || (message === undefined && start < trace.start)) return [];

@@ -6,7 +6,7 @@ import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { type CausedExchange, outlineExchange, type TracedTraffic } from '../model/caused-exchanges.js';
 
 /**
- * To aim at a step is to describe it so that a later run can recognize it, and inject a fault or a hold there. A step
+ * Gives a step an address, so that a later run can recognize it, and inject a fault or a hold there. A step
  * is one exchange (a statement, command or message) that a request causes.
  *
  * Two runs differ in their timing, in the number of polls, and in which member of a group does the work. So a step's
@@ -133,7 +133,7 @@ export function createRealTimeTrigger(
 export type StepMatcher = (message: WireMessage, sent: readonly TrafficExchange[]) => boolean;
 
 /** `steps` are all steps of the request, in order. With `atReply`, the matcher fires at the reply to the step. */
-export function aimWithMatcher(
+export function createStepMatcher(
   step: CausedExchange,
   atReply: boolean,
   { steps, idle, groupOf }: { steps: readonly CausedExchange[]; idle: TracedTraffic; groupOf: GroupLookup },
