@@ -12,7 +12,7 @@ import {
   findSerialRuns,
   hasTimeout,
   haveDifferentStates,
-  keyOfOrder,
+  keyOfSerialRun,
   observeTrial,
   type Round,
   tracesOf,
@@ -47,7 +47,7 @@ export function* ensureSerialRun(round: Round, order: Order, count: number): Tri
 
 /** Adds a run of the order, and watches it for `furtherWait` ns unless an earlier one has been watched as long. */
 export function* addPatientSerialRun(round: Round, order: Order, furtherWait: number): TrialTask {
-  const key = keyOfOrder(round, order);
+  const key = keyOfSerialRun(round, order);
   const wasWatched = (round.watchedFor.get(key) ?? 0) >= furtherWait;
   if (!wasWatched) round.watchedFor.set(key, furtherWait);
   const hasChangedLate = yield* addSerialRun(round, order, wasWatched ? undefined : furtherWait);
@@ -115,7 +115,7 @@ function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRu
 function listReusableRuns(round: Round, order: Order): RecordedSerialRun[] {
   const { crossTrial, pace } = round.runner;
   if (round.number !== 1 || round.usesFreshMembers || crossTrial.saved === undefined) return [];
-  const key = order.length > 0 ? keyOfOrder(round, order) : `idle for ${Math.ceil(idleTimeOf(round) / pace.idle)}`;
+  const key = order.length > 0 ? keyOfSerialRun(round, order) : `idle for ${Math.ceil(idleTimeOf(round) / pace.idle)}`;
   return getOrCreate(crossTrial.saved.serialRuns, key, () => []);
 }
 

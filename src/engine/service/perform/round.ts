@@ -28,9 +28,9 @@ export interface Round extends TrialMode {
   references: TrialEvent[];
   /** The checker's analysis of `references`: which states are allowed, and which values are masked. */
   serial: ReturnType<typeof studySerialRuns>;
-  /** The traces of the serial runs, by `keyOfOrder`. */
+  /** The traces of the serial runs, by `keyOfSerialRun`. */
   traces: Map<string, LoneTrace[]>;
-  /** For how many further ns a serial run has been watched, by `keyOfOrder`. */
+  /** For how many further ns a serial run has been watched, by `keyOfSerialRun`. */
   watchedFor: Map<string, number>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
@@ -135,12 +135,12 @@ export function haveDifferentStates({ serial }: Round, a: TrialEvent, b: TrialEv
 }
 
 /** An order is the requests of a serial run. The empty order is the idle run. */
-export function keyOfOrder({ runner }: Round, order: readonly OperationStep[]): string {
+export function keyOfSerialRun({ runner }: Round, order: readonly OperationStep[]): string {
   return order.map(runner.crossTrial.idOf).join();
 }
 
 export function tracesOf(round: Round, order: readonly OperationStep[]): LoneTrace[] {
-  return getOrCreate(round.traces, keyOfOrder(round, order), () => []);
+  return getOrCreate(round.traces, keyOfSerialRun(round, order), () => []);
 }
 
 /** Returns the observations of the serial runs with exactly these requests. */
