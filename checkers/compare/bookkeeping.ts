@@ -11,9 +11,11 @@ import { listChangedCells, listChangedPaths, subtractStates, toNetState } from '
  * A read may also write real data, and sending it twice shows the difference. If `GET /cart` logs the call and creates the cart,
  * two calls add two rows to the log, but still only one cart. So the log is bookkeeping, and the cart is not.
  *
- * A path is the name of a table, or of a column as in `users.last_seen_at`.
+ * A path is the name of a table, or of a column as in `users.last_seen_at`. A run is a `TrialEvent` here, which is one reading of
+ * the stores. It is `settled` if it was made when the background work had ended, and `late` if it was made after a long wait.
  */
 export interface Bookkeeping {
+  /** The tables and columns that are bookkeeping. */
   paths: ReadonlySet<string>;
   /** The tables that the serial runs have changed, apart from their bookkeeping. */
   usedTables: ReadonlySet<string>;
@@ -23,13 +25,18 @@ export interface Bookkeeping {
 
 type RowsOf = (run: TrialEvent) => readonly ChangedRow[];
 
-/** `selfRaced` are the operations that the scenario races with themselves. */
+/**
+ * Collects the bookkeeping from the runs with one read or no request, then from those with only a restart, and then from those that
+ * only wait. `rowsOf` returns the rows that a run has added (with the sign 1) or removed (-1). `selfRaced` are the operations that
+ * the scenario races with themselves.
+ */
 export function learnBookkeeping(
   index: RunIndex,
   rowsOf: RowsOf,
   hasUpdate: (run: TrialEvent) => boolean,
   selfRaced: readonly string[],
 ): Bookkeeping {
+  // Each group has the repetitions of the same requests, so its first run stands for all of them.
   const groups = [...index.settled, ...index.late];
   const withoutUpdates = groups.filter(([run]) => run.requests.length <= 1 && !hasUpdate(run));
   const paths = new Set(withoutUpdates.flatMap((runs) => findCommonBookkeeping(runs, index, rowsOf, selfRaced)));
@@ -58,11 +65,12 @@ function findCommonBookkeeping(
 ): string[] {
   const [read] = runs[0].requests;
   const sentTwice = read === undefined ? undefined : index.find([read, read])[0];
-  // A read is raced with itself only if it is under test as a writer.
+  // A read is raced with itself only to test what it writes, so a column that it always changes in the same way is real data.
   const isTestedAsWriter = selfRaced.includes(read?.operation);
 
   function isRealData(path: string): boolean {
     const [first, ...others] = runs.map((run) => summarizeChange(rowsOf(run), path));
+    // If sending the read twice has the same effect as sending it once, the path is real data, like the cart above.
     if (sentTwice !== undefined && summarizeChange(rowsOf(sentTwice), path) === first) return true;
     // A counter of views has the same value after each of these runs, unlike a time or a duration.
     const addsNoRows = countAddedRows(rowsOf(runs[0]), path) === 0;
@@ -85,7 +93,7 @@ function listCandidates({ stage, requests }: TrialEvent, rows: readonly ChangedR
   });
 }
 
-/** `loneUpdates` has the runs of each update. A table and its columns count as the same path here. */
+/** Builds `isAlwaysChanged`. `loneUpdates` has for each update the runs that sent it alone. A table matches each of its columns. */
 function createAlwaysChangedTest(loneUpdates: readonly TrialEvent[][], rowsOf: RowsOf): (path: string) => boolean {
   // Most comparisons never ask, so this is computed at the first call.
   let pathsByUpdate: string[][][] | undefined;

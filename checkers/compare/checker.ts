@@ -21,6 +21,11 @@ import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResu
  * operations that race (`book + cancel`) or the operation that meets a fault (`book + fault`). A subject with failing
  * trials gives one violation, unless a waiver allows it. Lesser anomalies become notes. compare-trial.ts decides what
  * is wrong with a single trial.
+ *
+ * The verdict also lists omissions, which are what was not tried or not compared, so that a pass does not claim too much.
+ *
+ * In `TrialResults`, `tests` are the trials, and `serial` is what was learned from the serial runs. The keys of `rows` are the
+ * observations of both kinds, of which only those of a trial have a `test`. `problem` says why the run, or one trial, proves nothing.
  */
 
 export const compare: Checker = {
@@ -59,8 +64,10 @@ export const compare: Checker = {
         () => details,
       );
     }
+    // A problem of the whole run, such as equal serial runs that disagree, means that no rule may count as passed.
     if (problem !== undefined) findings.unjudged(Object.keys(compare.rules), 'vacuous', problem);
     const notes = listNotes(results, [...failing.keys()]);
+    // `qualify` adds a note to the report, and does not change the verdict.
     for (const [kind, subjects] of Object.entries(notes))
       findings.qualify(`${COMPARISON_NOTES[kind]}: ${subjects.join(', ')}`);
     for (const key of ['ignore', 'allow', 'repeatable'] as const)
@@ -68,6 +75,7 @@ export const compare: Checker = {
     const done = findings.done({
       trials: tests.filter((one) => one.problem === undefined).length,
       serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
+      // This counts the serial runs that were reused from an earlier scenario on the same members.
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
@@ -84,8 +92,8 @@ export const compare: Checker = {
 };
 
 /**
- * Returns the trial that differs in the most tables. A harmless log of attempts may differ in many trials, and a trial that shows
- * a real bug differs in further tables.
+ * Chooses the trial to report, which is the one that differs in the most tables. A harmless log of attempts may differ in many
+ * trials, and a trial that shows a real bug differs in further tables.
  */
 function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): TrialResult {
   const countTables = (result: TrialResult) => listDifferingTables(result.observations, serial).length;
@@ -133,7 +141,10 @@ function listPartlyCompared({ rows, serial }: TrialResults): string[] {
   ];
 }
 
-/** Returns the subjects of each kind of note. The trials of a failing subject add none, which would seem to contradict its finding. */
+/**
+ * Returns the subjects of each kind of note, as in `{'needs-retry': ['book + fault']}`. The anomalies of a failing subject are left
+ * out, because such a note would seem to contradict its finding.
+ */
 function listNotes(
   { tests, rows, serial, neededFreshMembers, restoreError }: TrialResults,
   failingSubjects: readonly string[],
@@ -161,7 +172,7 @@ function listNotes(
   return notes;
 }
 
-/** Returns the timestamps or counters that an anomaly is about, if it is about residue. */
+/** Returns the times or counters that a failed attempt has left (`attempt-trace`), or that a success could not write (`lost-trace`). */
 function findResidueOfAnomaly(result: TrialResult, serial: SerialRuns): ChangedRow[] | undefined {
   const final = findFinalObservation(result.observations);
   if (result.anomaly === 'attempt-trace') return findResidue(final, serial);

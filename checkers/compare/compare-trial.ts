@@ -19,6 +19,12 @@ import { isSecondSuccessHarmful } from './two-successes.js';
  *
  * A trial has several observations if its state was read more than once: when the service had settled, after a long wait (the
  * stage `late`), and after the request was sent again (the stage `resent`).
+ *
+ * An order is a list of requests, such as `[book, cancel]`, `[cancel]` or `[]`, and `serial.find(order)` returns its serial runs.
+ * A state is the net change to the stores. A difference of two states is a list of rows, with the sign 1 for those that only the
+ * trial has, and -1 for those that only the serial run has.
+ *
+ * The last functions of this file serve a trial that differs: they find the nearest serial runs, and tell whether a job is pending.
  */
 
 /**
@@ -30,8 +36,10 @@ export const ANOMALIES = {
   'not-atomic': 'fails',
   'both-succeeded': 'fails',
   'error-under-conflict': 'errors',
+  /** The state is allowed, but no serial run with that state gives the same replies. */
   replies: 'strict',
   'refused-under-conflict': 'note',
+  /** A fault has left the request half done, and sending it again has completed it. */
   'needs-retry': 'note',
   /** A failed attempt has left residue. */
   'attempt-trace': 'note',
@@ -73,7 +81,8 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
   if (matches.length === 0) return classifyWrongState(observations, serial);
   if (requests.length < 2) return undefined;
   const anomaly = findReplyAnomaly(requests, matches, serial);
-  // A hold that is long enough for a lock to expire may also make a correct service time out or give up.
+  // `outlastsLock` means that the hold was long enough for a lock to expire. That may also make a correct service time out or give
+  // up, so of the replies only two successes count against it.
   return outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
 }
 
@@ -111,12 +120,14 @@ export function findResidue(
 
 /**
  * Returns the rows that an acknowledged request lacks after a fault has lost one of its statements, if they are all residue.
- * A service may ignore the failure of such a write, as a rate limiter does that fails open.
+ * A service may ignore the failure of such a write, as a rate limiter does that fails open. `losesAwaitedStep` means that the
+ * request was waiting for the lost statement, so that the service saw it fail.
  */
 export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
   if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged)) return undefined;
   if (!isResidueTolerated(trial, serial)) return undefined;
   for (const run of serial.find(trial.requests)) {
+    // `isResidue` looks at added rows, so the difference is reversed to ask what the serial run has written in addition.
     const missing = serial.differenceOf(trial, run).map((row) => ({ ...row, sign: -row.sign }));
     if (isResidue(missing, serial.stateOf(run))) return missing;
   }
@@ -138,7 +149,8 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   const final = findFinalObservation(observations);
   const { requests } = final;
   if (findResidue(final, serial) === undefined) return false;
-  // After a fault, a retry has already done the work. In a race with two successes, no attempt has failed.
+  // If a request was acknowledged despite a fault, a retry has already done the work, so the residue is harmless. In a race with two
+  // successes, no attempt has failed, so nothing excuses the difference.
   if (requests.every(isAcknowledged)) return requests.length === 1;
   const resent = observations.find(isAfterResend);
   const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
@@ -152,7 +164,9 @@ function findReplyAnomaly(
   serial: SerialRuns,
 ): Anomaly | undefined {
   const serialRefusals = matches.map(({ run }) => run.requests.find((request) => !isAcknowledged(request)));
+  // This is the case in which both requests succeeded, although every matching serial run refuses one of them.
   if (requests.every(isAcknowledged) && serialRefusals.every((refusal) => refusal !== undefined)) {
+    // If both also succeed when the second is sent right after the first's reply, the race is not the cause.
     if (serial.succeedBackToBack(requests)) return undefined;
     return isSecondSuccessHarmful(requests, serialRefusals, serial) ? 'both-succeeded' : 'replies';
   }

@@ -14,6 +14,7 @@ import { learnVariation, type Mask, type Repetitions } from './variation.js';
 export interface ComparedRows {
   /** Returns the rows of a trial or a serial run that are compared. `mask` has not been applied to them. */
   rowsOf(trial: TrialEvent): ChangedRow[];
+  /** Replaces a value that differs between equal runs by a constant, such as `<id>`. */
   mask: Mask;
   /** The columns whose values are hidden, wholly or in part. */
   varying: string[];
@@ -23,11 +24,19 @@ export interface ComparedRows {
   routes: ReadonlySet<string>;
 }
 
+/**
+ * First removes the bookkeeping and the counters from which an ORM reserves blocks of IDs, and masks stored durations. Then learns
+ * the other masks from what is left, and finds the calls and replies that differ despite them.
+ *
+ * `index` groups the serial runs by their requests. Its `settled` runs were read when the background work had ended, the `late` ones
+ * after a long wait, and the `slowed` ones had a delayed network. `bookkeeping` has paths, which are names of tables or columns.
+ */
 export function learnComparedRows(
   index: RunIndex,
   readRows: (trial: TrialEvent) => ChangedRow[],
   bookkeeping: ReadonlySet<string>,
 ): ComparedRows {
+  // These are the columns, such as `jobs.elapsed_ms`, whose numbers grow with the network's delay.
   const durations = new Set(
     index.slowed.flatMap((runs) => findDurations(runs, index.find(runs[0].requests), readRows)),
   );
@@ -44,7 +53,8 @@ export function learnComparedRows(
   const erratic = findErraticPaths(settled, mask);
   const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
   const routes = new Set(calls.map(({ name }) => name));
-  // A call on a route that no serial run uses is harmless. After a fault, a service may fetch a token again or raise an alert.
+  // After a fault, a service may fetch a token again or raise an alert. So a call on a route that no serial run uses is omitted.
+  // The `table` of a call is its route, such as `pay POST /charges`.
   const isOnUnusedRoute = ({ table, source }: ChangedRow) => source.kind === 'call' && !routes.has(table);
 
   return {

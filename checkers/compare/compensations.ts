@@ -8,11 +8,18 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.
  *
  * A compensation is a call to the same stub, on a route that no serial run uses. It must identify the surplus call, and its amounts
  * must be the same.
+ *
+ * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
+ * the service has sent and those of the stub's reply.
  */
 
+/** Two calls may both send a shorter value by chance. */
 const MIN_IDENTIFIER_LENGTH = 8;
 
-/** Returns how many of a trial's calls on `route` were undone. `serialRoutes` are the routes that any serial run calls. */
+/**
+ * Returns how many of a trial's calls on `route` were undone. `run` is the serial run with which the trial is compared, and
+ * `serialRoutes` are the routes that any serial run calls.
+ */
 export function countCompensations(
   trial: TrialEvent,
   run: TrialEvent,
@@ -25,6 +32,7 @@ export function countCompensations(
   const undone = listCalls(trial, (name) => name === route).filter((call) =>
     candidates.some((later) => identifiesCall(later, call, idsInUse) && hasSameAmounts(later, call, serialCells)),
   );
+  // One refund may match several charges, but it undoes only one.
   return Math.min(candidates.length, undone.length);
 }
 
@@ -46,7 +54,7 @@ function findIdsInUse(trial: TrialEvent, run: TrialEvent, serialReplyValues: rea
   return new Set(listStoredCells(trial).flatMap(({ path, value }) => (idPaths.has(path) ? value : [])));
 }
 
-/** Keys that differ only in their IDs get the same path. */
+/** Returns the cells that a run has written to stores. Parts of a path with a digit become `*`, so `cart:7` and `cart:8` match. */
 function listStoredCells({ changes }: TrialEvent): { path: string; value: string }[] {
   const rows = flattenChanges(changes.filter(({ kind }) => kind !== 'call')).filter(({ sign }) => sign > 0);
   return rows.flatMap(({ table, cells }) =>
@@ -58,8 +66,8 @@ function listStoredCells({ changes }: TrialEvent): { path: string; value: string
 }
 
 /**
- * A later call identifies an earlier one by an ID from its reply, or else by a long value that both have sent. The ID must not be
- * in use, because the service would then have refunded the winner's charge.
+ * Returns whether `later` (the refund) refers to `call` (the charge): by an ID from the reply to `call`, or else by a long value
+ * that both have sent. The ID must not be in use, because the service would then have refunded the winner's charge.
  */
 function identifiesCall(later: ChangedRow, call: ChangedRow, idsInUse: ReadonlySet<string>): boolean {
   const listSentIds = (row: ChangedRow) => listValues(listSentCells(row)).filter((value) => /\d/.test(value));
@@ -70,7 +78,10 @@ function identifiesCall(later: ChangedRow, call: ChangedRow, idsInUse: ReadonlyS
   return sentLater.some((value) => value.length >= MIN_IDENTIFIER_LENGTH && sentFirst.includes(value));
 }
 
-/** An amount is a number that the serial run has sent too, unlike a timestamp or a nonce. A refund may negate it or omit it. */
+/**
+ * Returns whether `later` contradicts no amount of `call`. An amount is a number that the serial run has sent too, unlike a timestamp
+ * or a nonce. A refund may negate it or omit it.
+ */
 function hasSameAmounts(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
   const isInSerialRun = (cell: Cell) =>
     serialCells.some(({ column, value }) => column === cell.column && value === cell.value);

@@ -8,6 +8,9 @@ import { listChangedCells } from './states.js';
 /**
  * Prepares the rows in which a trial differs from a serial run for a report. An extra row and a missing row with the same key are
  * two versions of one row, and are described by the cells that differ, as in "accounts.balance (id 1) is 90 instead of 80".
+ *
+ * In a `StateDifference`, `observed` is what the trial has, `expected` is what the serial run has, and `row` is the key. A difference
+ * without a `column` is a whole row that only one side has. A value such as `<id>` is a mask.
  */
 
 /** Pairing rows takes quadratic time, and a report shows only a few. */
@@ -15,7 +18,10 @@ const MAX_PAIRED_ROWS = 100;
 const MAX_SHOWN_CELLS = 4;
 const MAX_VALUE_LENGTH = 40;
 
-/** `rows` have the sign 1 if only the trial has them, and -1 if only the serial run has. Secrets are masked. */
+/**
+ * Returns the differences in the order in which a report should show them, with secrets hidden. `rows` have the sign 1 if only the
+ * trial has them, and -1 if only the serial run has.
+ */
 export function describeStateDifferences(rows: readonly ChangedRow[]): StateDifference[] {
   const all = [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
     describeTable(table, tableRows),
@@ -64,6 +70,7 @@ function rankDifference({ column, row, observed, expected }: StateDifference): n
   return /<\w+>/.test(`${row} ${observed} ${expected}`) ? 2 : 0;
 }
 
+/** Returns the primary key, such as `id 1`. In a key-value store, it begins with the key's name, which is in `KEY_COLUMN`. */
 function formatKey(row: ChangedRow): string {
   const { kind, primaryKey = [] } = row.source;
   return formatColumns(row, kind === 'key' ? [KEY_COLUMN, ...primaryKey] : primaryKey);

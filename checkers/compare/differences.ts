@@ -13,6 +13,9 @@ import { listChangedCells } from './states.js';
  * - A statement with SKIP LOCKED has taken another free row, such as seat 2 instead of seat 1.
  * - A fault has repeated a call to a stub, and `compare.repeatable` allows that.
  * - A surplus call to a stub was undone by a later call, as a charge is by a refund.
+ *
+ * Keys and calls are represented as rows too. Their `table` is the pattern of the key, such as `cart:*`, or the route of the call,
+ * such as `pay POST /charges`.
  */
 
 export interface Tolerances {
@@ -24,13 +27,17 @@ export interface Tolerances {
   repeatable: readonly string[];
 }
 
-/** In `difference`, the rows that only the trial has have the sign 1, and those that only the run has have -1. */
+/**
+ * Returns the rows of `difference` that count against the trial. A row has the sign 1 if only `trial` has it, and -1 if only the
+ * serial `run` has it.
+ */
 export function omitHarmlessRows(
   difference: readonly ChangedRow[],
   trial: TrialEvent,
   run: TrialEvent,
   { caches, routes, repeatable }: Tolerances,
 ): ChangedRow[] {
+  // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race.
   const mayRepeat = (route: string) =>
     trial.requests.length === 1 &&
     run.changes.some(({ name }) => name === route) &&
@@ -42,9 +49,11 @@ export function omitHarmlessRows(
     if (skipsLockedRows && listChangedCells(tableRows).length === 0) return [];
     const areSurplusCalls = tableRows[0].source.kind === 'call' && !tableRows.some(({ sign }) => sign < 0);
     if (!areSurplusCalls) return tableRows;
+    // Each call that was undone excuses one surplus call.
     return mayRepeat(table) ? [] : tableRows.slice(countCompensations(trial, run, table, routes));
   });
-  // The rows of id-links.ts repeat the cells of real rows, so they are returned only if no real row differs.
+  // Link rows are made up by id-links.ts, to record which rows share a generated ID. They repeat the cells of real rows, so they are
+  // returned only if no real row differs.
   const realRows = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
   return realRows.length > 0 ? realRows : rows;
 }

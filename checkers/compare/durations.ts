@@ -8,6 +8,9 @@ import { type ChangedRow, pathOfCell } from './rows.js';
  * any other small number, and equal runs often agree on it by chance. So the request is also run twice with a slowed
  * network, and then at normal speed again. A duration goes, for example, 3, 40, 80, 3. A balance does not depend on the
  * delay, and a counter in a member's memory does not fall back.
+ *
+ * `mayDifferInDuration` tells the engine when these extra runs are worth making, `findDurations` evaluates them, and `maskDurations`
+ * hides the columns that were found. A row has the sign 1 if a run has added it, and -1 if it has removed it.
  */
 
 /**
@@ -20,6 +23,7 @@ export function findDurations(
   rowsOf: (run: TrialEvent) => readonly ChangedRow[],
 ): string[] {
   if (slowed.length < 2) return [];
+  // Runs are numbered in their order. Without a usual run after the slowed ones, a growing counter would look like a duration.
   const hasLaterUsualRun = usual.some(({ number }) => number > slowed[1].number);
   if (!hasLaterUsualRun) return [];
   const slow = groupNumbers(rowsOf(slowed[0]));
@@ -39,7 +43,7 @@ export function maskDurations(rows: ChangedRow[], durations: ReadonlySet<string>
   }));
 }
 
-/** Times and generated IDs are larger, and grow anyway. */
+/** Only a number of up to seven digits can be a duration. Times and generated IDs are longer, and grow from run to run anyway. */
 const SMALL_NUMBER = /^\d{1,7}(?:\.\d+)?$/;
 
 /** Returns the small numbers in each column of the added rows. */
@@ -53,8 +57,8 @@ function groupNumbers(rows: readonly ChangedRow[]): Map<string, number[]> {
 }
 
 /**
- * Returns whether the difference of two states may be due to a duration: some column has as many numbers in both, but
- * other ones.
+ * Returns whether the difference of two states may be due to a duration: some column has equally many small numbers in both,
+ * but their values differ. A row of `difference` has the sign 1 if only the first state has it, and -1 if only the second has it.
  */
 export function mayDifferInDuration(difference: readonly ChangedRow[]): boolean {
   const extra = groupNumbers(difference);

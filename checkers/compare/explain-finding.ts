@@ -18,13 +18,23 @@ import { findIgnorableRows, listRepeatedCalls } from './waiver-hints.js';
 /**
  * Describes a failing trial for the reports: its requests, how its state differs from the nearest serial runs, and the
  * waivers that would accept it. Nothing here affects a verdict.
+ *
+ * `explainFinding` collects these facts when the history is checked. The reports later turn them into text with `listRunDifferences`
+ * ("seats.free (id 1) is 9 instead of 8") and `listWaiverChoices` ("compare: {allow: [book + cancel]}").
+ *
+ * A path is a table or a column, and the nearest serial run is the one that differs in the fewest rows. A table whose name begins
+ * with `LINK_TABLE` is not real: it records which rows share a generated ID, so a report names the referring column instead.
  */
 
+/** For each serial run, the details keep this many differences, and the diagnosis states the first few. */
 const MAX_DIFFERENCES = 20;
 const MAX_STATED_DIFFERENCES = 3;
 const MAX_ARGUMENTS_LENGTH = 100;
 
-/** `failed` are all failing trials of the same subject. */
+/**
+ * Returns the text (`diagnosis`) and the data (`details`) of the violation for the trial `result`. `failed` are all failing trials of
+ * the same subject, such as `book + cancel`. `rows` maps each observation to the index of its event in the history.
+ */
 export function explainFinding(
   result: TrialResult,
   failed: readonly TrialResult[],
@@ -40,7 +50,8 @@ export function explainFinding(
   ];
   const listPathsOf = (other: TrialResult) => listPaths(listNearestRuns(other.observations, serial)[0].rows);
 
-  // An error after a fault may follow a write, but one in a race is more often a refusal.
+  // An acknowledged reply may report an error in its body, as GraphQL does. `errorRow` is then the line for the system file that
+  // declares this error. In a race it is most often a refusal, but after a fault it may follow a write, so its effect is unknown.
   const meaning = trial.requests.length > 1 ? 'refused' : 'unknown';
   const [errorRow] = trial.requests
     .filter(isAcknowledged)
@@ -70,7 +81,7 @@ export function explainFinding(
   return { diagnosis, details };
 }
 
-/** `run` is the trial itself, or a serial run that is shown beside it. `lastRow` is the index of its event. */
+/** `run` is the trial itself, or a serial run that is shown beside it. Its events reach from the index `run.since` to `lastRow`. */
 function describeRunBesideTrial(history: History, run: TrialEvent, lastRow: number, trial: TrialEvent): ComparedRun {
   const [a, b] = trial.requests;
   // Two different requests of one operation are numbered in the order of the trial.
@@ -101,6 +112,7 @@ function generalizePath(history: History, trial: TrialEvent, path: string, { tab
   return pattern + path.slice(table.length);
 }
 
+/** Returns the first sentence of a violation. `test.name` names the hold or the fault, such as `crash after COMMIT`. */
 function describeAnomaly(result: TrialResult): string {
   const { anomaly } = result;
   const { requests, test } = result.observations[0];
@@ -148,6 +160,7 @@ export function listWaiverChoices(details: ComparisonDetails): { when: string; l
   const { errorRow, waiver, ignorable, repeated, test, serial } = details;
   const choices: { when: string; line: string }[] = [];
   if (errorRow !== undefined) choices.push({ when: REPORTED_ERROR, line: errorRow });
+  // The scenario's list `breaks` has the requests that meet a fault, which may leave a job with a worker that has died.
   if (test.list === 'breaks' && serial[0].differences.some(looksLikeTakenJob))
     choices.push({ when: LEASED_JOB, line: 'limits: {patience: 10m}' });
   if (repeated.length > 0) choices.push({ when: REPEATED_CALL, line: formatWaiver('repeatable', repeated) });

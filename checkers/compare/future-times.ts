@@ -11,11 +11,14 @@ import { type Mask, TIME_MASK } from './variation.js';
  * Rounding the offsets could put two nearly equal times on different sides of a boundary. Instead, the times of the
  * serial runs get labels first, and any other time takes the label of the nearest of those within five minutes. A
  * column whose future times have a random jitter keeps the plain mask `<time>`.
+ *
+ * A label is the text that replaces a time, such as `<time +30d>`. A path names a column, such as `users.paid_until`.
  */
 
 const TOLERANCE_MS = 5 * 60e3;
 /** A store may keep whole seconds. */
 const ROUNDING_MS = 1000;
+const MINUTES_PER_DAY = 1440;
 
 /** When a trial began and when its state was read. All times are in ms since 1970. */
 type Clock = NonNullable<TrialEvent['clock']>;
@@ -27,7 +30,10 @@ interface LabelledTime {
   label: string;
 }
 
-/** `repetitions` are the serial runs, grouped by their requests. Returns a function that refines `mask` for one trial. */
+/**
+ * Returns a function that gives the mask for one trial. That mask is like `mask`, except that it labels future times instead of
+ * hiding them as `<time>`. `repetitions` are the serial runs, grouped by their requests.
+ */
 export function learnFutureTimes(
   repetitions: readonly (readonly TrialEvent[])[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
@@ -56,7 +62,7 @@ export function learnFutureTimes(
     };
 }
 
-/** `known` are the times that the serial runs have stored in the same column. */
+/** Chooses the label of a time that a trial has stored. `known` are the times that the serial runs have stored in that column. */
 function labelTime(time: number, [start, end]: Clock, known: readonly LabelledTime[]): LabelledTime {
   const offset = time - start;
   // The very same time, such as one that `given` has stored, keeps its label however late the trial begins.
@@ -64,6 +70,7 @@ function labelTime(time: number, [start, end]: Clock, known: readonly LabelledTi
   const [nearest] = known
     .filter((other) => distanceTo(other) <= TOLERANCE_MS)
     .sort((a, b) => distanceTo(a) - distanceTo(b));
+  // A time that had passed when the state was read gets the plain mask, unless that very time already has a label.
   if (time <= end && nearest?.time !== time) return { time, offset, label: TIME_MASK };
   const isInFuture = time > end && offset > TOLERANCE_MS;
   return { time, offset, label: nearest?.label ?? (isInFuture ? `<time +${formatOffset(offset)}>` : TIME_MASK) };
@@ -92,6 +99,7 @@ function haveSameOffsets(
   others: readonly number[],
   [otherStart, otherEnd]: Clock,
 ): boolean {
+  // A time that both runs have is a fixed date and not an offset, so it is left out.
   const future = times.filter((time) => time > end && !others.includes(time));
   const otherFuture = others.filter((time) => time > otherEnd && !times.includes(time));
   return (
@@ -105,6 +113,6 @@ function haveSameOffsets(
 
 function formatOffset(ms: number): string {
   const minutes = Math.round(ms / 60e3);
-  if (minutes % 1440 === 0) return `${minutes / 1440}d`;
+  if (minutes % MINUTES_PER_DAY === 0) return `${minutes / MINUTES_PER_DAY}d`;
   return minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
 }

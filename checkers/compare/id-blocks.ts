@@ -25,12 +25,13 @@ export function learnIdBlocks(groups: readonly Repetitions[]): (rows: ChangedRow
     );
 }
 
+/** Returns whether `rows`, which are one run's changes to `table`, only raise such a counter. Both signs above must be present. */
 function isIdBlock(table: string, rows: readonly ChangedRow[], groups: readonly Repetitions[]): boolean {
   const counter = findRaisedCounter(rows);
   if (counter === undefined) return false;
   const changesTable = (run: readonly ChangedRow[]) => run.some((row) => row.table === table);
   if (groups.some((runs) => runs.length > 1 && runs.every(changesTable))) return false;
-  // The member's current block may be the one below the counter.
+  // The member may still be using the previous block. So if the counter goes from 100 to 150, the keys from 50 to 150 are near it.
   const blockSize = counter.after - counter.before;
   const isNearCounter = (key: unknown) => Number(key) >= counter.before - blockSize && Number(key) <= counter.after;
   return groups.some((runs) => {
@@ -42,6 +43,7 @@ function isIdBlock(table: string, rows: readonly ChangedRow[], groups: readonly 
 /** Returns the old and the new value if `rows` are one update of a small table, which raises one number by a block or more. */
 function findRaisedCounter(rows: readonly ChangedRow[]): { before: number; after: number } | undefined {
   const isInSmallTable = ({ source, cells }: ChangedRow) => source.kind === 'table' && cells.length <= MAX_COLUMNS;
+  // An update appears as two rows: the old one is removed, and the new one is added.
   if (rows.length !== 2 || !rows.every(isInSmallTable)) return undefined;
   // The removed value has a negative count, and so comes first.
   const cells = listChangedCells(rows).sort((a, b) => a.count - b.count);

@@ -14,6 +14,8 @@ import { listMaskedIds, type Mask } from './variation.js';
  *
  * A column counts as a reference only if it shares an ID with a key in every repetition of a serial run. A correlation
  * ID, which identifies no row and may change with each attempt at a request, therefore links nothing.
+ *
+ * A key is a primary key of one column, such as `orders.id`, or the name of a Redis key. A path names a column with its table.
  */
 
 /** The prefix of the names of the tables that hold link rows. */
@@ -47,6 +49,7 @@ export function learnIdLinks(
       if (others.every((found) => found.get(column) === key)) references.set(column, key);
   }
 
+  /** Returns a link row for each new ID and each reference whose column or key contains that ID. */
   function listLinks(trial: TrialEvent): ChangedRow[] {
     return mentionsOf(trial).flatMap((mentionsOfId) =>
       [...references].flatMap(([column, key]) => {
@@ -56,7 +59,7 @@ export function learnIdLinks(
     );
   }
 
-  // A reference whose link rows differ even between equal runs cannot be compared.
+  // A reference whose link rows differ even between equal runs cannot be compared, so it is dropped. `listLinks` then skips it.
   for (const runs of repeated) {
     const [first, ...others] = runs.map((run) => toNetState(listLinks(run)));
     for (const other of others)
@@ -70,6 +73,7 @@ export function learnIdLinks(
 function groupMentions(rows: readonly ChangedRow[], mask: Mask): Mention[][] {
   const byId = new Map<string, Mention[]>();
   for (const { row, count } of toNetState(rows).values()) {
+    // A negative count stands for a removed row, which has no new ID.
     if (count < 0) continue;
     const unmasked = row.cells.filter((cell) => mask(pathOfCell(row, cell), cell.value) === cell.value);
     const { primaryKey = [] } = row.source;
@@ -95,8 +99,9 @@ function listReferences(byId: readonly Mention[][]): Map<string, string> {
 }
 
 /**
- * Builds the link row of one ID. It must not depend on the ID or on the order of rows, so the mentions are sorted by
- * their unmasked cells. A stream may have a message twice, so equal messages count once.
+ * Builds the link row of one ID for the referring `column`. For an order with two lines, it has the counts 2 (references) and 1 (rows
+ * with that key), and the unmasked cells of all three rows. It must not depend on the ID or on the order of rows, so the mentions
+ * are sorted by their unmasked cells. A stream may have a message twice, so equal messages count once.
  */
 function toLinkRow(column: string, mentions: readonly Mention[]): ChangedRow {
   const textOf = ({ path, unmasked }: Mention) => `${path} ${unmasked.map((cell) => JSON.stringify(cell)).sort()}`;

@@ -19,6 +19,13 @@ import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-result
  * undecided. The comparison needs them because a trial in which nothing happens always equals a serial run: if every
  * booking is refused with 401, no race can go wrong. So each update must change the state, each trial must reach its
  * step, and the two requests of each pair must overlap.
+ *
+ * `obligate(kind, what, source, required)` declares an obligation, which then ends as `met()` or as `open(why)`. When obligations of
+ * the same name are merged, one that is met makes up for an open one, unless that has the cause `defect`. A subject is what a trial
+ * tests, such as `book + cancel` or `book + fault`. If `compare.allow` waives it, its obligations are not required.
+ *
+ * In the results, `tests` are the trials, and `problem` says why one trial or the whole run proves nothing. The keys of `rows` are
+ * all observations, and those without a `test` belong to serial runs.
  */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
@@ -31,15 +38,16 @@ export function listTrialObligations(history: History): Obligation[] {
     const trial = `the trial "${subject}: ${test!.name}"`;
     const obligation = obligate('effect', `${trial} is decided`, 'trials', !isWaived(history, subject));
     if (problem === undefined) return obligation.met();
+    // A suspect trial looked like a failure, so another trial that passes must not make up for it.
     return obligation.open(`${trial} proves nothing: ${problem}`, isSuspect ? { cause: 'defect' } : {});
   });
-  // A test may have several trials, whose obligations have the same name and are merged into one.
+  // The same hold or fault may be tried several times. Those obligations have the same name, and are merged into one.
   const merged: MergedObligations = {};
   mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...ofTrials, ...requireOverlaps(history)]);
   return Object.values(merged);
 }
 
-/** One history cannot show this, so the code that repeats the run sets it. */
+/** One history cannot show that a finding repeats, so src/app/run/confirm-finding.ts adds this obligation after its further runs. */
 export const FINDING_REPEATS = obligate('effect', 'a finding repeats in a run of its own', 'trials');
 
 const COMPARES_CHANGE = obligate('effect', 'a trial compares a state that has changed', 'trials');
@@ -69,8 +77,9 @@ function adviseOn({ outcome, reply }: TrialRequest): string {
 }
 
 /**
- * Each update must change the state. Another scenario of the suite may prepare the state that it needs, so an open
- * obligation has the cause `chance` and not `defect`.
+ * Each update must change the state when it is sent alone, and some trial must have a request whose change is compared. Another
+ * scenario of the suite may prepare the state that an update needs, so an open obligation has the cause `chance` and not `defect`.
+ * The result includes the obligations of `requireFaultTrials`.
  */
 function requireEffects(history: History): Obligation[] {
   const { rows, serial, tests } = trialResultsOf(history);

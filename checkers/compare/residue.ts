@@ -14,6 +14,9 @@ import { TIME_MASK } from './variation.js';
  *
  * Residue only adds, so a missing time or a lower count is not residue. This file recognizes it by its form alone.
  * compare-trial.ts also requires that it does not keep a retry from doing the work.
+ *
+ * Keys of a store such as Redis are represented as rows too. All values are already masked, so the current time appears as `<time>`.
+ * The `count` of a row or a cell is positive if it was added, and negative if it was removed.
  */
 
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
@@ -21,8 +24,8 @@ const NUMBER = /^-?\d+(?:\.\d+)?$/;
 const ONLY_MASKS = /^(?:<[^>]+>|[\W_])+$/;
 
 /**
- * Returns whether the difference between a trial and a serial run consists of residue. In `difference`, the rows that only the
- * trial has have the sign 1. `written` is the state of that trial.
+ * Returns whether the difference between a trial and a serial run consists of residue. A row of `difference` has the sign 1 if
+ * only the trial has it, and -1 if only the serial run has it. `written` is the trial's whole net change, by the text of each row.
  */
 export function isResidue(difference: readonly ChangedRow[], written: NetState): boolean {
   return [...groupByKey(difference, ({ table }) => table).values()].every((rows) => isResidueInTable(rows, written));
@@ -41,6 +44,7 @@ function isExpiringKey({ source, cells }: ChangedRow): boolean {
   return source.kind === 'key' && cells.some(({ column, value }) => column === 'expires' && value === true);
 }
 
+/** Returns whether the number of rows is the same, and the only change is that some cells have gained a time. */
 function onlySetsTimes(rows: readonly ChangedRow[]): boolean {
   const addedRows = sum(rows.map(({ sign }) => sign));
   const cells = listChangedCells(rows);
@@ -56,6 +60,7 @@ function onlyCountsUp(rows: readonly ChangedRow[]): boolean {
   const counters = cells.filter(({ column, value }) => !column.includes('.') && NUMBER.test(`${value}`));
   const hasOtherData = cells.some((cell) => !counters.includes(cell) && !ONLY_MASKS.test(`${cell.value}`));
   if (hasOtherData || addedRows < 0) return false;
+  // If the trial has the count 3 and the serial run has 2, this is 3 - 2.
   const increase = sum(counters.map(({ count, value }) => count * Number(value)));
   return counters.length > 0 ? increase > 0 : addedRows > 0;
 }

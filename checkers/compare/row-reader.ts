@@ -6,6 +6,9 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell, omitPaths } fr
 /**
  * Reads the rows that a trial or a serial run has changed. It omits what `compare.ignore` names, and replaces the name of a member
  * by `<member>`, because it does not matter which member has served a request.
+ *
+ * Keys and calls to stubs are represented as rows too. For example, with `ignore: [users.last_seen_at]`, a changed row of `users`
+ * loses that cell, and a cell `handled_by: "api1"` becomes `handled_by: "<member>"`.
  */
 export interface RowReader {
   readRows(trial: TrialEvent): ChangedRow[];
@@ -13,6 +16,7 @@ export interface RowReader {
   listUsedPatterns(): string[];
 }
 
+/** `nodes` and `spec.members.others` together are the names that are replaced. Each observation is read once, and then cached. */
 export function createRowReader(nodes: Header['nodes'], spec: Pick<Header['spec'], 'compare' | 'members'>): RowReader {
   const { ignore = [] } = spec.compare || {};
   const memberNames = new Set<unknown>([...nodes, ...(spec.members?.others ?? [])]);
@@ -25,7 +29,8 @@ export function createRowReader(nodes: Header['nodes'], spec: Pick<Header['spec'
   }
 
   function normalizeRow(row: ChangedRow): ChangedRow {
-    // The reply of a stub is recorded only to recognize a later call that undoes this one. See differences.ts.
+    // The reply of a stub is not compared, so it is dropped here. It is recorded only so that compensations.ts can recognize a later
+    // call that undoes this one.
     const cells = row.source.kind === 'call' ? row.cells.filter((cell) => !isReplyCell(cell)) : row.cells;
     const hideMember = (cell: Cell) => (memberNames.has(cell.value) ? { ...cell, value: '<member>' } : cell);
     return { ...row, cells: cells.map(hideMember) };

@@ -22,6 +22,7 @@ export interface Cell {
 export interface ChangedRow {
   /** Keys that differ only in their IDs form one table, such as `cart:*`. */
   table: string;
+  /** Where the row is from: its real `name` such as `cart:7`, its `kind` such as `table`, `key` or `call`, and its `primaryKey`. */
   source: Omit<StoreChange, 'added' | 'removed'>;
   /** 1 if it was added, and -1 if it was removed. */
   sign: number;
@@ -32,6 +33,7 @@ export interface ChangedRow {
 /** The column that holds the name of a key of a key-value store. */
 export const KEY_COLUMN = '(key)';
 
+/** Returns a row for each removed and each added entry. The row of a key has the key's full name in an extra cell, `KEY_COLUMN`. */
 export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
   return changes.flatMap(({ added, removed, ...source }) => {
     const isKey = source.kind === 'key';
@@ -51,13 +53,16 @@ function isIdInKey(part: string): boolean {
   return /[\d@]/.test(part) || isRandomName(part);
 }
 
-/** The lists in a reply are unordered, because a query need not sort its rows. */
+/** Returns a reply as one row. A query need not sort its rows, so the positions are dropped, and the order of a list does not count. */
 export function flattenReply(table: string, reply: unknown): ChangedRow {
   const cells = listCells({ reply }).map((cell) => ({ ...cell, position: '' }));
   return { table, source: { name: table, kind: 'table' }, sign: 1, cells };
 }
 
-/** A field with a random name, as in a map by ID, gets the column `*`, and its name becomes a value that can be masked. */
+/**
+ * Flattens a value, including JSON within a string. A field with a random name, as in a map by ID, gets the column `*`, and its name
+ * becomes a value that can be masked. So `{seats: {12345678: 'held'}}` gives `seats.*.(key)` = 12345678 and `seats.*` = held.
+ */
 function listCells(given: unknown, column = '', position = ''): Cell[] {
   const value = parseEmbeddedJson(given);
   if (value === null || value === undefined) return [];
@@ -83,7 +88,10 @@ function parseEmbeddedJson(value: unknown): unknown {
 /** Such as `s3_api_key`, whose words are as short as those of a random name. */
 const SNAKE_CASE = /^[a-z]+\d{0,3}(?:_[a-z]*\d{0,3})+$/;
 
-/** A name that a person chose consists of a few words and short numbers. */
+/**
+ * Returns whether a name looks generated. A name that a person chose consists of a few words and short numbers. A random one, such
+ * as `aB3xK9pQ2m`, splits into many words of fewer than 3.5 characters on average, or has a long run of decimal or hex digits.
+ */
 function isRandomName(name: string): boolean {
   if (SNAKE_CASE.test(name)) return false;
   const words = name.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];

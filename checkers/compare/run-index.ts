@@ -1,11 +1,17 @@
 import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
 
-/** Groups the runs that have neither a race nor a fault by their requests, so that repetitions can be compared with each other. */
+/**
+ * Groups the serial runs by their requests, so that repetitions can be compared with each other. For example, two runs of `book` and
+ * then `cancel` form one group, and the runs of `cancel` and then `book` form another. Such a sequence of requests is an order.
+ *
+ * Each `TrialEvent` is one observation. Its `stage` says when the stores were read, or what special kind of run it belongs to. The
+ * special runs (`slowed`, `restarted` and `idle`) serve only to find stored durations and bookkeeping.
+ */
 export interface RunIndex {
   /** The observations of all serial runs, at the stages `settled` and `late`. */
   all: TrialEvent[];
-  /** Returns those that have sent these requests in this order. */
+  /** Returns those of `all` that have sent these requests in this order. Equal requests have the same `id`. */
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
   /** For each order of requests, the observations that were made when the service had settled. */
   settled: TrialEvent[][];
@@ -24,6 +30,7 @@ export function keyOfOrder(requests: readonly Pick<TrialRequest, 'id'>[]): strin
   return requests.map(({ id }) => id).join();
 }
 
+/** `events` may include the observations of trials, which have a `test` (their race or fault) and are not serial runs. */
 export function indexRuns(events: readonly TrialEvent[]): RunIndex {
   const groupByOrder = (runs: readonly TrialEvent[]) => groupByKey(runs, ({ requests }) => keyOfOrder(requests));
   const atStage = (runs: readonly TrialEvent[], wanted: TrialEvent['stage']) =>

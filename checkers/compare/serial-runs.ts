@@ -28,6 +28,10 @@ import { learnVariation } from './variation.js';
  * heartbeats. So the runs are repeated, and this file learns from them what cannot be compared. Three things are taken
  * out of every state: what the user ignores, the bookkeeping that changes without any update, and the values that
  * differ between equal runs, which are replaced by masks such as `<id>`.
+ *
+ * A `TrialEvent` is one observation, of a trial or of a serial run. A state is the net change that it shows: the rows that were added
+ * and removed. A path names a table or a column. `index.settled` has, for each order of requests, its repeated runs as they were read
+ * when the background work had ended.
  */
 export interface SerialRuns {
   /** Returns the runs of these requests in this order. */
@@ -44,7 +48,7 @@ export interface SerialRuns {
   differenceOf(trial: TrialEvent, run: TrialEvent): ChangedRow[];
   /** Returns a reply as a state of one masked row, so that replies are compared in the same way. */
   replyOf(request: TrialRequest): NetState;
-  /** Returns whether a trial was acknowledged and has changed something, even if that is ignored or masked. */
+  /** Returns whether all requests were acknowledged and have changed more than bookkeeping, even if that is ignored or masked. */
   hasEffect(trial: TrialEvent): boolean;
   /** Set if the same requests did not do the same again, so that nothing can be compared with them. */
   unsteady: Unsteadiness | undefined;
@@ -85,7 +89,10 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
   return isUpdate({ do: operation }, spec.readOnly?.[operation]);
 }
 
-/** `events` are the observations of one round. Only those without a race or a fault are learned from. */
+/**
+ * Learns what can be compared, and returns the functions with which trials are then compared. `events` are the observations of one
+ * round. Only those without a race or a fault are learned from.
+ */
 export function studySerialRuns(events: readonly TrialEvent[], system: ComparedSystem): SerialRuns {
   const settings = system.spec.compare || {};
   const repeatable = settings.repeatable ?? [];
@@ -134,7 +141,7 @@ function listSelfRaced({ scenario }: ComparedSystem): string[] {
   return races.map((pair) => pair.map(operationOfRequest)).flatMap(([a, b]) => (a === b ? a : []));
 }
 
-/** Returns the keys that some read adds, and that no update adds. */
+/** Returns the keys that some read adds, and that no update adds. They count as caches, so a trial may lack them. */
 function findCaches(
   index: RunIndex,
   readRows: (run: TrialEvent) => ChangedRow[],
@@ -148,7 +155,10 @@ function findCaches(
   return new Set(addedByReads.filter((key) => !addedByUpdates.includes(key)));
 }
 
-/** Masks hide too much. So a state also records which rows share an ID, and how far a time lies in the future. */
+/**
+ * Builds `stateOf`. Masks alone would hide a line that belongs to the wrong order, or a subscription that ends a month early. So a
+ * state also records which rows share an ID (`linksOf`), and how far a time lies in the future (`maskOf`).
+ */
 function createStateReader(
   { settled }: RunIndex,
   { rowsOf, mask }: ComparedRows,

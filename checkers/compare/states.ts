@@ -6,9 +6,13 @@ import { type Cell, type CellValue, type ChangedRow, pathOfCell } from './rows.j
  * A state is the net change that a trial or a serial run has made to the stores. It maps the text of each masked row to
  * the number of such rows that were added, which is negative if they were removed. A withdrawal gives `{id: 1, balance:
  * 100}` the count -1, and `{id: 1, balance: 90}` the count 1. An update that changes only masked values cancels out.
+ *
+ * This file builds such states, subtracts one from another, and names the cells and the paths (tables or columns) that differ.
+ * The `sign` of a row is 1 if it was added, and -1 if it was removed.
  */
 export type NetState = ReadonlyMap<string, { row: ChangedRow; count: number }>;
 
+/** Masks each row, and adds up the signs of the rows that are then equal. By default, nothing is masked. */
 export function toNetState(
   rows: readonly ChangedRow[],
   mask: (path: string, value: CellValue) => CellValue = (_path, value) => value,
@@ -21,7 +25,7 @@ export function toNetState(
   }
   for (const [text, entry] of state)
     if (entry.count === 0) state.delete(text);
-    // A stream may have a message twice, and its consumers must cope with that.
+    // A stream may have a message twice, and its consumers must cope with that. So equal messages count once.
     else if (entry.row.source.kind === 'stream') entry.count = Math.sign(entry.count);
   return state;
 }
@@ -41,7 +45,10 @@ export function subtractStates(state: NetState, other: NetState = new Map()): Ch
   });
 }
 
-/** Returns the cells of one table that have changed on balance. `count` is negative for a value that was removed. */
+/**
+ * Returns the cells of one table that have changed on balance. For the withdrawal above, these are the balance 100 with the `count`
+ * -1, and the balance 90 with the `count` 1. The `id` cancels out.
+ */
 export function listChangedCells(rows: readonly ChangedRow[]): (Cell & { count: number })[] {
   const single = rows.flatMap((row) => row.cells.map((cell) => ({ ...row, cells: [cell] })));
   return [...toNetState(single).values()].map(({ row, count }) => ({ ...row.cells[0], count }));

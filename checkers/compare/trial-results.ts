@@ -32,6 +32,12 @@ import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-ru
  *
  * A history has several rounds of serial runs and trials if an earlier round proved unusable. Only the last round is
  * read.
+ *
+ * An event `trial` is one observation. Its `series` numbers the round, its `number` is shared by all observations of one trial or
+ * serial run, and its `test` names the race or the fault, so a serial run has none. One event `trials` follows the last of them,
+ * and says what was omitted and whether the trials ended early.
+ *
+ * The end of the file has two formatters that the messages about trials share.
  */
 
 export interface TrialResult {
@@ -39,6 +45,7 @@ export interface TrialResult {
   subject: string;
   /** One event for each time that the trial's state was read. */
   observations: TrialEvent[];
+  /** How it deviates from the serial runs. Some anomalies fail the check, and others only give a note. */
   anomaly?: Anomaly | undefined;
   /** Why it proves nothing. */
   problem?: string | undefined;
@@ -61,6 +68,7 @@ export function hasTrials({ header }: History): boolean {
   return Object(header.scenario).trials !== undefined;
 }
 
+/** Returns the result of each trial, computed once for each history. The overall `problem` is set if the run as a whole is undecided. */
 export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const observed = readEvents<TrialEvent>(history, 'trial');
   const ended = readEvents<TrialsEvent>(history, 'trials');
@@ -107,6 +115,7 @@ interface Round {
   isHurried: boolean;
 }
 
+/** Compares one trial with the serial runs. It gets a problem instead of an anomaly wherever the outcome cannot be trusted. */
 function decideTrial(
   observations: readonly TrialEvent[],
   round: Round,
@@ -118,7 +127,8 @@ function decideTrial(
   const anomaly = findAnomaly(observations, serial);
   const isSuspect = isFailingAnomaly(anomaly, serial.settings.strict);
   if (problem !== undefined) return { problem, isSuspect };
-  // A dead service changes nothing, so its trials would match the serial run without requests.
+  // A dead service changes nothing, so its trials would match the serial run without requests. So a trial counts only if a
+  // serial run has followed it.
   if (final.number > round.lastSerialNumber)
     return { problem: 'no serial run followed it, so the service may have stopped working' };
   if (mayBeDeadlocked(final, serial))
@@ -127,14 +137,18 @@ function decideTrial(
       isSuspect: true,
     };
   if (!isSuspect) return { anomaly };
-  // A hurried run must keep its finding, because only a finding causes the patient run that may outlast the lease.
+  // If a job queue still holds a job for a worker (a lease), it will deliver that job again, so the state is not final. But a hurried
+  // run must keep its finding, because only a finding causes the patient run that may outlast the lease.
   if (!round.isHurried && hasLeasedJob(observations, serial)) return { problem: STILL_LEASED, isSuspect };
   if (!hasWaitedForRecovery(observations, final.requests, serial))
     return { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
   return { anomaly };
 }
 
-/** A hold that outlasts a lock explains the timeouts by itself. */
+/**
+ * Returns whether both requests of a race timed out and changed nothing. `outlastsLock` marks a hold that was long enough for a lock
+ * to expire. Such a hold explains the timeouts by itself, so it is no sign of a deadlock.
+ */
 function mayBeDeadlocked(trial: TrialEvent, serial: SerialRuns): boolean {
   const { requests, outlastsLock } = trial;
   const haveBothTimedOut = requests.length > 1 && requests.every(({ outcome }) => outcome === 'timeout');

@@ -12,12 +12,15 @@ import { ID_MASK, VALUE_MASK } from './variation.js';
  * two clients book one seat and both get a confirmation. The state cannot show the difference, so any of these signs
  * counts as a bug:
  *
- * - The requests asked for different things.
+ * - The requests differ, as when Ann and Bob each book seat 1 in their own name.
  * - Each got a generated value of its own, such as a ticket code.
  * - A request changes a number, such as a balance.
  * - A request stores a value that has one owner, such as the holder of a seat.
  *
- * `refusals` are the refused requests of those serial runs.
+ * The first and the last sign do not count if a serial run's refusal is "not found", as after a deletion.
+ *
+ * `refusals` are the refused requests of those serial runs. Equal requests have the same `id`. A generated value is one that differs
+ * between equal runs, and is recognized by its mask. In a run's state, a row has the sign 1 if it was added, and -1 if it was removed.
  */
 export function isSecondSuccessHarmful(
   [a, b]: readonly TrialRequest[],
@@ -50,7 +53,7 @@ function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
-/** Numeric text counts too, because Redis stores its numbers as text. */
+/** Returns whether a run changes a number in an existing row. Numeric text counts too, because Redis stores its numbers as text. */
 function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
   return listUpdatedTables(run, serial).some((rows) =>
     listChangedCells(rows).some(({ value }) => /^-?\d+(?:\.\d+)?$/.test(String(value))),
@@ -59,10 +62,12 @@ function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
 
 /**
  * Returns whether a run stores a generated value, or one from `given` such as the user's name. All clients share the
- * login of `given`, so both requests write the same name. Two real users would have overwritten each other's.
+ * login of `given`, so both requests write the same name. Two real users would have overwritten each other's name.
+ * `given` are the requests that set up the scenario, and `run.givenColumns` are the columns in which the run stored a value of theirs.
  */
 function storesOwnedValue(run: TrialEvent, serial: SerialRuns): boolean {
-  // If a row is added only once, as by an upsert, the second request has overwritten nothing. That does not hold for a key.
+  // If a row is added only once, as by an upsert, the second request has overwritten nothing, so only updated rows count. But setting
+  // a key of a store such as Redis overwrites it, so new keys count too.
   const keys = subtractStates(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
   const tables = [...groupByKey(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
   return tables.some((rows) => {

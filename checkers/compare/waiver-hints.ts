@@ -6,7 +6,15 @@ import type { ChangedRow } from './rows.js';
 import type { SerialRuns } from './serial-runs.js';
 import { listChangedPaths, type NetState } from './states.js';
 
-/** Chooses what the report of a failing trial suggests for `compare.ignore` and `compare.repeatable`. No verdict depends on it. */
+/**
+ * Chooses what the report of a failing trial suggests for `compare.ignore` and `compare.repeatable`. No verdict depends on it.
+ *
+ * For example, if a crash during `book` leaves only an extra row in `audit_log`, the report suggests ignoring that table. If the
+ * crash makes the service call a mail stub twice, the report suggests declaring that route repeatable.
+ *
+ * `observations` are the readings of one trial's state. The last may be `resent`: it was made after the request was sent again, to
+ * see whether a retry completes the work.
+ */
 
 /** How logs, statistics and the records of job queues tend to be named. This only selects a hint. */
 const BOOKKEEPING_NAME =
@@ -20,13 +28,14 @@ export function findIgnorableRows(observations: readonly TrialEvent[], serial: S
   const trial = findFinalObservation(observations);
   const resent = observations.find(isAfterResend);
   const isRetryBlocked = resent !== undefined && !hasDoneAllWork(resent, serial);
-  // A blocked request has not simply been undone, so the runs that omit it do not count.
+  // If the retry could not do the work, the request has not simply been undone. So the serial runs that omit it do not count.
   const nearest = listNearestRuns(observations, serial).filter(
     ({ run }) => !isRetryBlocked || run.requests.length === trial.requests.length,
   );
   return nearest.find(({ rows }) => looksLikeBookkeeping(rows, serial.stateOf(trial)))?.rows ?? [];
 }
 
+/** Returns whether the state after the retry equals that of a serial run with all requests, apart from apparent bookkeeping. */
 function hasDoneAllWork(resent: TrialEvent, serial: SerialRuns): boolean {
   const completeRuns = serial.find(resent.requests);
   return completeRuns.some((run) => looksLikeBookkeeping(serial.differenceOf(resent, run), serial.stateOf(resent)));
