@@ -14,7 +14,7 @@ import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
  * Scenarios that share their members also share this, so that `book + cancel` can reuse the serial runs of `book + book`.
  */
 export interface CrossTrialState {
-  /** The numbers of the latest trial and of the latest fault. */
+  /** The numbers of the latest trial and of the latest fault. The faults of trials are numbered after the scenario's own. */
   trialCount: number;
   faultCount: number;
   /** Requests with the same operation and arguments get the same ID. */
@@ -26,21 +26,30 @@ export interface CrossTrialState {
   warmUpTime?: number;
   /** The ID counters that must not be moved to eight digits, because the service then fails. See moved-counters.ts. */
   unmoved?: UnmovedCounters | undefined;
-  /** What the members' own timers have changed and sent in the longest run without requests, which lasted `span` ns. */
+  /**
+   * What the members' own timers, such as a periodic cleanup, have changed and sent in the longest run without requests, which lasted
+   * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
+   */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
   usedSerialRuns: RecordedSerialRun[];
 }
 
+/** What is known about the saved copy of the stores, to which each trial resets them. The copy itself is not held here. */
 export interface SavedState {
   /** What could not be saved, as phrases for the report's list of what was not tested. */
   omissions: string[];
-  /** The first serial runs from this state, by the IDs of their requests. A later scenario need not repeat them. */
+  /**
+   * The serial runs from this state that a later scenario need not repeat. The key lists the IDs of their requests, such as `1,2` for
+   * `book` and then `cancel`. The value has the repetitions of that run.
+   */
   serialRuns: Map<string, RecordedSerialRun[]>;
 }
 
 export interface RecordedSerialRun {
+  /** Its replies, and how it has changed the stores. */
   observation: TrialEvent;
+  /** Its traffic, from which the steps of its request are read. */
   trace: LoneTrace;
   /** The indexes of its events in the history. */
   rows: RowRange;

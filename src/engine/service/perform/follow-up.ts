@@ -23,7 +23,8 @@ import type { PerformedTrial } from './trial-runner.js';
  * finding. Suppose that a crash leaves a payment without its receipt. The service may add the receipt a minute later, or when the
  * client sends the request again. Each check records further observations, from which the checker later derives its verdict.
  *
- * After a fault, the service must also work again, which `awaitRecovery` tests.
+ * A plan with two requests is a race, and a plan with one is a trial with a fault. After a fault, the service must also work again,
+ * which `awaitRecovery` tests. `round.serial` is what the checker has learned from the serial runs, and `pace` holds the waits in ns.
  */
 
 /** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
@@ -49,7 +50,10 @@ export function isFailingTrial({ runner, serial }: Round, observations: TrialEve
   return isFailingAnomaly(findAnomaly(observations, serial), strict);
 }
 
-/** Runs the checks in order, until one has explained the difference. */
+/**
+ * Runs the checks in order, until one has explained the difference. A check either reads the trial's state again and appends to
+ * `observations`, or adds a run without a race or a tested fault to the round, which may make the trial's state an allowed one.
+ */
 export function* investigate(
   round: Round,
   trial: PerformedTrial,
@@ -57,6 +61,7 @@ export function* investigate(
   plan: TrialPlan,
 ): TrialTask {
   const { pace } = round.runner;
+  // Background work may be retried only when the lease of its job has expired, so it can need a longer watch.
   const waitAfterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
   const longWait = Math.max(pace.wait, Math.min(waitAfterFault, pace.long));
   const investigation = { trial, observations, plan, waitAfterFault, longWait, changedAfter: 0 };
@@ -107,7 +112,10 @@ function* sendAgain(round: Round, { trial, observations, plan }: Investigation):
   observations.push(yield* observeTrial(round, trial, 'resent', observations[0].test));
 }
 
-/** Every start of a member may write something, such as its registration, to a table that no request uses. */
+/**
+ * Every start of a member may write something, such as its registration, to a table that no request uses. So if such a table differs
+ * after a crash, the crash is repeated without a request, which shows the checker what the restart alone writes.
+ */
 function* restartWithoutRequest(round: Round, { observations, plan }: Investigation): TrialTask {
   const isUnused = (table: string) => !round.serial.usedTables.has(table);
   const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
@@ -115,7 +123,7 @@ function* restartWithoutRequest(round: Round, { observations, plan }: Investigat
     yield* observeTrial(round, yield* runRestart(round.runner), 'restarted');
 }
 
-/** A slow timer may have fired during the trial, or during a serial run. */
+/** A slow timer may have fired during the trial or a serial run. So the idle members are watched for changes to the differing data. */
 function watchSlowTimers(round: Round, { observations }: Investigation): TrialTask {
   return watchTimers(round, listDifferingPaths(observations, round.serial));
 }
@@ -125,7 +133,10 @@ function* replaceBrokenConnections(round: Round, { plan }: Investigation): Trial
   if (!round.usesFreshMembers) yield* awaitRecovery(round, plan);
 }
 
-/** A hold or a fault makes a request take longer, and the service may have stored that time. */
+/**
+ * A hold or a fault makes a request take longer, and the service may have stored that time. So if the difference could be a duration,
+ * each request is run alone with delays, which shows the numbers that grow with them.
+ */
 function* measureDurations(round: Round, { observations, plan }: Investigation): TrialTask {
   if (!listNearestRuns(observations, round.serial).some(({ rows }) => mayDifferInDuration(rows))) return;
   for (const step of plan.requests) yield* addSlowedRuns(round, step);
@@ -146,13 +157,15 @@ function* sendBackToBack(round: Round, { observations, plan: { requests } }: Inv
 
 /**
  * A serial run may reach the trial's state later, because a restart may do at once what a timer does late. So the serial runs are
- * repeated with a long wait. A race has no restart and gets a short one, since waiting would age the tokens of `given`.
+ * repeated with a long wait. A race has no restart and gets a short wait, because the login tokens from the setup requests (`given`)
+ * could expire in a long one. A short wait also suffices if other members do the long watch meanwhile (`isWatchedElsewhere`).
  */
 function* watchSerialRuns(round: Round, { observations, plan, longWait, changedAfter }: Investigation): TrialTask {
   const { ports, pace } = round.runner;
   const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
   const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
   const sent = observations[0].requests;
+  // An order is allowed if it has every acknowledged request. If `book` timed out, both `book` alone and no request at all are allowed.
   for (const allowed of listAllowedOrders(sent)) {
     const order = allowed.map((request) => plan.requests[sent.indexOf(request)]);
     if (isFailingTrial(round, observations))
@@ -164,7 +177,7 @@ const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome 
 
 /**
  * Repeats the request of a trial with a fault until it works again. The first attempts may use a dead connection or a cold cache, so
- * none of them is compared. Returns the last request if the service still fails when the patience is over.
+ * none of them is compared. Returns the last request if the service still fails after `limits.patience`, and otherwise undefined.
  */
 export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask<TrialRequest | undefined> {
   if (requests.length > 1) return undefined;
@@ -177,7 +190,7 @@ export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask
       : (yield* runSerially(runner, requests)).requests[0];
     if (isAcknowledged(request)) return undefined;
     if (attempt < TRIAL_ATTEMPTS) continue;
-    // A refusal may only mean that a session was lost.
+    // A refusal may only mean that a session was lost, so it counts as recovered. Only errors and timeouts do not.
     if (!hasFailed(request)) return undefined;
     if (waited >= runner.pace.patience) return request;
     const wait = Math.max(runner.pace.firstRecheck, waited);
@@ -187,8 +200,8 @@ export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask
 }
 
 /**
- * With fresh members, `awaitRecovery` repeats a request without a reset. That proves nothing if a repetition fails even without a
- * fault.
+ * Returns whether `awaitRecovery` can be used for this request. With fresh members, it repeats the request without a reset. That
+ * proves nothing if a repetition fails even without a fault, so the request is sent twice here to find out.
  */
 export function* canTestRecovery(round: Round, step: OperationStep): TrialTask<boolean> {
   if (!round.usesFreshMembers) return true;

@@ -7,9 +7,12 @@ import { RestoreError } from './trial-ports.js';
 import type { TrialRunner } from './trial-runner.js';
 
 /**
- * Saving the state moves the databases' ID counters to eight digits, by which a generated ID is recognized. That breaks a service
- * that pads an invoice number to six digits, and its failing serial runs would then agree with any race. So a serial run that fails is
- * repeated with the counters where they were: first the `standalone` sequences, which fill no column, and then `all`.
+ * When Touchstone saves the stores, it advances ("moves") the databases' ID counters to eight digits, so that it can recognize a
+ * generated ID by its length. That breaks a service that pads an invoice number to six digits, and its failing serial runs would then
+ * agree with any race. So a serial run that fails is repeated with the counters where they were.
+ *
+ * `crossTrial.unmoved` says which counters each save and restore leaves alone: none if it is undefined, the sequences that fill no
+ * column if it is `standalone`, or `all`. The values are tried in that order, so that as many IDs as possible stay recognizable.
  */
 
 /** A new round must begin, with the counters in `CrossTrialState.unmoved` left alone. */
@@ -19,7 +22,10 @@ export class MovedCountersError extends Error {}
 export const UNMOVED_COUNTERS =
   'which rows share an ID from a sequence, because a request fails if that has eight digits';
 
-/** Throws MovedCountersError if this serial run has failed because the counters were moved. */
+/**
+ * If `serialRun`, which has sent the requests in `order`, has failed because the counters were moved, sets `crossTrial.unmoved` to a
+ * value with which it works and throws MovedCountersError. Otherwise it leaves the setting as it is.
+ */
 export function* checkMovedCounters(
   runner: TrialRunner,
   order: readonly OperationStep[],
@@ -28,6 +34,7 @@ export function* checkMovedCounters(
   const { crossTrial } = runner;
   const current = crossTrial.unmoved;
   if (current === 'all') return;
+  /** Repeats the serial run with this setting, and returns whether it still fails. */
   function* failsWith(unmoved: UnmovedCounters | undefined): TrialTask<boolean> {
     crossTrial.unmoved = unmoved;
     try {
@@ -55,6 +62,6 @@ function listSuspectCounters({ requests, trace }: SerialTrial): UnmovedCounters[
   );
   if (statements.length === 0 || requests.every(({ outcome }) => outcome === 'acknowledged')) return [];
   if (requests.some(({ outcome }) => outcome === 'error')) return ['standalone', 'all'];
-  // A service may also turn the database's error into a refusal. That is too common to be worth moving all counters back.
+  // A service may also turn the database's error into a refusal. Refusals are common, so only `standalone` is tried for them.
   return statements.some(({ outcome }) => outcome === 'error') ? ['standalone'] : [];
 }

@@ -14,13 +14,16 @@ import { repeatUntilServed } from './unserved-requests.js';
  * The trials that show what the service does normally. Races and faults are compared with them. The main one is the serial run: it
  * sends `book`, lets the service settle, sends `cancel`, and lets it settle again. The other three each show one harmless effect:
  * that of not settling between two requests, of a slow request, and of a restart.
+ *
+ * Each function that runs a trial begins with a reset of the state. It does not read the stores afterwards, which is left to its caller.
  */
 
 export type SerialTrial = PerformedTrial & { trace: LoneTrace };
 
 /**
- * Performs a serial run. Without requests, it watches the idle members for `idleTime` ns. The run is repeated if its first request
- * was unserved, which means that the service was still starting.
+ * Sends the requests in `order` one at a time, and records their traffic. Without requests, it watches the idle members for `idleTime`
+ * ns. The run is repeated if its first request was unserved: it got no reply, or 502, 503 or 504, because the service was still
+ * starting. Stored scenarios of older revisions must behave as they did, so they lack `awaitedAnswers`, which turns that repetition on.
  */
 export function* runSerially(
   runner: TrialRunner,
@@ -33,7 +36,8 @@ export function* runSerially(
   const attempt = () => attemptSerialRun(runner, order, idleTime);
   if (!runner.mode().usesFreshMembers) return yield* repeatUntilServed(ports, attempt);
 
-  // A repetition would start fresh members again, and be just as early. So measure once how long they need, and wait that long later.
+  // A repetition would start fresh members again, and be just as early. So measure once how long they need (`warmUpTime`), and each
+  // later reset waits that long. A scenario with setup requests (`given`) does not need this, because those wait for the service.
   const unservedBefore = firstAnswer.countUnserved();
   const trial = yield* attempt();
   const wasServed = firstAnswer.countUnserved() === unservedBefore || scenario.given !== undefined;
@@ -77,6 +81,7 @@ function* attemptSerialRun(
     isRealTime,
     start,
     end: context.now(),
+    // A window assigns traffic to a request. Steps are read only from runs with one request, so the first gets all of the traffic.
     windows: order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity })),
     exchanges: copyExchanges(traffic.earlier, traffic.sent, order.length > 0),
     connections: members.wire.listConnections(),
@@ -97,8 +102,8 @@ export function* runBackToBack(
 }
 
 /**
- * Sends one request, and delays the first `count` requests that the members send. Each delay is `share` of the longest one that the
- * client's timeout allows. A stored number that grows with the delay is a duration.
+ * Sends one request, and delays the first `count` requests that the members send, such as SQL statements. Each delay is the fraction
+ * `share` of the longest one that is allowed. A stored number that grows with the delay is a duration.
  */
 export function* runSlowed(
   runner: TrialRunner,
@@ -109,6 +114,7 @@ export function* runSlowed(
   const { run, context } = runner.ports;
   const { traffic } = runner.crossTrial;
   const trial = yield* runner.begin();
+  // All delays together take at most a quarter of the client's timeout, so that the request still succeeds.
   const longestDelay = Math.min(runner.pace.slowdown, run.scenario.limits.timeout / (4 * count));
   const delay = Math.round(share * longestDelay);
   let delaysLeft = count;
@@ -126,7 +132,7 @@ export function* runSlowed(
   return { ...trial, requests };
 }
 
-/** Repeats the latest crash without a request, which shows what the member writes whenever it starts. */
+/** Crashes and restarts the member that the latest fault hit, without a request. That shows what it writes whenever it starts. */
 export function* runRestart(runner: TrialRunner): TrialTask<PerformedTrial> {
   const { context } = runner.ports;
   const trial = yield* runner.begin();

@@ -25,7 +25,10 @@ import type { TrialTask } from './task.js';
  *
  * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: a third run shows a random
  * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with
- * UnsteadyError.
+ * UnsteadyError. The checker's analysis, `round.serial`, is renewed after each run, and its `unsteady` holds any unexplained difference.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the slowed runs and the check of the ID
+ * counters, and `watchedTimers` turns on the long idle run.
  */
 
 export class UnsteadyError extends Error {
@@ -45,7 +48,10 @@ export function* ensureSerialRun(round: Round, order: Order, count: number): Tri
     yield* addSerialRun(round, order, undefined, reuseOrPerform);
 }
 
-/** Adds a run of the order, and watches it for `furtherWait` ns unless an earlier one has been watched as long. */
+/**
+ * Adds a run of the order, and reads its state again `furtherWait` ns after it has settled, to catch late work such as the expiry of
+ * a booking. The wait is skipped if an earlier run of the order has been watched as long.
+ */
 export function* addPatientSerialRun(round: Round, order: Order, furtherWait: number): TrialTask {
   const key = keyOfSerialRun(round, order);
   const wasWatched = (round.watchedFor.get(key) ?? 0) >= furtherWait;
@@ -57,7 +63,10 @@ export function* addPatientSerialRun(round: Round, order: Order, furtherWait: nu
   yield* addSerialRun(round, [], furtherWait);
 }
 
-/** Adds a run of the order. With `furtherWait`, its state is read again that many ns later. Returns whether it had changed by then. */
+/**
+ * Adds a run of the order. With `furtherWait`, its state is read again that many ns later, and the result says whether it had changed
+ * by then. `obtainRun` performs the run, or reuses one of an earlier scenario. Throws UnsteadyError if equal runs differ without a cause.
+ */
 export function* addSerialRun(
   round: Round,
   order: Order,
@@ -71,8 +80,8 @@ export function* addSerialRun(
     yield* round.runner.settle(furtherWait);
     late = yield* observeTrial(round, settled, 'late');
   }
-  // Each of these runs updates `round.serial`, and may explain the difference.
-  // It takes three runs to distinguish a short random value from a counter.
+  // Each of the following runs updates `round.serial` and may explain the difference, so `unsteady` is tested again after each.
+  // The first is a third run of the order, because two cannot distinguish a short random value from a counter.
   if (round.serial.unsteady && runCount === 2) yield* addSerialRun(round, order, undefined, obtainRun);
   if (mayDifferInDuration(round.serial.unsteady?.rows ?? []))
     for (const step of order) yield* addSlowedRuns(round, step);
@@ -81,7 +90,10 @@ export function* addSerialRun(
   return haveDifferentStates(round, settled, late);
 }
 
-/** On a busy machine, a request may time out by chance. That would look like a member that remembers earlier trials, so it is retried. */
+/**
+ * Performs a serial run, and records its observation. On a busy machine, a request may time out by chance. That would look like a
+ * member that remembers earlier trials, so the run is retried.
+ */
 function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerialRun> {
   for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
     const { trace, ...trial } = yield* runSerially(round.runner, order, idleTimeOf(round));
@@ -101,6 +113,7 @@ function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRu
   if (serialRun !== undefined) addReference(round, serialRun.observation);
   else {
     serialRun = yield* performSerialRun(round, order);
+    // A request may fail only because saving the stores has advanced their ID counters. The first run of each order checks that.
     if (index === 0 && revisionOf(runner.ports.run.scenario).widerTrials)
       yield* checkMovedCounters(runner, order, { ...serialRun.observation, trace: serialRun.trace });
   }
@@ -111,7 +124,10 @@ function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRu
   return serialRun;
 }
 
-/** Only a first round that restores the stores shares its runs. Any other gets an empty list that is not kept. */
+/**
+ * Returns the runs of this order that scenarios share, as a list to which the caller may append. Only a first round that restores the
+ * stores shares its runs. Any other gets an empty list that is not kept. Idle runs are shared only if they are about equally long.
+ */
 function listReusableRuns(round: Round, order: Order): RecordedSerialRun[] {
   const { crossTrial, pace } = round.runner;
   if (round.number !== 1 || round.usesFreshMembers || crossTrial.saved === undefined) return [];
@@ -119,6 +135,7 @@ function listReusableRuns(round: Round, order: Order): RecordedSerialRun[] {
   return getOrCreate(crossTrial.saved.serialRuns, key, () => []);
 }
 
+/** Returns for how many ns the usual idle run lasts. */
 function idleTimeOf({ runner, wait }: Round): number {
   return Math.max(runner.pace.idle, 2 * wait);
 }
@@ -138,9 +155,11 @@ export function* addSlowedRuns(round: Round, step: OperationStep): TrialTask {
 }
 
 /**
- * Adds a long idle run, to see whether a timer changes the data at `paths`. Data that the requests do not always change may be the work
- * of a timer that is too slow for the usual idle run. Such a timer has just fired, so its period is at most the age of the members,
- * and a watch of that length shows it again. A caller that suspects a timer because of the traffic passes no `paths`.
+ * Adds a long idle run, to see whether a timer changes the tables or columns in `paths`. Data that the requests do not always change may
+ * be the work of a timer that is too slow for the usual idle run. Such a timer has just fired, so its period is at most the age of the
+ * members, and a watch of that length shows it again. A caller that suspects a timer because of the traffic passes no `paths`.
+ *
+ * There is no watch with fresh members, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
  */
 export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask {
   const { runner } = round;

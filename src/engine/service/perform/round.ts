@@ -17,9 +17,12 @@ import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
  *
  * An observation is one read of the state after a trial, and becomes one event of the history. A transfer that met a crash may have
  * several: one when the service has settled, and later ones that show whether it has repaired the balance.
+ *
+ * A test is a named race or fault, such as "crash after COMMIT". An observation that belongs to no test is a reference: it shows what
+ * the service does normally, and the observations of tests are compared with it. The functions at the end look up serial runs.
  */
 
-/** Its mode is the one with which it began. */
+/** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
 export interface Round extends TrialMode {
   /** Counts from 1. The history calls it `series`. */
   number: number;
@@ -28,15 +31,15 @@ export interface Round extends TrialMode {
   references: TrialEvent[];
   /** The checker's analysis of `references`: which states are allowed, and which values are masked. */
   serial: ReturnType<typeof studySerialRuns>;
-  /** The traces of the serial runs, by `keyOfSerialRun`. */
+  /** The traces of the serial runs, by `keyOfSerialRun`. A list has one trace for each repetition. */
   traces: Map<string, LoneTrace[]>;
-  /** For how many further ns a serial run has been watched, by `keyOfSerialRun`. */
+  /** For how many ns a serial run has been watched for late changes after it had settled, by `keyOfSerialRun`. */
   watchedFor: Map<string, number>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
   /**
-   * Whether a serial run that times out is repeated. That ends at the first test, which may leave the service stuck, or recorded
-   * timeout.
+   * Whether a serial run that times out is repeated, because in real time that may be chance. It becomes false at the first test, which
+   * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
    */
   repeatsTimeouts: boolean;
   /** The index of the latest observation in the history. */
@@ -59,7 +62,8 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     repeatsTimeouts: runner.pace.isRealTime,
     lastRow: 0,
   };
-  // What the members' own timers change is known from an earlier round or scenario, and is still true.
+  // What the members' own timers change is known from an earlier round or scenario, and is still true. So it is
+  // recorded as an idle run of this round, which saves watching the members again.
   if (crossTrial.timers !== undefined && !usesFreshMembers) {
     const { changes } = crossTrial.timers;
     record(round, { number: ++crossTrial.trialCount, series: number, since: 0, requests: [], stage: 'idle', changes });
@@ -67,7 +71,10 @@ export function beginRound(runner: TrialRunner, number: number): Round {
   return round;
 }
 
-/** Reads the state after a trial, and records it in the history. A reference run has no `test`. */
+/**
+ * Reads the state after a trial, and records it in the history. `stage` says when it is read, such as `settled` or `late`, or names
+ * a special kind of run, such as `slowed`. Without `test`, the observation becomes a reference.
+ */
 export function* observeTrial(
   round: Round,
   trial: PerformedTrial,
@@ -78,7 +85,7 @@ export function* observeTrial(
   const { run, context } = runner.ports;
   const changes = yield* runner.state.read();
   const observed = { series: round.number, test, stage, changes };
-  // Scenarios of older revisions record none of the details below.
+  // Stored scenarios of older revisions must behave as they did. They lack `widerTrials`, and record none of the details below.
   if (!revisionOf(run.scenario).widerTrials) return record(round, { ...trial, clock: undefined, ...observed });
 
   const requests = trial.requests.map((request) =>
@@ -103,8 +110,8 @@ export function addReference(round: Round, observation: TrialEvent): void {
 }
 
 /**
- * GraphQL and JSON-RPC refuse with status 200 and an error in the body. An error that the request also gets alone may be a mere
- * warning.
+ * GraphQL and JSON-RPC refuse with status 200 and an error in the body. That counts as a refusal only if the request gets no such
+ * error when it runs alone, because otherwise the error may be a mere warning.
  */
 function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
@@ -112,7 +119,7 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   return isAcknowledged(request) && hasError(request) && alone !== undefined && !hasError(alone.requests[0]);
 }
 
-/** Returns the columns in which a request has stored a value that `given` has sent or received, such as the ID of its user. */
+/** Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID. */
 function findGivenColumns(given: unknown, changes: readonly StoreChange[]): string[] {
   // A flag or a short value may be equal by chance.
   const distinctive = flattenReply('given', given).cells.filter(
@@ -139,6 +146,7 @@ export function keyOfSerialRun({ runner }: Round, order: readonly OperationStep[
   return order.map(runner.crossTrial.idOf).join();
 }
 
+/** Returns the round's own list of the order's traces, to which the caller may append. */
 export function tracesOf(round: Round, order: readonly OperationStep[]): LoneTrace[] {
   return getOrCreate(round.traces, keyOfSerialRun(round, order), () => []);
 }

@@ -19,6 +19,12 @@ import { TrialError } from './trial-ports.js';
  * Runs one round: all serial runs and trials of one attempt at a scenario. For `book + cancel`, each request first runs alone twice,
  * which shows its steps and the values that vary by themselves. Then come both serial orders of the pair, the races, and the faults
  * if the scenario lists any under `breaks`. At the end each update runs alone again, which shows that the service still works.
+ *
+ * `updates` means the requests under test, those in `races` and `breaks`, even if one of them only reads. The scenario's `reads` only run
+ * alone. An `OperationStep` is a request of the scenario, while the `steps` of a studied request are the statements that it causes.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the further serial runs of reads, and
+ * `forcedOverlaps` turns on further trials for a pair whose requests were never in progress at the same time.
  */
 
 export interface RoundListener {
@@ -27,7 +33,7 @@ export interface RoundListener {
   onTest(name: string): void;
 }
 
-/** Returns whether any request has changed the state. Throws UnsteadyError or TrialError. */
+/** Runs the round. Returns whether any request has changed the state. Throws UnsteadyError if equal serial runs differ, or TrialError. */
 export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
   const { ports, pace } = round.runner;
   const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
@@ -35,6 +41,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   yield* runEachAlone(round, reads, updates);
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
+  // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
   const hasLateStep = (step: OperationStep) =>
     study(round, step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
   if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
@@ -51,7 +58,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   return effective.length > 0;
 }
 
-/** Performs the idle run, and the serial runs of single requests. */
+/** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
 function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
   const { scenario, header } = round.runner.ports.run;
   const requests = [...reads, ...updates];
@@ -62,7 +69,8 @@ function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: r
 
   const isRead = ({ operation }: OperationStep) => !isUpdateIn(header.spec, { do: operation });
   for (const read of requests.filter(isRead)) {
-    // What every read writes, such as a log, is not compared. What only the first of two reads writes is data.
+    // What every read writes, such as a log, is not compared. What only the first of two reads writes is data. So a read that
+    // writes is also sent twice in one run. A change of the kind `answer` is only a reply, and not a write.
     const writes = findSerialRuns(round, [read])[0].changes.some(({ kind }) => kind !== 'answer');
     if (writes) yield* ensureSerialRun(round, [read, read], 1);
     // An update may have emptied a cache in memory before each run so far. Two more runs rule out the steps that only fill it,
@@ -90,9 +98,11 @@ function noteOmission({ runner }: Round, text: string): void {
   runner.state.omissions.add(text);
 }
 
+/** Runs both serial orders of a pair, and then its races. `index` is the pair's position in the scenario's `races`. */
 function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index: number): TrialTask {
   const { ports, crossTrial } = round.runner;
   const { scenario } = ports.run;
+  // The subject is a name such as `book + cancel`. It is finished once it has a finding, if the run needs no more than one.
   if (!pair.some((step) => hasEffect(round, step)) || tests.isFinished(subjectOf(pair))) return;
   const [a, b] = pair;
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
@@ -105,8 +115,8 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
 }
 
 /**
- * Equal requests share their serial runs, whichever member they go to. If the second member lacks the login of `given`, it refuses its
- * request, and the race would pass without having happened.
+ * Equal requests share their serial runs, whichever member (`at`) they go to. If the second member lacks the login that the setup requests
+ * (`given`) have made, it refuses its request, and the race would pass without having happened. So that request is first tried alone.
  */
 function* requireSharedLogin(round: Round, step: OperationStep): TrialTask {
   const [request] = (yield* runSerially(round.runner, [step])).requests;
@@ -116,6 +126,7 @@ function* requireSharedLogin(round: Round, step: OperationStep): TrialTask {
   );
 }
 
+/** Plans and runs the crashes and losses at the steps of one request from the scenario's `breaks`. */
 function* testFaults(round: Round, tests: TestRunner, request: OperationStep): TrialTask {
   const { scenario } = round.runner.ports.run;
   const { breaks: faulted } = scenario.trials!;
@@ -135,7 +146,7 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
   yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
 }
 
-/** A race proves little if neither request changes anything, or if one is refused in every serial run. */
+/** A race proves little if neither request changes anything, or if one is refused in every serial run. So it is reported as untested. */
 function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): void {
   for (const [subject, pairs] of groupByKey(races, subjectOf)) {
     const alwaysRefused = pairs.map((pair) => pair.find((step) => !isEverAcknowledged(round, step, pair)));

@@ -24,6 +24,11 @@ import { repeatUntilServed, undoPreparation } from './unserved-requests.js';
  * - `anew`: with the state prepared again, if the members are shared. A token may have expired since an earlier scenario got it.
  * - `slow`: with a long wait, in case the work of a request had not ended.
  * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones.
+ *
+ * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `awaitedAnswers` turns on the repetition of a preparation that came
+ * before the service could answer, and `drainedRetries` turns on the wait for earlier work before the `slow` attempt.
  */
 
 type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
@@ -48,7 +53,8 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
     yield* awaitCallback((then) => createScenarioDriver(scenario).start(ports.context, then));
   }
   function* runAll(): TrialTask {
-    // The steps that prepare the state may have come while the service was still starting. `given` would have waited for it.
+    // The steps that prepare the state may have come while the service was still starting ("unserved"), and are then undone and sent
+    // again. That is not needed after `given`, which waits for the service.
     const wasUnserved = scenario.given === undefined && ports.members.firstAnswer.countUnserved() > 0;
     if (wasUnserved && revisionOf(scenario).awaitedAnswers) yield* repeatUntilServed(ports, prepareAgain);
     yield* perform();
@@ -60,6 +66,10 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
 
 export type PreparedTrials = ReturnType<typeof createTrials>;
 
+/**
+ * Sets up the trials of one scenario, whose state must have been prepared. `perform` runs them. Scenarios on shared members pass the
+ * same `crossTrial`, so that one can reuse ("borrow") the serial runs of another.
+ */
 export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run } = ports;
   const pace = chooseTrialPace(run.scenario, run.host.kind);
@@ -94,6 +104,10 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   return { perform, watchSerialRuns: () => watchSerialRuns(runner), describeStage };
 }
 
+/**
+ * Lists the attempts that apply to this scenario. All use fresh members if no store can be saved, if the scenario asks for that, or if it
+ * has `readsAfter`: reads that show the members' memory, which a restore does not reset.
+ */
 function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, slowWait }: TrialPace): Attempt[] {
   const { fresh, readsAfter } = scenario.trials!;
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
@@ -104,7 +118,10 @@ function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, sl
   return attempts;
 }
 
-/** Makes the attempts in order, until one has given a usable round. Returns the reason if the trials have ended early. */
+/**
+ * Makes the attempts in order, until one has given a usable round. Returns the message of a TrialError, which ends the trials early.
+ * If no round is usable, it still returns undefined, and leaves the verdict on the last round to the checker.
+ */
 function* tryAttempts(
   runner: TrialRunner,
   attempts: readonly Attempt[],
@@ -128,10 +145,12 @@ function* tryAttempts(
       const hasEffect = yield* runAttempt(runner, progress);
       if (hasEffect || ports.run.system.finalRead === undefined) break;
       // No store has changed. The data may be where only the final read shows it, and that is sent only to fresh members.
+      // So the loop goes on to the attempt `fresh`, and skips `slow`.
       mayLongerWaitHelp = false;
     } catch (error) {
       if (error instanceof TrialError) return error.message;
       if (error instanceof UnsteadyError) {
+        // An equal request was acknowledged in one run and not in another. That points to a member's memory, so `slow` is skipped.
         const differsInReplies = error.unsteadiness.requests !== undefined;
         if (differsInReplies) mayLongerWaitHelp = false;
         cause = describeUnsteadiness(error.unsteadiness);
@@ -162,12 +181,18 @@ function* prepareAttempt(
   }
 }
 
-/** Runs a round, and another if the ID counters turn out to have spoiled it. Returns whether any request has changed the state. */
+/**
+ * Runs a round, and returns whether any request has changed the state. Saving the stores advances their ID counters, which makes some
+ * services fail (MovedCountersError). The round then begins again with those counters left alone.
+ */
 function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean> {
   const { pace, crossTrial } = runner;
   const plannedAttempt = progress.attempt;
 
-  /** The scenario's wait was measured on members that had just started. These may be faster, and then it is shortened, once. */
+  /**
+   * The scenario's wait was measured on members that had just started. The present members may be faster, so the wait is shortened once,
+   * to just above `background`: the ns for which their work was seen to go on after a reply.
+   */
   function onMeasured(background: number): void {
     const { attempt } = progress;
     if (attempt !== plannedAttempt || attempt.name !== 'usual' || attempt.usesFreshMembers) return;
@@ -189,8 +214,8 @@ function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean
 }
 
 /**
- * Runs no trials. It watches the idle run and the serial run of the first request under `breaks` for a long time, as the run that
- * confirms a finding otherwise would. Returns whether their states stay as they are.
+ * Watches the idle run, and the serial run of the first request that is to get faults (`breaks`), for a long time. Returns whether their
+ * states stay as they are. It runs no trials. It runs while other members confirm a finding, which can then skip this watch.
  */
 function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
   const { ports, pace } = runner;

@@ -21,15 +21,21 @@ import { markBeforePreparation } from './unserved-requests.js';
  * The state that all trials of a scenario start from, and how a trial has changed it. The first reset saves the state that the
  * scenario has prepared, such as an account with a balance of 100. Each later reset either restores the stores to that copy, or
  * starts fresh members and prepares the state again. After a transfer of 5, `read` returns that 95 has replaced 100.
+ *
+ * Two kinds of reads show data that no store has. The final reads (`finalRead` in the system file) are sent only to fresh members, before
+ * and after each trial. A scenario's `readsAfter` take their place, and are sent only after a trial, to show a stale cache.
  */
 export interface ServiceState {
   /** With `usesFreshMembers`, all members start anew with empty disks, and the final read is part of the state. */
   reset(usesFreshMembers: boolean): TrialTask;
-  /** Call after `prepareAnew`. The next reset then saves the state as it is. */
+  /** Call after the state has been prepared again on shared members (`prepareAnew`). The next reset then saves the state as it is. */
   forget(): void;
   /** Returns the changes in the stores, the calls to stubs, and the replies of reads. */
   read(): TrialTask<StoreChange[]>;
-  /** References, such as `{from: login.token}`, are filled in from the starting state, because later results are rolled back. */
+  /**
+   * Returns the request to send for an entry of the scenario's trials. References to earlier results, such as `{from: login.token}`, are
+   * filled in from the starting state, because later results are rolled back.
+   */
   requestOf(step: OperationStep): OperationRequest;
   /** What the trials have not tested, as phrases for the report. */
   omissions: Set<string>;
@@ -43,11 +49,12 @@ export function createServiceState(
 ): ServiceState {
   const { scenario } = ports.run;
   const omissions = new Set<string>();
-  /** Undefined until the first reset. */
+  /** The trials' requests with their references filled in. It is undefined until the first reset, and after `forget`. */
   let requests: Map<OperationStep, OperationRequest> | undefined;
   let finalReads: OperationRequest[] = [];
+  /** The replies of the final reads before the trial. */
   let initialRows: ReplyTables = new Map();
-  /** From the first serial run, which has no requests. Reading them before each trial would fill the caches. */
+  /** The replies of `readsAfter` in the first serial run, which has no requests. Reading them before each trial would fill the caches. */
   let initialReplies: ReplyTables | undefined;
   const requestOf = (step: OperationStep) => requests!.get(step)!;
 
@@ -63,6 +70,7 @@ export function createServiceState(
       yield* callStateHook(ports, { hook: 'restore-state', unmoved: crossTrial.unmoved }, RestoreError);
       return;
     }
+    // At the first reset, the members are already in the prepared state, so they need no restart.
     const isJustPrepared = requests === undefined && crossTrial.saved === undefined;
     if (!isJustPrepared) yield* prepareFreshMembers(ports, crossTrial);
     yield* settle();
@@ -77,6 +85,7 @@ export function createServiceState(
 
   function* read(): TrialTask<StoreChange[]> {
     const stored = yield* readStoreChanges(ports);
+    // Stored scenarios of older revisions must behave as they did, so only those with `widerTrials` compare the calls to stubs.
     const calls = revisionOf(scenario).widerTrials
       ? listStubCalls(crossTrial.traffic.sent, scenario, ports.members.wire.listConnections())
       : [];
@@ -93,7 +102,7 @@ export function createServiceState(
   return { omissions, requestOf, reset, forget, read };
 }
 
-/** Restarts all members with empty disks, and sends `given` and the scenario's steps again. */
+/** Restarts all members with empty disks, and sends the setup requests (`given`) and the scenario's steps again. */
 function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): TrialTask {
   yield* awaitCallback(ports.members.restartAll);
   if (crossTrial.warmUpTime !== undefined) yield* sleep(ports, crossTrial.warmUpTime);
@@ -103,7 +112,7 @@ function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): T
   yield* awaitCallback((then) => createScenarioDriver(ports.run.scenario).start(ports.context, then));
 }
 
-/** Replaces the references among the arguments with the results of earlier requests. */
+/** Builds a request of the operation `name` to the member `at`. References among the arguments get the results of earlier requests. */
 function fillRequest(
   { run, context }: TrialPorts,
   name: string,
@@ -124,7 +133,10 @@ function fillTrialRequests(ports: TrialPorts): Map<OperationStep, OperationReque
   );
 }
 
-/** A read whose only argument is `key` is sent once for each key that the trials' requests use. */
+/**
+ * Returns the requests of the final read. Each operation is sent once, with its constant arguments. A read whose only argument is `key`,
+ * which is when `requestsFor` is set, is sent once for each key that the trials' requests use.
+ */
 function planFinalReads(ports: TrialPorts, requests: readonly OperationRequest[]): OperationRequest[] {
   const { system } = ports.run;
   const { operations = [], requestsFor } = system.finalRead ?? {};

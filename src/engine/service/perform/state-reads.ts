@@ -14,9 +14,13 @@ import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
  * `list.bookings` gets the rows a and b.
  */
 
+/** The rows that were made from replies, by the name of their table. */
 export type ReplyTables = Map<string, StoredRow[]>;
 
-/** Sends the system file's `finalRead`. Throws TrialError if a read fails, because the state is then unknown. */
+/**
+ * Sends the reads that the system file names under `finalRead` to show the service's whole state. Throws TrialError if one fails, because
+ * the state is then unknown. The reply to a read of one `key` is stored with that key, so that the rows of two keys are distinct.
+ */
 export function* sendFinalReads(ports: TrialPorts, reads: readonly OperationRequest[]): TrialTask<ReplyTables> {
   const tables: ReplyTables = new Map();
   for (const request of reads) {
@@ -29,7 +33,10 @@ export function* sendFinalReads(ports: TrialPorts, reads: readonly OperationRequ
   return tables;
 }
 
-/** Sends the scenario's `readsAfter`, which show a stale cache in a member's memory. */
+/**
+ * Sends the scenario's `readsAfter`, the reads that follow each trial. They show a stale cache in a member's memory, as when `list` still
+ * returns a booking after `cancel`. If one fails, the text of its error is compared like any reply.
+ */
 export function* sendReadsAfter(
   ports: TrialPorts,
   requestOf: (step: OperationStep) => OperationRequest,
@@ -42,6 +49,7 @@ export function* sendReadsAfter(
   return tables;
 }
 
+/** Sends a read through the client of the trials' first request. It gets the ID 0, which no request of a trial has. */
 function* sendRead({ run, context }: TrialPorts, request: OperationRequest): TrialTask<TrialRequest> {
   const [{ client }] = listTrialRequests(run.scenario.trials);
   const completion = yield* awaitCallback<OperationCompletion | undefined>((then) =>
@@ -50,13 +58,13 @@ function* sendRead({ run, context }: TrialPorts, request: OperationRequest): Tri
   return toTrialRequest(0, request.name, completion!, run);
 }
 
-/** Returns a change for each table that removes all of its old rows and adds all of its new ones. */
+/** For each table, returns a change that removes all old rows and adds all new ones. Equal rows cancel out in the comparison. */
 export function listReplacements(kind: StoreChange['kind'], before: ReplyTables, after: ReplyTables): StoreChange[] {
   const names = new Set([...before.keys(), ...after.keys()]);
   return Array.from(names, (name) => ({ kind, name, added: after.get(name) ?? [], removed: before.get(name) ?? [] }));
 }
 
-/** Each list in a result becomes a table, so that its order does not count. What remains is one row. */
+/** Each list in a result becomes a table, so that its order does not count. The rest is one row, with null in place of each list. */
 function addAsRows(tables: ReplyTables, name: string, result: unknown): void {
   const add = (table: string, value: unknown) =>
     getOrCreate(tables, table, () => []).push(isPlainMap(value) ? value : { value });

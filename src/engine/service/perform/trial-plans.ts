@@ -24,9 +24,12 @@ import type { AimedFault } from './trial-faults.js';
  *
  * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
  * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the later kinds of tests: held replies, holds
+ * that outlast a lock, lost requests, and crashes before an unawaited write or within a MySQL transaction.
  */
 
-/** One way to run a test. */
+/** One way to run a test, which gives one trial. It has two requests for a race, and otherwise one. A hold counts as a fault. */
 export interface TrialPlan {
   /** A second request is sent when the fault hits, or else at once. `offset` delays it by that many ns. */
   requests: OperationStep[];
@@ -50,6 +53,7 @@ export interface PlannedTest {
 /** A request with the steps that it causes when it runs alone. */
 export interface StudiedRequest extends LoneRequest {
   request: OperationStep;
+  /** The trace of a run without requests, which shows the traffic that no request causes. */
   idle: WireTrace;
   groupOf: GroupLookup;
   /** The labels of the writes that only some of its serial runs had. */
@@ -63,7 +67,10 @@ export interface LoneTrace extends WireTrace {
   latencyMs: number;
 }
 
-/** A step must be in each of the request's traces. Any other is an unrelated poll, or fills a cache. */
+/**
+ * Finds the steps of a request in the traces of its serial runs. A step is kept only if each trace has it. Any other is taken for an
+ * unrelated poll or the filling of a cache, which a trial could not rely on reaching.
+ */
 export function studyRequest(
   request: OperationStep,
   traces: readonly LoneTrace[],
@@ -92,17 +99,19 @@ export function studyRequest(
 
 const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
+/** Returns the tests of a pair: "at once", which sends both requests without a hold, and then the holds of each request. */
 export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
   const slow = a.latencyMs >= b.latencyMs ? a : b;
   const fast = slow === a ? b : a;
   const requests = [slow.request, fast.request];
-  const lead = (slow.latencyMs - fast.latencyMs) * 1e6;
-  // Each plan gets other delays from the network. The last two delay the fast request, so that the middles or the ends of both coincide.
+  const leadNs = (slow.latencyMs - fast.latencyMs) * 1e6;
+  // The first and the third plan are equal, but each trial gets other delays from the network. The last two plans delay the fast request,
+  // so that the middles or the ends of both requests coincide.
   const plans = [
     ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),
-    ...[lead / 2, lead].map((offset) => ({ requests, offset: Math.round(offset) })),
+    ...[leadNs / 2, leadNs].map((offset) => ({ requests, offset: Math.round(offset) })),
   ];
-  // With fresh members, each plan costs a start.
+  // A scenario with `readsAfter` (reads that follow each trial) needs fresh members for each trial. That is slow, so it gets one plan.
   const atOnce = { name: 'at once', plans: scenario.trials!.readsAfter ? plans.slice(0, 1) : plans };
   const holdsOfA = planHoldsOf(a, b, scenario, omit);
   const holdsOfB = a.request.operation === b.request.operation ? [] : planHoldsOf(b, a, scenario, omit);
@@ -110,8 +119,9 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
 }
 
 /**
- * A lock must last for as long as its holder's client waits. A hold of this part of `limits.timeout` leaves the request enough time
- * to be acknowledged. A longer lock is a lease, and only a process that has given up could outlast it.
+ * To test whether a lock expires too early, its holder is held for this fraction of `limits.timeout` before the other request is sent.
+ * A lock must last for as long as its holder's client waits, and this hold leaves the request enough time to be acknowledged. A longer
+ * lock is a lease, and only a process that has given up could outlast it.
  */
 const LOCK_HOLD = 0.6;
 
@@ -123,6 +133,7 @@ function planHoldsOf(
   omit: (text: string) => void,
 ): PlannedTest[] {
   const waits = serviceWaitsOf(held.idle.isRealTime);
+  // Plans a hold for each of `steps`, by default for those that conflict with the other request.
   const plan = (steps?: WireStep[]) =>
     planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6, steps);
   function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
@@ -146,6 +157,7 @@ function planHoldsOf(
   const tests = holds.map((hold) => toTest(hold, labelOf(hold.step)));
   if (!revisionOf(scenario).widerTrials || scenario.trials!.maxSteps === 0) return tests;
 
+  // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
   const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
   if (replied) tests.push(toTest(plan([replied])[0], `the reply to ${labelOf(replied)}`, true));
   const locked = findWriteUnderLock(held, other);
@@ -167,13 +179,16 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   if (studied.irregular.length > 0)
     omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
   // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
+  // Any step may then be the write, so the filters below do not spare the reads.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
+  // Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members.
   const plan = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
-    // A request can be lost wherever its reply can.
+    // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
     const place = kind === 'crash' ? kind : 'lose-reply';
     return step.faults
       .filter((one) => one.kind === place && !listSparedMembers(scenario.definition, place).includes(one.member))
       .map(({ member, moment }) => {
+        // The fault is aimed at the step's sender, except for a crash of its receiver.
         const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
         const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
         const { request, latencyMs } = studied;
@@ -231,7 +246,10 @@ function findUnawaitedWrite(steps: readonly WireStep[]): WireStep | undefined {
   );
 }
 
-/** In MySQL, a table may ignore transactions, as those of MyISAM do. Returns the first and the last write of each transaction there. */
+/**
+ * In MySQL, a table may ignore transactions, as those of MyISAM do, so a crash before the commit may leave writes behind. Returns the
+ * first and the last write of each MySQL transaction, as further places for a crash.
+ */
 function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
   const writes = steps.flatMap(({ exchange, accesses }) =>
     exchange.protocol === 'mysql' && exchange.transaction === 'end' ? [accesses[0], accesses.at(-1)] : [],
@@ -239,6 +257,7 @@ function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
   return steps.filter(({ exchange }) => writes.includes(exchange));
 }
 
+/** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
 function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
   const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
   // An omission is a phrase, so each sentence loses its full stop.

@@ -12,7 +12,12 @@ import type { RunContext } from '../../run/runner/run-context.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { undoPreparation } from './unserved-requests.js';
 
-/** What trials need of a run, on any host. The functions below are their basic calls to it. */
+/**
+ * What trials need of a run, whether it is simulated or real: `run` has the scenario and the history, `context` the clients and the
+ * faults, and `members` the running service with its adapter, the program that sends the requests and saves the stores.
+ *
+ * The functions below are the basic calls of trials. Most return a TrialTask, a generator in which `yield*` stands for `await`.
+ */
 export interface TrialPorts extends MemberRunPorts {
   /** Present if the members have served other scenarios. It prepares the scenario's state again, beginning with `given`. */
   prepareAnew?: (() => TrialTask) | undefined;
@@ -38,7 +43,7 @@ export function* callStateHook(
   return value;
 }
 
-/** Returns how the stores differ from the state that was last saved or marked. */
+/** Returns how the stores differ from the last copy that was saved, marked or rewound to, such as the row that `book` has added. */
 export function* readStoreChanges(ports: TrialPorts, Failure = TrialError): TrialTask<StoreChange[]> {
   return (yield* callStateHook(ports, { hook: 'read-state' }, Failure)) as StoreChange[];
 }
@@ -47,28 +52,34 @@ export function* readStoreChanges(ports: TrialPorts, Failure = TrialError): Tria
 export function* sendGiven(ports: TrialPorts): TrialTask<string | undefined> {
   const { run, context, members, givenSession: session } = ports;
   if (session === undefined) return undefined;
+  // If the service was still starting, `runGiven` repeats requests. It calls this to undo what the earlier attempt has written.
   const restoreStores = (then: (wasChanged: boolean) => void) => undoPreparation(ports, then);
   return yield* awaitCallback<string | undefined>((then) =>
     runGiven(run.scenario, { session, context, settling: members.settling, restoreStores }, then),
   );
 }
 
-/** Converts the way in which a client's request has ended into the outcome and the reply that a trial records. */
+/**
+ * Converts the way in which a client's request has ended into the outcome and the reply that a trial records. A `book` that finds no seat
+ * is `refused`, with the text of the error as its reply. If it may or may not have taken effect, it is a `timeout` or an `error`.
+ * Equal requests have the same `id`. `invoke` and `row` are the indexes of the request's start and end in the history.
+ */
 export function toTrialRequest(
   id: number,
   operation: string,
-  { kind, result, reply: sent, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
+  { kind, result, reply: lastReply, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
   { system, scenario }: Pick<RunContext, 'system' | 'scenario'>,
 ): TrialRequest {
-  const fields = { ...sent, ...result, type: kind === 'ok' ? undefined : 'error' };
-  const found = classifyReply(system.spec, operation, fields, revisionOf(scenario));
+  const fields = { ...lastReply, ...result, type: kind === 'ok' ? undefined : 'error' };
+  const classified = classifyReply(system.spec, operation, fields, revisionOf(scenario));
   const outcomes = {
     acknowledged: 'acknowledged',
     redirected: 'refused',
-    refused: found.cause === 'data' ? 'not-found' : 'refused',
-    unknown: timedOut || found.cause === 'timeout' ? 'timeout' : 'error',
+    refused: classified.cause === 'data' ? 'not-found' : 'refused',
+    unknown: timedOut || classified.cause === 'timeout' ? 'timeout' : 'error',
   } as const;
   const value = unwrapResult(result);
+  // A string as the reply means the text of an error, so a result that is a string is wrapped.
   const reply = kind !== 'ok' ? why : typeof value === 'string' ? { value } : value;
-  return { id, operation, outcome: outcomes[found.class], reply, events: [invoke, row] };
+  return { id, operation, outcome: outcomes[classified.class], reply, events: [invoke, row] };
 }

@@ -20,11 +20,11 @@ import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
 export interface TrialMode {
   /** Whether each trial starts the members anew, instead of restoring their stores. */
   usesFreshMembers: boolean;
-  /** For how many ns a request may cause work that no traffic announces. */
+  /** How many ns `settle` waits by default. It covers work that the traffic does not show as pending, such as a job on a timer. */
   wait: number;
 }
 
-/** A trial that has ended, before its state has been read. */
+/** A trial that has ended, before its state has been read. `problem` says why it proves nothing. TrialEvent explains the other fields. */
 export type PerformedTrial = Pick<
   TrialEvent,
   | 'number'
@@ -40,16 +40,22 @@ export type PerformedTrial = Pick<
 
 export interface TrialRunner {
   ports: TrialPorts;
+  /** What lasts from one trial to the next, such as the counters and the saved state. */
   crossTrial: CrossTrialState;
+  /** The lengths of all waits, in ns. */
   pace: TrialPace;
+  /** Resets and reads the service's data. */
   state: ServiceState;
   /** The member at which the latest fault was aimed. */
   lastVictim?: string;
   /** The mode changes if serial runs do not repeat, and when the work of the requests has been measured. */
   mode(): TrialMode;
-  /** Resets the state, and numbers the trial. */
+  /**
+   * Resets the state, and numbers the trial. `since` is the index of its first event in the history. `clock` is its start and its end
+   * on the members' clock, and the end is replaced when the state is read.
+   */
   begin(): TrialTask<Pick<TrialEvent, 'number' | 'since' | 'clock'>>;
-  /** Sends a request at once, and returns a task that waits for its end. */
+  /** Sends a request at once, and returns a task that waits for its end. So a race can send two requests before it waits for either. */
   send(step: OperationStep): TrialTask<TrialRequest>;
   /** Waits `wait` ns, and then until the traffic shows no pending work. Returns the reason if the state may still change. */
   settle(wait?: number): TrialTask<string | undefined>;
@@ -70,6 +76,7 @@ export function createTrialRunner(
 
   function* begin(): ReturnType<TrialRunner['begin']> {
     yield* state.reset(mode().usesFreshMembers);
+    // A member that watches a store may react to the restore. This wait keeps that reaction out of the trial's traffic.
     yield* sleep(ports, pace.afterRestore);
     crossTrial.traffic.beginTrial();
     return { number: ++crossTrial.trialCount, since: context.eventCount(), clock: [readClock(), readClock()] };
@@ -93,6 +100,7 @@ export function createTrialRunner(
     yield* sleep(ports, wait);
     const pending = yield* awaitCallback<PendingWorkReport | undefined>(members.settling.waitBetweenRequests);
     if (members.hasExit()) throw new TrialError('a member has exited, so the remaining trials did not run');
+    // Pending work is premature if the wait has ended before the members had enough time for it.
     return pending?.isPremature ? `${pending.what}. Raise limits.patience` : undefined;
   }
 
@@ -112,9 +120,10 @@ export function createTrialRunner(
 }
 
 /**
- * A request that is sent again within a trial keeps its key. The number has eight digits, so that it is masked like a generated ID.
- * The rest must not name the client, because equal requests of two clients share their serial runs. Scenarios of older revisions
- * keep the form that does.
+ * Returns a key such as `tx-10000042`, one for each trial and client, so a request that is sent again within a trial keeps its key. The
+ * number has eight digits, so that it is masked like a generated ID if the service stores it. The prefix must not name the client, because
+ * equal requests of two clients share their serial runs. Stored scenarios of older revisions must behave as they did, so those without
+ * `anonymousKeys` keep the client's name.
  */
 function createIdempotencyKey({ run, context }: TrialPorts, client: string, trialNumber: number): string {
   if (!revisionOf(run.scenario).anonymousKeys) return `${client}-${1e7 + trialNumber}`;
