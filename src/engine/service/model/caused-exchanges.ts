@@ -17,12 +17,16 @@ import { getOrCreate, groupByKey } from '../../../support/collections.js';
  * transaction. In doubt it counts as caused, because a needless step only costs a run.
  *
  * In real time, no timer keeps its rhythm, and a needless step may never occur again. So timing is ignored there.
+ *
+ * A worker may also wait at its server instead of polling, as with Redis's BLPOP. It sends that read before `book`, and
+ * `book` wakes it by pushing a job. Such a woken exchange is dated by its reply, so that it is attributed to `book`.
  */
 
 /** The traffic of a run without faults. Times are in ns. */
 export interface TracedTraffic {
   /** In order. They include those that were still open when the workload began. */
   exchanges: readonly TrafficExchange[];
+  /** When the workload began. What happens earlier, such as the start of the members, is not under test. */
   start: number;
   end: number;
   isRealTime?: boolean | undefined;
@@ -32,7 +36,7 @@ export interface CausedExchange {
   exchange: TrafficExchange;
   /** Whether it waited at its server for something to do, as a blocking read does. */
   wasWoken: boolean;
-  /** When it was sent, or else when it was woken. */
+  /** When it was sent. If it was woken, this is when its server replied. */
   time: number;
 }
 
@@ -47,7 +51,10 @@ const BUSY_GAP_NS = 10e6;
 /** How many of a machine's latest caused events are compared with each exchange. */
 const MAX_RECENT_ACTIVITY = 64;
 
-/** `sideOf` returns the same name for all members of a group. The result is in the order of `time`. */
+/**
+ * Returns the exchanges of `trace` that its requests have caused, in the order of `time`. `idle` is the run without requests.
+ * `sideOf` returns the same name for all members of a group, so that it does not matter which of them sent an exchange.
+ */
 export function findCausedExchanges(
   trace: TracedTraffic,
   idle: TracedTraffic,
@@ -57,7 +64,7 @@ export function findCausedExchanges(
   const wasWoken = createWakeTest(trace);
   /** When each machine sent or received something that was caused. */
   const activityTimes = new Map<string, number[]>();
-  /** For each connection with an open transaction, whether that has been caused. */
+  /** For each connection with an open transaction, whether a request has caused that transaction. */
   const transactions = new Map<number, boolean>();
 
   function followsCausedWork({ from, start }: TrafficExchange): boolean {
@@ -70,7 +77,7 @@ export function findCausedExchanges(
     const { from, to, connection, transaction } = one;
     const isOneCaused = isCaused(one, transactions.get(connection) === true, followsCausedWork);
     if (transaction === 'end') transactions.delete(connection);
-    // A bare BEGIN does not show what the transaction is for.
+    // A bare BEGIN does not show what the transaction is for, so it does not make the later statements count as caused.
     else if (transaction === 'begin') transactions.set(connection, isOneCaused && one.role !== 'transaction');
     else if (isOneCaused && transactions.has(connection)) transactions.set(connection, true);
     if (!isOneCaused) continue;
@@ -84,7 +91,10 @@ export function findCausedExchanges(
     .sort((a, b) => a.time - b.time);
 }
 
-/** Returns a test that must be called once for each exchange of the trace, in order, because it follows the timers. */
+/**
+ * Returns a test for whether an exchange is caused, by the rules at the top of this file. The test must be called once for each
+ * exchange of the trace, in order, because it remembers when each timer last fired.
+ */
 function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (machine: string) => string) {
   const contentOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
   const idleContents = new Set(idle.exchanges.map(contentOf));
@@ -106,19 +116,21 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
     const time = one.start - trace.start;
     const rhythm = rhythms.get(signature);
     const previous = latestExpected.get(signature);
+    // An exchange is expected if it precedes the workload, or if its signature's timer could have sent it at this time.
     const isExpected =
       time < 0 ||
       (rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previous && previous.start - trace.start)));
-    // In real time, the end of the trace may cut off the reply to an ordinary poll.
+    // In real time, the end of the trace may cut off the reply to an ordinary poll, so a missing reply is not a new one.
     if (trace.isRealTime && isExpected && one.outcome === 'unanswered') return false;
     if (isExpected) latestExpected.set(signature, one);
     // Once a request has changed some data, every later poll returns it. Only the first of those is caused.
     const repeatsPreviousPoll =
       isExpected && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
     if (!idleContents.has(contentOf(one)) && !repeatsPreviousPoll) return true;
-    // A worker goes back to waiting whenever it has finished a job, so such a wait has no rhythm.
+    // A worker goes back to waiting whenever it has finished a job, so such a wait has no rhythm and its time proves nothing.
     if (isTimedOutWait(one) && idleTimeouts.has(contentOf(one))) return false;
     if (!isExpected || isInCausedTransaction) return true;
+    // It looks like idle traffic and is on time. It is still caused if it follows caused work at once, unless that is by chance.
     return !trace.isRealTime && rhythm?.isBusy === false && followsCausedWork(one) && !ticks.has(one);
   };
 }
@@ -126,6 +138,7 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
 /** Numbers and UUIDs. The digits in `stage2` are part of a name. */
 const COUNTED_VALUE = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|(?<![a-z\d])\d+/gi;
 
+/** Replaces each number and UUID with 0, so that `GET /jobs/7` and `GET /jobs/8` have the same text. */
 export function withoutCounters(request: string): string {
   return request.replace(COUNTED_VALUE, '0');
 }
@@ -138,6 +151,7 @@ function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => 
   const known = new Map<string, Set<string>>();
   for (const [signature, all] of groupByKey(idle.exchanges, signatureOf)) {
     const texts = new Set(all.map(({ request }) => withoutCounters(request)));
+    // The texts are few if each occurs at least twice on average.
     if (2 * texts.size <= all.length) known.set(signature, texts);
   }
   return (one) => {
@@ -176,7 +190,7 @@ function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficE
   return new Set(ticks);
 }
 
-/** Returns how far a timer may deviate from a gap of this length. */
+/** Returns how far a timer may deviate from a gap, in ns: 2 ms, plus the smaller of 10% of the gap and 10 ms + 1% of it. */
 function slackOf(gap: number): number {
   return 2e6 + Math.min(gap / 10, 10e6 + gap / 100);
 }
@@ -207,19 +221,20 @@ interface Rhythm {
   isBusy: boolean;
 }
 
+/** `exchanges` are those of the idle run that have one signature. */
 function learnRhythm(exchanges: readonly TrafficExchange[], { start, end }: TracedTraffic): Rhythm {
   const times = exchanges.map((one) => one.start - start);
   const gaps = times.slice(1).map((time, i) => time - times[i]!);
   // The distinct gaps, rounded to milliseconds.
   const usual = [...new Set(gaps.map((gap) => Math.round(gap / 1e6) * 1e6))].sort((a, b) => a - b);
-  // The silence at the end distinguishes a timer from what happens once, while a member starts.
+  // The longest silence includes the one at the end. Otherwise what happens once, while a member starts, would look like a timer.
   const longest = Math.max(times[0]!, usual.at(-1) ?? 0, end - start - times.at(-1)!);
   return {
     isBusy: longest < BUSY_GAP_NS,
     expects(time, previous) {
       const gap = time - (previous ?? 0);
       const slack = slackOf(gap);
-      // Work may postpone a poll.
+      // Work may postpone a poll, so no gap is too long to be expected.
       if (gap >= longest - slack) return true;
       if (previous === undefined) return Math.abs(time - times[0]!) <= slack;
       const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);
@@ -243,13 +258,15 @@ function createWakeTest({ exchanges, start, isRealTime }: TracedTraffic): (excha
     const { arrival, replied } = one;
     if (arrival === undefined || replied === undefined) return false;
     if (one.start < start) return true;
-    // A real server may be slow for any reason.
+    // A real server may be slow for any reason, so only the kind of command counts there.
     if (isRealTime) return isBlockingRead(one);
-    // A broker passes a request on at once, and it is the responder that takes time.
+    // A broker passes a request on at once, and it is the responder that takes time. So a late reply is no sign of waiting.
     if (serverKindOf(one.protocol) === 'broker' || replied - arrival < WAIT_NS) return false;
-    const since = Math.max(arrival, replied - 2 * WAIT_NS);
+    const earliestWake = Math.max(arrival, replied - 2 * WAIT_NS);
     return byServer
       .get(one.to)!
-      .some(({ connection, arrival = -1 }) => connection !== one.connection && since < arrival && arrival <= replied);
+      .some(
+        ({ connection, arrival = -1 }) => connection !== one.connection && earliestWake < arrival && arrival <= replied,
+      );
   };
 }

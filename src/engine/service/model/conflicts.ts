@@ -6,6 +6,10 @@ import { mayWrite } from './wire-steps.js';
 /**
  * Decides from recorded traffic whether two requests can race. An exchange is one statement, command or message with
  * its reply, and the adapter is the client that sends the requests under test.
+ *
+ * Before the trials, `areInConflict` shows which requests are worth racing: `book` and `cancel` are, if both update the
+ * table `seats`. After a race, `wereSentInTurn` shows that the requests never overlapped, and `listTablesReadSkippingLocks`
+ * shows where an overlap may rightly change which rows a request gets.
  */
 
 /**
@@ -18,6 +22,7 @@ export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
 }
 
+/** Returns whether the adapter has sent the exchange, and it is more than a handshake or a ping. */
 export function isAdapterRequest({ from, role }: TrafficExchange): boolean {
   return from === ADAPTER_NAME && role !== 'housekeeping';
 }
@@ -25,12 +30,14 @@ export function isAdapterRequest({ from, role }: TrafficExchange): boolean {
 /**
  * Returns whether the adapter certainly sent its requests one at a time, so that they did not race. The traffic cannot
  * prove that if it is not decoded, because it may be multiplexed. Nor can it if the adapter queries a database itself,
- * because the statements of two operations may alternate on one connection.
+ * because the statements of two operations may alternate on one connection. With fewer than `minRequests` requests in the
+ * traffic, the result is false too.
  */
 export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequests = 2): boolean {
   const own = exchanges.filter(isAdapterRequest);
   if (own.length < minRequests) return false;
   if (own.some(({ message, protocol }) => message === undefined || serverKindOf(protocol) === 'database')) return false;
+  // Each request must begin after the reply to the previous one has arrived.
   return own.slice(1).every(({ start }, previous) => start >= (own[previous].end ?? Infinity));
 }
 

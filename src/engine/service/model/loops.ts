@@ -17,6 +17,7 @@ const MAX_ITERATION_LENGTH = 30;
 export function findMiddleIterations(exchanges: readonly TrafficExchange[]): Set<TrafficExchange> {
   const middle = new Set<TrafficExchange>();
   for (const sent of groupByKey(exchanges, ({ from }) => from).values()) {
+    // Two exchanges have the same shape if they differ only in their numbers and UUIDs.
     // Of a request that is not decoded, only the size is known. That is no evidence of a loop, so it gets a unique shape.
     const shapes = sent.map(({ to, label, request }, i) =>
       label === undefined ? `${i}` : `${to} ${label} ${withoutCounters(request)}`,
@@ -30,7 +31,10 @@ export function findMiddleIterations(exchanges: readonly TrafficExchange[]): Set
   return middle;
 }
 
-/** Returns the longest loop with middle iterations that begins at this index, or else one iteration of one exchange. */
+/**
+ * Returns the longest loop that begins at index `at` and has middle iterations. `length` is the number of exchanges in one
+ * iteration. If there is no such loop, it returns one iteration of one exchange, so that the caller moves on by one.
+ */
 function findLoopAt(shapes: readonly string[], at: number): { length: number; iterations: number } {
   let longest = { length: 1, iterations: 1 };
   for (let length = 1; length <= MAX_ITERATION_LENGTH; length++) {

@@ -7,7 +7,9 @@ import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
  * keep running from one script to the next, and this is only the script's part of their run.
  */
 export interface TracedRun {
+  /** The events of the run, such as each request and its result. */
   log: History;
+  /** The statements, commands and messages that the machines sent each other, with their replies. */
   traffic?: CapturedTraffic | undefined;
   /** Who has connected to whom, as pairs of client and server. If absent, they are read from the simulated history. */
   connections?: readonly (readonly [string, string])[] | undefined;
@@ -23,6 +25,9 @@ export interface TracedRun {
 export interface TraceSettings {
   /** Set if the suite can do without this run, so that it is no error if the run does not finish. */
   isOptional?: boolean;
-  /** The index of the script's first step whose changes count for `TracedRun.changed`. */
+  /**
+   * The index of the script's first request or wait whose changes count for `TracedRun.changed`. If the script sends `book` only to
+   * prepare `cancel`, this is the index of `cancel`, so that what `book` writes is not listed. The default is 0.
+   */
   changesFrom?: number | undefined;
 }

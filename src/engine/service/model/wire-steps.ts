@@ -25,10 +25,16 @@ import { findMiddleIterations } from './loops.js';
  * A step is identified by its position: it is the nth exchange of its kind between two groups of members since the
  * request began. The second UPDATE therefore has the same ID whichever member serves the transfer, and another ID than
  * the first.
+ *
+ * A group is a named set of members that serve no clients, such as `db` or `worker`. `groupOf` returns a member's group, or
+ * undefined for a member that serves clients. `idle` is the traffic of a run without requests. What the members send there
+ * too, such as a poll that finds nothing, is usually no step (see caused-exchanges.ts).
+ *
+ * Each step also says whether it writes, which faults are possible at it, and how long after its request it begins (its lag).
  */
 
 export interface WireTrace extends ConnectedTraffic {
-  /** For each request under test, the time until the next request or the end of the workload. */
+  /** For each request under test, the time in ns until the next request or the end. What is caused then belongs to it. */
   windows: readonly { operation: string; from: number; to: number }[];
 }
 
@@ -41,6 +47,7 @@ export interface WireTrace extends ConnectedTraffic {
  */
 export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
+/** `wasWoken` is set for a blocking read, such as BLPOP, that was already waiting when the request gave it something to return. */
 export interface WireStep extends CausedExchange {
   /** The same for this step of this operation at any member of a group, and in any trace. */
   id: string;
@@ -72,7 +79,10 @@ export interface WireStep extends CausedExchange {
   faults: StepFault[];
   /** Returns the `when` of a scenario's fault that matches only this step. Its exchange must have a `message`. */
   toTrigger(): Readonly<Record<string, unknown>>;
-  /** Whether an earlier version of the suite may have skipped this step, so that an old baseline lacks its findings. */
+  /**
+   * Whether an earlier version of the suite may have skipped this step. A baseline, the stored list of known findings, then lacks
+   * the findings at this step if that version wrote it. The flag does not affect which steps are found.
+   */
   mayBeNew: boolean;
 }
 
@@ -93,6 +103,7 @@ interface TraceAnalysis {
   hasQueuedCommands: boolean;
 }
 
+/** Returns the steps of all requests under test in `trace`, request by request and in the order of their time. */
 export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: GroupLookup): WireStep[] {
   const work = keepWork(trace, groupOf);
   const idleWork = keepWork(idle, groupOf);
@@ -132,7 +143,8 @@ function kindOf({ from, label, to }: TrafficExchange, groupOf: GroupLookup): str
 function keepWork(traffic: TracedTraffic, groupOf: GroupLookup): TracedTraffic {
   // What the servers of one group send each other is no step of the user's program.
   const isInternal = ({ from, to }: TrafficExchange) => groupOf(from) !== undefined && groupOf(from) === groupOf(to);
-  // The members' own protocol may only resemble a known one, in which its commands would be housekeeping.
+  // The members' own protocol may only resemble a known one, in which its commands would be housekeeping. So between
+  // equal members, a command with a label is kept.
   const isHousekeeping = ({ role, label, from, to }: TrafficExchange) =>
     role === 'housekeeping' && (label === undefined || sideOf(from, groupOf) !== sideOf(to, groupOf));
   const exchanges = traffic.exchanges.filter(
@@ -141,7 +153,7 @@ function keepWork(traffic: TracedTraffic, groupOf: GroupLookup): TracedTraffic {
   return { ...traffic, exchanges };
 }
 
-/** `caused` are the exchanges of one request, in order. One at which no fault is possible is not listed. */
+/** Returns the steps of one request. `caused` are its exchanges, in order. One at which no fault is possible is not listed. */
 function listRequestSteps(
   caused: readonly CausedExchange[],
   { operation, from: requestTime }: WireTrace['windows'][number],
@@ -154,7 +166,7 @@ function listRequestSteps(
   const pollsStore = (one: TrafficExchange) => groupOf(one.to) !== undefined && isSentWhileIdle(one);
   const leased = findLeasedWork(exchanges, transactions, pollsStore);
   const labelled = labelExchanges(caused);
-  // Each machine's steps that are still to come, with the next one last.
+  // Each machine's steps that are still to come, with the next one last. The title of a crash names the step that it prevents.
   const upcoming = groupByKey(labelled.toReversed(), ({ exchange }) => exchange.from);
   const findNextTitle = (member: string) => upcoming.get(member)?.at(-1)?.title;
   const countName = createCounter();
@@ -166,7 +178,7 @@ function listRequestSteps(
     const server = sideOf(exchange.to, groupOf);
     const transaction = transactions.get(exchange);
     const committedWrites = exchange.transaction === 'end' ? (transaction ?? []).filter(mayWrite) : [];
-    // Two paths of an operation may each end with a COMMIT, but of different writes.
+    // Two paths of an operation may each end with a COMMIT, but of different writes. So the ID includes those writes.
     const content = [exchange.label, exchange.message ?? exchange.request, ...committedWrites.map((one) => one.label)];
     const place = `${operation} ${caller} ${content.join()} ${server}`;
     const id = `${place} ${countPlace(place)}`;
@@ -179,6 +191,7 @@ function listRequestSteps(
     const isToServingMember = groupOf(exchange.to) === undefined;
     const faults = listStepFaults({ ...step, toTrigger }, findNextTitle, trace, isToServingMember);
     if (faults.length === 0) return [];
+    // A client's request, a call to a serving member, a delivery and a woken read do not count as accesses to a store.
     const isAccess = caller !== ALL_CLIENTS && !isToServingMember && !isSentByServer(exchange, trace) && !wasWoken;
     const accesses = exchange.role === 'transaction' ? committedWrites : [exchange];
     return {
@@ -236,10 +249,12 @@ function createCounter(): (key: string) => number {
   return (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!;
 }
 
+/** An exchange whose role is unknown counts as a write. */
 export function mayWrite({ role }: TrafficExchange): boolean {
   return role === 'write' || role === undefined;
 }
 
+/** See `STEP_EFFECTS`. `transaction` has all exchanges of the transaction to which this one belongs, if there is one. */
 function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchange[] | undefined): WireStep['effect'] {
   if (exchange.transaction === 'end') return (transaction ?? [exchange]).some(mayWrite) ? 'lasting' : 'none';
   if (mayWrite(exchange)) return transaction === undefined ? 'lasting' : 'pending';

@@ -13,24 +13,27 @@ import { chooseMembers, createStepWriter } from './step-writer.js';
  *
  * So the update is repeated until it behaves differently. The last request that was admitted and the first that was not
  * are then raced. If the same request cannot succeed twice, one argument is varied between the repetitions, such as the
- * key's name.
+ * key's name. Arguments are computed from draws: numbers in [0, 1), each with a name called its purpose. To vary an
+ * argument, the repetitions give one draw different numbers.
  */
 
 /** Finds limits up to 20. */
 export const MAX_REPETITIONS = 21;
 
 export interface LimitState {
-  /** The steps that leave room for one more request. */
+  /** The requests and waits that leave room for one more request: in the example, those that create two keys. */
   preparing: object[];
   /** The last request within the limit, and the first beyond it. */
   together: object[];
 }
 
+/** Returns the state just below a limit of the update `name`, with the two requests to race there, or undefined if it finds none. */
 export async function findLimit(
   inputs: ScriptInputs,
   model: ServiceModel,
   name: string,
 ): Promise<LimitState | undefined> {
+  // The updates that must come first and the arguments to use, if this update does not work in the initial state.
   const preparation = inputs.preparations?.needed.get(name);
   const [at, other] = chooseMembers(inputs);
   const { request, prepare, drawArguments } = createStepWriter(inputs, preparation?.choice);
@@ -38,6 +41,7 @@ export async function findLimit(
   const alone = await model.trace(scriptAlone({ ...inputs, waits: model.waits }, name, preparation));
   if (typeof alone === 'string') return undefined;
 
+  /** Sends the requests one at a time, after the preparation. Returns how each ended, or nothing if the run is unusable. */
   async function send(requests: readonly object[]): Promise<TracedRequest[]> {
     const steps = [...preparing, ...requests, { wait: model.waits.between }];
     const title = `${name} repeatedly`;
@@ -52,13 +56,15 @@ export async function findLimit(
     return typeof traced === 'string' ? [] : traced.requests;
   }
 
+  // The script `alone` has sent the update at least twice, with the same draws. `done` means that a request did its work.
   const isRepeatable = alone.requests.every(({ effect }) => effect === 'done');
-  // A purpose names one of the random draws behind the arguments. Each is varied in turn, unless none needs to be.
+  // Each draw is varied in turn, until one reveals a limit. If the same request can be repeated, none is varied.
   const purposes = isRepeatable ? [undefined] : drawArguments(name, at, 'c1').purposes;
   for (const purpose of purposes) {
     const all = Array.from({ length: MAX_REPETITIONS }, (_, i) =>
       request(name, at, 'c1', purpose === undefined ? undefined : { purpose, number: i / MAX_REPETITIONS }),
     );
+    // Different numbers may give the same argument. Such a duplicate could be refused, and look like a limit, so it is dropped.
     const requests = purpose ? [...new Map(all.map((one) => [canonicalJson(one), one])).values()] : all;
     const sent = requests.length > 2 ? await send(requests) : [];
     const beyond = findFirstBeyondLimit(sent);
@@ -87,7 +93,7 @@ function findFirstBeyondLimit(sent: readonly TracedRequest[]): number | undefine
   if (sent.length < 3 || sent[1].effect !== 'done') return undefined;
   const refused = sent.findIndex(({ effect }, i) => i > 1 && effect !== 'done');
   if (refused >= 0) return refused;
-  // Numbers, and strings with a digit, differ between any two replies.
+  // Numbers, and strings with a digit, may differ between any two replies, so the wording is the reply without them.
   const wordings = sent.map(({ result }) =>
     canonicalJson(result).replace(/"[^"]*"|[\d.-]+/g, (part) => (/\d/.test(part) ? '' : part)),
   );

@@ -15,11 +15,16 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
  * Builds the rows of the table that `conform` prints first: what each operation has returned and written without
  * faults. The user can then correct a request before any trial runs. For example, the row of `book` may show status 201
  * and `INSERT bookings`, and that of `cancel` that it was refused with 404.
+ *
+ * A row is read from a trace: a run without faults of a script, which is a short list of requests and waits. Rows are reported in
+ * two passes. The updates that work alone come first. The others wait until their preparation is known: the updates that must
+ * precede them, as `book` precedes `cancel`. The requests under `given` in the system file, which set up the initial state,
+ * get rows too.
  */
 
 /**
- * Passes each row to `inputs.onOperation`. The operations may be traced more than once, so `reported` holds the names
- * of those that already have a row. This function adds to it.
+ * Returns the two passes, which hand each row to `inputs.onOperation`. The operations may be traced more than once, so `reported`
+ * holds the names of those that already have a row. The passes add to it.
  */
 export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported: Set<string>) {
   const { updates, reads } = listScriptedOperations(inputs);
@@ -31,7 +36,10 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     inputs.onOperation!(row);
   }
 
-  /** `isCertain` is false for an update that may have stored nothing, as when it only publishes a message. */
+  /**
+   * Traces an operation and returns its row, or undefined if the run is unusable. `isCertain` is false for an update that may have
+   * stored nothing, as when it only publishes a message. Such a row needs `reviewUnwritten`.
+   */
   async function readRow(operation: string, preparation?: Preparation) {
     const traced = await trace(scriptAlone(inputs, operation, preparation));
     if (traced === undefined) return undefined;
@@ -43,12 +51,14 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
       ...(request && { request }),
       wrote: listWritten(traced.steps.map(({ exchange }) => exchange)),
     };
+    // A refusal is no problem if the user's checks assert on it, because it may be what is under test.
     if (request === undefined || (request.effect === 'refused' && !traced.isCheckedRefusal))
       return { row: withProblem(row, request ? 'refused' : 'unsent', traced), isCertain: true };
     // An error in the body is a refusal even if something was written, as by a rate limiter or a session store.
     if (row.kind === 'update' && request.effect !== 'refused' && traced.requests.every(hasOnlyError))
       return { row: withProblem(row, 'refused', traced), isCertain: true };
     const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
+    // `changed` lists the tables and keys that have really changed. It is known only if the scripts share their members.
     const hasStored = traced.changed?.length !== 0 && writes.some(({ protocol }) => protocol !== 'nats');
     const isCertain = row.kind === 'read' || request.effect === 'refused' || hasStored;
     return { row, isCertain };
@@ -67,10 +77,11 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     const named = traced.steps.flatMap(({ exchange }) => (isOwnWrite(exchange) && exchange.resources) || []);
     const unnamed = traced.changed.filter((name) => !named.includes(name));
     if (traced.changed.length > 0) return { ...row, wrote: [...row.wrote, ...unnamed] };
-    // A call to a third party is compared like stored data.
+    // A call to a third party is compared like stored data, so the update has done something.
     if (traced.steps.some(({ exchange }) => isOwnWrite(exchange) && exchange.protocol === 'http')) return row;
     if (await changesReads(inputs, row.operation, [preparation], trace)) return { ...row, wrote: ['memory'] };
-    // Rules may observe an effect that neither a store nor a read shows.
+    // Rules may observe an effect that neither a store nor a read shows. So this is a problem only if there is a store to look at,
+    // or if only the comparison with serial runs uses the traces.
     return hasSavedStore(inputs.pilot) || inputs.isComparedOnly ? withProblem(row, 'unwritten', traced) : row;
   }
 
@@ -89,7 +100,7 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
         const found = await readRow(name, preparation);
         if (found === undefined) continue;
         const { problem: _problem, ...plain } = found.row;
-        // A refusal may be a read's normal answer.
+        // A refusal may be a read's normal answer, so only a read in `failingReads` keeps its problem.
         if (plain.kind === 'read' && !failingReads.has(name)) report(plain);
         else report(found.isCertain ? found.row : await reviewUnwritten(plain, preparation));
       }
@@ -115,7 +126,7 @@ function scriptFirstRequest(script: OperationScript, { waits }: ScriptInputs): O
   return { ...script, steps, listsChanges: true };
 }
 
-/** Returns a row for each request of `given`. If one was repeated, only its last attempt counts. */
+/** Returns a row for each of the `count` requests of `given`. If one was repeated, only its last attempt counts. */
 export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: number): OperationRow[] {
   const { invoke, args } = clientOperationsOf(log);
   const sent = [...invoke.keys()].filter((i) => log.processes[log.process[invoke[i]]].participant === GIVEN_CLIENT);
@@ -137,6 +148,7 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
   });
 }
 
+/** Names each distinct write, such as `INSERT bookings` or `POST /charges at payments`. */
 function listWritten(caused: readonly TrafficExchange[]): string[] {
   const names = caused
     .filter(isOwnWrite)

@@ -26,7 +26,11 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
  * may look like a success, such as a 200 from a member that keeps its state in memory. So an update that seems to work
  * is tried after the others too. If it behaves differently there, it is tested in both states.
  *
- * The outcomes are ranked by `REQUEST_EFFECTS`: refused, accepted without a write, and done.
+ * Reads that fail alone get the same search. An operation that works in no state is listed, so that the user can be told.
+ *
+ * Each attempt runs a script, a short list of requests and waits, without faults. Its outcome has a rank, which is an index in
+ * `REQUEST_EFFECTS`: refused, accepted without a write, or done. An operation is observed unless the user has asked only for
+ * scenarios that do not need it. The `usual` trace of an update is the one with its highest rank.
  */
 
 /** What one run of a script without faults has shown. */
@@ -40,7 +44,7 @@ export interface ScriptTrace {
   isCheckedRefusal?: boolean;
   /** How a member has exited during the script, if one has. */
   exit?: string | undefined;
-  /** See `TracedRun`. What idle members change too is left out. */
+  /** On shared members: the tables, keys and streams that the script has changed, without those that idle members change too. */
   changed?: string[] | undefined;
   output?: readonly NodeOutput[] | undefined;
 }
@@ -87,17 +91,20 @@ interface UpdateSearch {
   needed: Map<string, Preparation>;
 }
 
+/** Finds the state that each update needs, then a further state for those that need none, and last the states for the reads. */
 export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Promise<FoundPreparations> {
   const search = await searchWorkingStates(inputs, trace);
   const { needed, best } = search;
   const further: FoundPreparations['further'] = new Map();
   const ineffective = new Map<string, string>();
   // A built-in check knows when an operation such as `cas` takes effect, and itself requires the workloads to achieve that.
+  // So such an operation gets no further state, and is never listed as ineffective. The pilot is the system's default scenario.
   const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
   for (const [name, usual] of best) {
     if (modelled.has(name) || !isObserved(inputs, name)) continue;
     const furtherState = needed.has(name) ? undefined : await findFurtherState(inputs, name, usual, trace);
     if (furtherState !== undefined) further.set(name, furtherState);
+    // The states in which to look for an effect that only a read shows. An undefined entry is the initial state.
     const states = [needed.get(name), furtherState ?? { after: listOtherUpdates(inputs, name) }];
     const seemsIneffective = rankOf(usual) < DONE && !usual.isCheckedRefusal && !inputs.isComparedOnly;
     if (seemsIneffective && !(await changesReads(inputs, name, states, trace)))
@@ -126,7 +133,7 @@ async function searchWorkingStates(inputs: ScriptInputs, trace: Tracer): Promise
   return search;
 }
 
-/** Traces the observed updates, and those that supply their arguments. The others matter only if one of these fails alone. */
+/** Traces the observed updates, and those that supply their arguments. The others are traced only if one of these fails alone. */
 async function traceUpdatesAlone(inputs: ScriptInputs, trace: Tracer): Promise<Map<string, ScriptTrace>> {
   const own = listScriptedOperations(inputs).updates.filter((name) => isOwnOperation(inputs, name));
   const sources = (inputs.observed ?? [])
@@ -154,6 +161,7 @@ function listCandidates(inputs: ScriptInputs, name: string, { best, needed }: Up
   const working = others.filter((other) => !best.has(other) || rankOf(best.get(other)) > REFUSED);
   const chains = working.map((other) => [...(needed.get(other)?.after ?? []), other]);
   const listedEarlier = updates.slice(0, updates.indexOf(name));
+  // The updates to send first: one that works, with its own preparation; those that are listed before this one; or all others.
   const sequences = [...chains, listedEarlier, others];
   return [
     ...sequences.map((after) => ({ after })),
@@ -175,6 +183,7 @@ async function findFurtherState(
     if (traced === undefined || rankOf(traced) < Math.max(UNWRITTEN, rankOf(usual))) continue;
     const differsFrom = (other: ScriptTrace) => differsInResult(other, traced, inputs) || hasNewWrite(other, traced);
     if (!differsFrom(usual)) continue;
+    // On shared members, the difference may have another cause than the state, so it must also hold against a control.
     const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
     if (differsFrom(reference)) return { after, hasOtherResult: differsInResult(reference, traced, inputs) };
   }
@@ -235,7 +244,7 @@ export async function changesReads(
     const first = fieldsOfPass(0);
     const second = fieldsOfPass(1);
     const last = fieldsOfPass(2);
-    // A field such as the time changes without an update too.
+    // A field such as the time changes without an update too, so a field counts only if the first two passes agree on it.
     const hasChanged = (path: string) => first.get(path) === second.get(path) && second.get(path) !== last.get(path);
     if ([...second.keys(), ...last.keys()].some(hasChanged)) return true;
   }
@@ -279,14 +288,19 @@ async function addControl(
   };
 }
 
+/** Returns whether `other` has a lasting step, such as a commit, that `usual` lacks. */
 function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
   return other.steps.some(({ id, effect }) => effect === 'lasting' && !usual.steps.some((step) => step.id === id));
 }
 
-/** Compares only the fields on which the usual requests agree, which leaves out IDs and times. */
+/**
+ * Returns whether an accepted request of `other` has another kind of result than those of `usual`. It compares only the fields on
+ * which the usual requests agree, which leaves out IDs and times.
+ */
 function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers }: ScriptInputs): boolean {
   const [first = [], ...rest] = usual.requests.map(({ result }) => outlineResult(result));
-  // An ID is recognized by its digits. If `given` is repeated, the new ID may happen to have none.
+  // An ID is recognized by its digits. If `given` is repeated, the new ID may happen to have none. So on shared members,
+  // the fields with an ID are not compared.
   const stable = first.filter(
     (field) => rest.every((fields) => fields.includes(field)) && !(sharesMembers && field.endsWith(ID_OUTLINE)),
   );

@@ -14,6 +14,9 @@ import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
  * cart. Sending the read twice reveals that: the first request has an INSERT, and the second has none.
  *
  * An access is a statement or command with which a request reads or writes a store.
+ *
+ * A read answers from memory if, for example, `list-bookings` shows a new booking although the stores return the same to it as
+ * before `book`. The stores then do not hold all of the state, so `book` gets a race in which that read follows each trial.
  */
 
 export interface ReadEffects {
@@ -28,7 +31,10 @@ export interface ReadEffects {
 }
 
 /**
- * `warming` is the read that is sent before the trials. It is examined even if the user has not asked for its
+ * Sends each read twice to find what it writes. Those that may answer from memory are then tried around each update.
+ * `model.found` has the steps that each operation is already known to cause.
+ *
+ * `warming` is the read that is sent before the trials, to fill caches. It is examined even if the user has not asked for its
  * scenarios.
  */
 export async function findReadEffects(
@@ -55,6 +61,7 @@ export async function findReadEffects(
     const once = first.filter((one) => hasWritten(one) && !isRepeated(one));
     found.firstWrites.set(name, once);
     if (once.length > 0 || !writes.every(isCommon)) found.writers.push(name);
+    // A read may answer from memory if its second request skips an access, or uses no data that an update writes.
     const isCached = once.length === 0 && !first.every(isRepeated);
     const readsUpdatedData = second.some((one) => updateWrites.some((write) => areInConflict(one, write)));
     if (isCached || !readsUpdatedData) mayUseMemory.push(name);
@@ -67,8 +74,8 @@ export async function findReadEffects(
 /**
  * Returns the reads that show an update from memory. The update is sent twice, and each read is sent twice before,
  * between and after those. A reply comes from memory if one of its fields changes with the update and only then,
- * although the stores return the same each time. Only the second read of each two is examined for that, because the
- * first may fill a cache.
+ * although the stores return the same each time. What the stores return is taken only from the second read of each two,
+ * because the first may fill a cache.
  */
 async function listRememberedReads(
   inputs: ScriptInputs,
@@ -82,15 +89,15 @@ async function listRememberedReads(
   const writes = sent.flatMap(({ name, accesses }) => (name === update ? accesses.filter(mayWrite) : []));
   return reads.filter((read) => {
     const own = sent.filter(({ name }) => name === read);
-    const firsts = own.filter((_, i) => i % 2 === 0);
-    const seconds = own.filter((_, i) => i % 2 === 1);
+    const firstReads = own.filter((_, i) => i % 2 === 0);
+    const secondReads = own.filter((_, i) => i % 2 === 1);
     function changesOnlyWithUpdate(column: string): boolean {
-      const firstValues = firsts.map((request) => formatColumn(request, column));
-      const secondValues = seconds.map((request) => formatColumn(request, column));
+      const firstValues = firstReads.map((request) => formatColumn(request, column));
+      const secondValues = secondReads.map((request) => formatColumn(request, column));
       return firstValues.every((text, i) => text === secondValues[i]) && new Set(secondValues).size > 1;
     }
     const showsUpdate = own.some(({ cells }) => cells.some(({ column }) => changesOnlyWithUpdate(column)));
-    const storeReads = seconds.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
+    const storeReads = secondReads.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
     const storeReplies = storeReads.map((all) => all.map(({ reply, details }) => details ?? reply).join());
     const readsUpdatedData = storeReads.flat().some((one) => writes.some((write) => areInConflict(one, write)));
     return showsUpdate && new Set(storeReplies).size === 1 && !readsUpdatedData;
@@ -110,7 +117,10 @@ function formatColumn({ cells }: SentRequest, column: string): string {
   return values.sort().join();
 }
 
-/** Sends the operations to one member. An update gets other arguments when it is sent again. Returns nothing if the run fails. */
+/**
+ * Sends the operations to one member, one at a time, after the requests that prepare their state. An update gets other arguments
+ * when it is sent again. Returns an empty list if the run fails.
+ */
 async function sendInTurn(
   inputs: ScriptInputs,
   model: ServiceModel,

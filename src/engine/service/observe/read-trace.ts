@@ -16,11 +16,22 @@ import type { OperationScript } from './operation-scripts.js';
 import type { ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
 
-/** Reads the recorded run of a script: how each request under test ended, and which statements and messages it caused. */
+/**
+ * Reads the recorded run of a script: how each request under test ended, and which statements and messages (steps) it caused.
+ * A script is a short list of requests and waits that runs without faults. Its `subjects` are the operations under test, and its
+ * first `preparingSteps` entries only prepare the state. If the script is `book`, wait, `cancel`, and its subject is `cancel`,
+ * then the result has only the request and the steps of `cancel`.
+ *
+ * Each request under test has a window: the time until the next request. The steps in that window belong to it.
+ */
 
 export type TracedScript = ScriptTrace & { trace: WireTrace };
 
-/** `idle` and `timerWatch` are the traffic of members without requests. The second is longer, and shows slow timers. */
+/**
+ * Returns the requests under test and their steps. `idle` and `timerWatch` are the traffic of members without requests, which shows
+ * what no request has caused. The second is longer, and shows slow timers. `checkers` are the user's checks. If one of them
+ * asserts on the refusal of these requests, the result has `isCheckedRefusal`, because the refusal may be intended.
+ */
 export function readScriptTrace(
   recording: TracedRun,
   { subjects, preparingSteps = 0 }: OperationScript,
@@ -39,6 +50,7 @@ export function readScriptTrace(
     const caused = steps.flatMap(({ exchange }) => (from <= exchange.start && exchange.start < to ? exchange : []));
     return readTracedRequest(log, tested[i], caused);
   });
+  // This event records that a request was not sent, because no earlier result supplied one of its arguments.
   const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
   const isCheckedRefusal = checkers.some((checker) => examinesRefusals(log, checker, tested));
   return {
@@ -62,6 +74,7 @@ export function readTrace(
   { log, traffic, window, connections = listConnections(log) }: TracedRun,
   tested: readonly number[],
 ): WireTrace {
+  // `window` is set if the members serve many scripts. It is the part of their run that belongs to this one.
   const { start, end } = window ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
   const { invoke, args } = clientOperationsOf(log);
   const windows = tested.map((i) => ({
@@ -69,6 +82,7 @@ export function readTrace(
     from: log.time[invoke[i]],
     to: log.time[invoke[i + 1]] ?? Infinity,
   }));
+  // An exchange from before the workload is kept if it was still open, because a request may wake such a blocking read.
   const outlastsStartup = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
   const exchanges = (traffic?.exchanges ?? []).filter((one) => window !== undefined || outlastsStartup(one));

@@ -2,7 +2,7 @@ import type { SearchSetup } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { OperationRow } from '../model/operation-row.js';
 
-/** How a script reaches the state in which an update does its work. */
+/** How a script reaches the state in which an update does its work. For `cancel`, that may be `{after: ['book']}`. */
 export interface Preparation {
   /** The updates to send first. */
   after: readonly string[];
@@ -10,29 +10,38 @@ export interface Preparation {
   choice?: number | undefined;
 }
 
+/** By the name of the update that is prepared. */
 type Preparations = ReadonlyMap<string, Preparation>;
 
 /** What it takes to write a script: a short list of requests and waits that exercises operations without faults. */
 export interface ScriptInputs {
   /** A scenario that serves as the template. It names the system, its members and its mix of operations. */
   pilot: Scenario;
+  /** What the system allows its clients, such as the range of amounts, or whether a client may change members. */
   setup: SearchSetup;
   /** Whether only a leader may serve a request, so that each member must be tried. */
   hasLeader: boolean;
-  /** How long a script waits for background work: between two operations, after the last, and after those that prepare a read. */
+  /**
+   * How long a script waits for background work, as durations such as `2s`: `between` two operations, after the `last`, and after
+   * the update that gives a read something to find (`prepared`).
+   */
   waits: { between: string; last: string; prepared?: string };
   /** The operations whose steps are needed. By default, all. */
   observed?: readonly string[] | undefined;
-  /** Set if only the comparison uses the traces. It sees in the state itself whether an update has done anything. */
+  /**
+   * Set if only the comparison of trials with serial runs uses the traces. The comparison sees in the stores whether an update has
+   * done anything, so the reads need not be sent to find that out.
+   */
   isComparedOnly?: boolean;
   /** Set if the scripts run one after another on the same members. */
   sharesMembers?: boolean | undefined;
   /** Set for `conform --dry-run`. Its scripts take turns on one start of the members, and in real time do not wait for late work. */
   isDryRun?: boolean | undefined;
-  /** Gets the row of each operation, as soon as it is known. */
+  /** Gets each operation's row for the table that `conform` prints first, as soon as the row is known. */
   onOperation?: ((row: OperationRow) => void) | undefined;
   /**
-   * By update: the state that it needs, and a further one in which it behaves differently. Known only after tracing.
+   * `needed` has the updates that do not work in the initial state, such as `cancel`. `further` has those that do work there, but
+   * behave differently after other updates. Absent until the scripts have been traced.
    */
   preparations?: { needed: Preparations; further: Preparations } | undefined;
 }

@@ -9,7 +9,9 @@ import type { ScriptInputs } from './script-inputs.js';
 import { type TracedSteps, traceSteps } from './trace-steps.js';
 
 /**
- * Builds the model of a service from runs without faults, and lists what those runs could not show.
+ * Builds the model of a service from runs without faults, and lists what those runs could not show. trace-steps.ts does
+ * the runs: it sends each operation in a script, a short list of requests and waits, and finds the steps that it causes. This
+ * file adds the times to wait, and the sentences for the report.
  *
  * The model includes how long to wait. A worker may take a job, such as sending a receipt, under a lease. If it
  * crashes, no other worker gets the job until the lease ends. A scenario with a fault must outlast the lease, or the
@@ -22,7 +24,7 @@ export interface ServiceModel extends TracedSteps {
   lagMs: number;
   /** The extra time that a scenario with a fault allows for recovery. It is 0 unless a worker leases jobs. */
   leaseMs: number;
-  /** How long a script waits for a leased job to be delivered again, in case the job then runs twice. */
+  /** How long a script waits for a leased job to be delivered again, in case the job then runs twice. It includes `waits.last`. */
   leaseWaitMs: number;
 }
 
@@ -38,6 +40,7 @@ export interface ObservedService {
 /** Bounds the cost of waiting for a lease, if idle members poll often. */
 const MAX_IDLE_EXCHANGES = 5000;
 
+/** Returns the model of the service, and what it lacks. `record` runs one script without faults and captures its traffic. */
 export async function observeService(inputs: ScriptInputs, record: ScriptRecorder): Promise<ObservedService> {
   const traced = await traceSteps(inputs, record, createGroupLookup(inputs.pilot));
   if (typeof traced === 'string') {
@@ -45,10 +48,12 @@ export async function observeService(inputs: ScriptInputs, record: ScriptRecorde
     return { omissions: [`The steps of all operations: a run without requests ${what}.`], whyUnknown: why };
   }
   const { found, incomplete, preparations } = traced;
+  // The longest wait of a script after its last request under test. Work that begins later is not seen.
   const waitedMs = parseDuration(inputs.waits.last)! / 1e6;
   const leaseWaitMs = limitLeaseWait(traced, waitedMs);
   const worker = found.find(({ isLeased }) => isLeased)?.exchange.from;
   // More patience costs time only while a job is missing, so every scenario with a fault gets it.
+  // `LEASE_MS` is a time that outlasts the default leases of common job queues.
   const leaseMs = worker === undefined ? 0 : LEASE_MS - waitedMs;
   return {
     model: { ...traced, lagMs: measureLag(traced, inputs), leaseMs, leaseWaitMs },
@@ -64,10 +69,11 @@ export async function observeService(inputs: ScriptInputs, record: ScriptRecorde
   };
 }
 
-/** Returns the longest time from a request to one of its steps, or to the first periodic message between members. */
+/** Returns the longest time in ms from a request to one of its steps, or until idle serving members first send each other a message. */
 function measureLag({ found, idle }: TracedSteps, { pilot }: ScriptInputs): number {
   const isServing = (machine: string) => pilot.nodes.some(({ id }) => id === machine);
-  // A periodic message, such as gossip, may replicate a request's result and still look like idle traffic.
+  // A periodic message, such as gossip, may replicate a request's result and still look like idle traffic. It is then no
+  // step, but must be waited for.
   const periodic = idle.exchanges.find(
     ({ from, to, start }) => start >= idle.start && from !== to && [from, to].every(isServing),
   );
@@ -80,6 +86,7 @@ function describeLongLeases(worker: string, waitMs: number): string {
   return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them.`;
 }
 
+/** Describes only the first problem: an update that never did anything, else a read that never succeeded, else an unusable run. */
 function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string | undefined {
   const [ineffectiveUpdate] = preparations.ineffective;
   if (ineffectiveUpdate !== undefined) {
@@ -94,6 +101,7 @@ function explainUnknownSteps({ incomplete, preparations }: TracedSteps): string 
   return incomplete[0] && TRACE_PROBLEMS[incomplete[0].problem].why;
 }
 
+/** For each kind of unusable run: `what` completes a sentence about the run, and `why` gives the consequence and the remedy. */
 const TRACE_PROBLEMS: Record<TraceProblem, { what: string; why: string }> = {
   unfinished: {
     what: 'did not complete',

@@ -16,8 +16,12 @@ import type { ScriptInputs } from './script-inputs.js';
  * the draws are not random. Every request gets the same numbers, so two transfers use the same account and can
  * conflict. To make one request differ, such as in its amount, a caller changes the draw with that purpose. Values that
  * must be unique differ anyway.
+ *
+ * The writer also adds the requests that must come first. If `cancel` takes the ID that `book` returns, then `book` is a source of
+ * `cancel`, and `prepare(['cancel'])` returns a request of `book` and a wait.
  */
 
+/** How many members get a script's requests. If there is a leader, all do, because any of them may be the leader. */
 const MAX_MEMBERS = 3;
 /** In place of a purpose, this changes every draw. If the first argument lists a few values, it then gets the first. */
 export const ALL_DRAWS = '*';
@@ -34,19 +38,26 @@ export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): st
   return members.length > 1 ? members : [members[0], members[0]];
 }
 
-/** Returns the functions that write one script. If `choice` is given, it is the number of every shared draw. */
+/**
+ * Returns the functions that write one script. They remember what they have written, so each script needs a writer of its own.
+ * If `choice` is given, it is the number of every draw that requests share: 0 gives each such argument its lowest value.
+ */
 export function createStepWriter(inputs: ScriptInputs, choice?: number) {
+  // The pilot is the system's default scenario. Its `given` requests set up the initial state before every script.
   const { pilot, setup, hasLeader, waits, preparations } = inputs;
   const { operations } = pilot.definition;
   const given = (pilot.given ?? []).map(({ operation }) => operation);
   const header = createRunHeader(pilot, pilot.definition, { run: '', host: 'sim', identities: 'enforced' });
   const { nodes, config } = header;
+  // Which members hold which data, if the data is sharded.
   const placement = createRunPlacement(holdersOf(header), nodes).latest;
   const amount = setup.amount ?? pilot.workload!.amount;
   const shared = { nodes, config, placement, amount, accounts: Object.keys(header.accounts), state: {} };
   const sent = new Set<string>();
+  // Numbers the requests, after those of `given`. An operation may use the number to make a value unique.
   let count = given.length;
   // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
+  // So by default each member has its own client, and `c1` sends everything only if a client may change members.
   const mayChangeMember = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
 
   /** Returns the arguments of the next request, and the purposes of the draws that they took. */
@@ -66,6 +77,7 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
       ordinal,
       clientIndex: Number(client.slice(1)) - 1,
       draw: (purpose) => applyChange(purpose, choice ?? drawShared(purpose)),
+      // This draw is not shared. Its number depends on the client and on the number of the request.
       drawDistinct: (purpose) => applyChange(purpose, keyedRandom(1, purpose, client)(ordinal)),
     });
     return { args, purposes };
@@ -96,9 +108,9 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
   }
 
   /**
-   * Returns the steps that prepare the `subjects`: the operations in `after`, and then the sources, whose results the
-   * subjects take as arguments. It skips the operations that are `done`, by default those that the script has already
-   * sent.
+   * Returns the steps that prepare the `subjects`, which are the operations under test. It sends the operations in `after`, and then
+   * the sources, whose results the subjects take as arguments. Each source follows the updates that it needs itself. It skips the
+   * operations that are `done`, by default those that the script has already sent.
    */
   function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
     const sourcesOf = (name: string) =>

@@ -28,7 +28,8 @@ import type { ScriptInputs } from './script-inputs.js';
  * Whatever happens between one request and the next is attributed to the first, so a script must wait until the background work
  * of each request has ended. The time from a request to a step is the step's lag, and it is not known in advance. Suppose that a
  * worker sends a mail 3 s after `book`, and the script waits only 2 s. The mail would seem to belong to the next request. If the
- * traces show such a lag, the scripts run again with longer waits.
+ * traces show such a lag, the scripts run again with longer waits. A script has two main waits: `between` follows each request,
+ * and the longer `last` follows the final request under test.
  */
 
 export interface TracedSteps {
@@ -38,6 +39,7 @@ export interface TracedSteps {
   found: (WireStep & { script: OperationScript })[];
   /** The traffic of the members when they get no requests. */
   idle: WireTrace;
+  /** The states in which the operations work. For example, `cancel` may work only after `book`. */
   preparations: FoundPreparations;
   /** Traces a further script. A script that has already run is not run again. */
   trace(script: OperationScript): Promise<TracedScript | TraceProblem>;
@@ -55,7 +57,10 @@ interface Tracing {
   reported: Set<string>;
 }
 
-/** Returns a problem if nothing can be traced, as when even a run without requests does not finish. */
+/**
+ * Returns the steps of all operations, or a problem if nothing can be traced, as when even a run without requests does not finish.
+ * `record` runs one script and captures its traffic. The pilot, the system's default scenario, says whether time is simulated.
+ */
 export async function traceSteps(
   inputs: ScriptInputs,
   record: ScriptRecorder,
@@ -71,9 +76,11 @@ export async function traceSteps(
   const lagMs = longestLagOf(first);
   // Twice the lag, rounded up to whole seconds.
   const longerWaitMs = Math.min(2000 * Math.ceil(lagMs / 1000), toMs(last));
+  // The first traces stand if the wait has covered the lag, or if it cannot be made longer.
   if (Math.min(lagMs, longerWaitMs) <= toMs(between)) return first;
   // The work of two requests has overlapped, so some steps were counted twice, or for the wrong operation.
   const second = await traceSimulated(tracing, withWaits(inputs, toDuration(longerWaitMs), last));
+  // Longer scripts may not finish, or may have too much traffic. If more of them fail, the first traces are kept.
   return typeof second !== 'string' && second.incomplete.length <= first.incomplete.length ? second : first;
 }
 
@@ -81,6 +88,7 @@ function withWaits(inputs: ScriptInputs, between: string, last: string): ScriptI
   return { ...inputs, waits: { between, prepared: between, last } };
 }
 
+/** Records the idle members, and then traces all operations with the waits of `spaced`. */
 async function traceSimulated(tracing: Tracing, spaced: ScriptInputs): Promise<TracedSteps | TraceProblem> {
   const { inputs, recordings } = tracing;
   const { between, last } = inputs.waits;
@@ -112,7 +120,7 @@ async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TracePro
   const [idleRun, surveyRun] = await Promise.all([
     recordings.captureIdle(sumWaits(survey) + toMs(between)),
     recordings.capture(survey.title, survey.steps),
-    // The short waits usually turn out to be enough.
+    // The short waits usually turn out to be enough, so the scripts with those waits are started already.
     startAhead(withWaits(inputs, between, between)),
   ]);
   if (typeof idleRun === 'string') return idleRun;
@@ -143,18 +151,22 @@ async function traceAllOperations(tracing: Tracing, spaced: ScriptInputs, idle: 
 
   const found: TracedSteps['found'] = [];
   const incomplete: TracedSteps['incomplete'] = [];
+  /** Adds the steps of a script to `found`. `idSuffix` makes them count as other steps than those that look the same. */
   async function collectSteps(script: OperationScript, idSuffix = ''): Promise<void> {
     const traced = await trace(script);
     if (typeof traced === 'string') {
       incomplete.push({ title: script.title, problem: traced });
       return;
     }
+    // An earlier version of the suite may have lacked these steps, so an old baseline may not list their findings. `since` is the
+    // first version that had the script.
     const mayBeNew = script.since > 1 || idle.isRealTime || spaced.waits.between !== tracing.inputs.waits.between;
     for (const step of traced.steps)
       found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
   }
   for (const script of [...scriptEachAlone({ ...spaced, preparations }), ...scriptObservedInTurn(spaced)])
     await collectSteps(script);
+  // An update that behaves differently in a further state is traced there too. Another result means that it took another path.
   for (const [name, further] of preparations.further)
     await collectSteps(scriptAlone(spaced, name, further), further.hasOtherResult ? ' prepared' : '');
   return { found, incomplete, waits: spaced.waits, idle, preparations, trace };
