@@ -9,7 +9,9 @@ import type { TracedTraffic } from './model/caused-exchanges.js';
  *
  * In real time, a run that looks for findings is hurried: it asks brokers to redeliver at once, and gives a differing state only a few
  * seconds. A correct service that adds a missing receipt after a minute then looks wrong. So each finding is confirmed by a patient
- * run, whose scenario has `first` or `fresh`.
+ * run. Its scenario has `trials.first`, which names the test to confirm, or `trials.fresh`, which asks for fresh members.
+ *
+ * `SIMULATED` lists the fixed waits, and `REAL_TIME` overrides a few. `chooseTrialPace` adds those that depend on the scenario.
  */
 
 const MS = 1e6;
@@ -20,7 +22,7 @@ const SIMULATED = {
 
   /** Between two requests of a script, which is a list of requests whose traffic is traced. */
   betweenRequests: 2 * SECOND,
-  /** For work that no traffic announces. Many locks and retries last 30 s by default. */
+  /** The last wait of a script, for work that no traffic announces. Many locks and retries last 30 s by default. */
   long: 35 * SECOND,
   /** Replaces `long` if there is a leader, whose heartbeats make waiting costly. */
   longWithLeader: 5 * SECOND,
@@ -32,7 +34,10 @@ const SIMULATED = {
   timerWatch: 600 * SECOND,
   /** A wait from this length on often includes a tick of a slow timer. */
   timerProne: 10 * SECOND,
-  /** The age at which `given` is repeated on shared members. Tokens tend to last five minutes or more. */
+  /**
+   * The age at which `given`, the setup requests such as a login, is repeated on shared members. Tokens tend to last five minutes or
+   * more.
+   */
   renewal: 240 * SECOND,
 
   // Faults and holds.
@@ -61,7 +66,7 @@ const SIMULATED = {
   shortest: 100 * MS,
   /** Replaces `shortest` if the state is a member's own memory or files, whose changes no traffic shows. */
   unseenWork: 2 * SECOND,
-  /** A member that watches a store reacts to its restoration. */
+  /** The wait after the stores are restored, because a member that watches a store reacts to that. */
   afterRestore: 20 * MS,
   /** The shortest run without requests. It is long enough to see a poll a few times. */
   idle: 3 * SECOND,
@@ -71,7 +76,7 @@ const SIMULATED = {
   slowdown: 100 * MS,
   /** By how much a race with a hold may outlast a serial run. */
   raceLead: 3 * SECOND,
-  /** A member may repeat a step whose reply was lost after a back-off, when the state already looks right. */
+  /** How long to wait after a lost reply even if the state looks right, because a member may repeat the step after a back-off. */
   retry: 10 * SECOND,
 
   // Hurried trials.
@@ -90,14 +95,14 @@ const REAL_TIME: ServiceWaits = {
   ...SIMULATED,
   betweenRequests: SECOND,
   timerWatch: 65 * SECOND,
-  // Starting again takes a real member long enough.
+  // A real member takes a while to start, which already makes the outage long enough.
   downtime: 100 * MS,
   scheduling: 150 * MS,
   awaitedHold: 400 * MS,
   usual: 2 * SECOND,
 };
 
-/** For scripts in real time whose traffic is not seen. */
+/** The waits between the requests of a script and after its last, in real time if the traffic is not seen. */
 export const BLIND_WAITS = { between: '200ms', last: '1s' };
 
 /** For the scripts of a dry run in real time, whose user is waiting. */
@@ -110,7 +115,10 @@ export function serviceWaitsOf(isRealTime = false): ServiceWaits {
 /** Bounds the cost of a watch, if idle members poll often. */
 const MAX_WATCHED_EXCHANGES = 20_000;
 
-/** Returns for how long idle members may be watched, given a shorter trace of them. */
+/**
+ * Returns for how many ns idle members may be watched: `timerWatch`, or less if they would send too many exchanges at the rate of this
+ * shorter trace.
+ */
 export function limitTimerWatch({ exchanges, start, end, isRealTime }: TracedTraffic): number {
   const affordable =
     exchanges.length === 0 ? Infinity : Math.ceil((MAX_WATCHED_EXCHANGES * (end - start)) / exchanges.length);
@@ -121,15 +129,20 @@ export function limitTimerWatch({ exchanges, start, end, isRealTime }: TracedTra
 export interface TrialPace extends ServiceWaits {
   isRealTime: boolean;
   isHurried: boolean;
-  /** The wait after each request, and the one that is tried if serial runs do not repeat. */
+  /** The wait after each request. */
   wait: number;
+  /** The longer wait that is tried if equal serial runs leave different states, perhaps because work was still going on. */
   slowWait: number;
   /** How long the service may take to work again. */
   patience: number;
-  /** How long a differing state is watched after a fault, in the request itself and in its background work. */
+  /**
+   * How long a state that differs from the serial runs may take to become right: after a fault in the request itself, and after one in
+   * its background work.
+   */
   watch: { foreground: number; background: number };
 }
 
+/** Returns the waits of a scenario's trials. A differing state is watched for all of the patience, unless the run is hurried. */
 export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
   const { settle, patience = settle } = scenario.limits;
   const isRealTime = host !== 'sim';
@@ -141,8 +154,8 @@ export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
     const watch = { foreground: patience, background: patience };
     return { ...common, watch, slowWait: Math.max(wait, Math.min(patience, waits.long)) };
   }
-  // A derived scenario adds the lease of a job to the patience of the system file.
-  // Only background work needs that addition.
+  // A derived scenario adds the lease of a job to the patience of the system file. Only background work needs that addition, so a
+  // fault in the request itself gets the patience that the system file states.
   const isDerived = Object(scenario.source).generated;
   const statedPatience = (isDerived && parseDuration(scenario.definition.limits?.patience)) || patience;
   const brief = 2 * wait + waits.hurriedMargin;

@@ -11,6 +11,8 @@ import type { TrialEvent } from '../../../history/trials.js';
  * That is an excerpt of the members' whole history: their start, the preparation of its state, its serial runs and its trials. Times
  * stay as they were, so it has gaps. Everything that counts events is numbered again: in an excerpt of the events 0 to 9 and 500 to
  * 599, a reference to event 500 becomes one to event 10.
+ *
+ * A row is the index of an event in a history. Messages have sequence numbers of their own, which are also assigned again.
  */
 
 /** A range of indexes of events in a history. The end is exclusive. */
@@ -21,7 +23,10 @@ export interface TimedEvent {
   event: NewEvent;
 }
 
-/** Returns the bytes of a history file. If the members are still running, it adds the events with which a run ends. */
+/**
+ * Returns the bytes of a history file with the `events` in `ranges`, which may overlap. If the members are still running, it adds the
+ * events with which a run ends, so that the excerpt reads like a complete run.
+ */
 export function writeExcerpt(
   header: Header,
   events: readonly TimedEvent[],
@@ -31,6 +36,7 @@ export function writeExcerpt(
   const sink = memorySink();
   let time = 0;
   const recorder = createRecorder(header, sink, () => time);
+  /** The row of each copied event in the excerpt, by its row in the whole history. */
   const newRows = new Map<number, number>();
   const renumberMessage = createMessageNumbering();
   for (const [start, end] of ranges.toSorted(([a], [b]) => a - b))
@@ -38,6 +44,7 @@ export function writeExcerpt(
       if (newRows.has(row)) continue;
       newRows.set(row, recorder.count);
       const { event } = events[row];
+      // The events of messages have the source `relay`. In the others, a reference to an event that was not copied becomes 0.
       const copy = event.v === 'relay' ? renumberMessage(event) : renumberRows(event, (old) => newRows.get(old) ?? 0);
       time = events[row].time;
       if (copy !== undefined) recorder.record(copy);
@@ -56,6 +63,7 @@ function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEv
   );
   if (k === 'trial') {
     const trial: TrialEvent = fields;
+    // `since` is the row of the trial's first event. A request's `events` are those of its invocation and its completion.
     trial.since = renumber(trial.since);
     for (const request of trial.requests) request.events = [renumber(request.events[0]), renumber(request.events[1])];
   } else {
@@ -78,7 +86,9 @@ function createMessageNumbering(): (event: NewEvent) => NewEvent | undefined {
   }
   /** The new number of each send, by its sender and its old number. */
   const sends = new Map<string, number>();
+  /** The requests in the excerpt, by sender and message ID. A reply to any other request is dropped. */
   const requests = new Set<string>();
+  // `handling` is dropped, because it refers to a delivery by its old number. `life` is the incarnation of a process.
   return ({ handling: _handling, ...event }) => {
     const { k, node, life, to, msgId, inReplyTo } = event;
     // An event with `fromSeq` says what became of an earlier send. Any other is a send.

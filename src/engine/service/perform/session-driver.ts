@@ -4,11 +4,14 @@ import { type SharedMembers, shareMembers } from './shared-members.js';
 import { startTask, type TrialTask } from './task.js';
 import type { TrialPorts } from './trial-ports.js';
 
+/** Work for the running members, such as the trials of `book + cancel`. */
 export type SessionTask<Result> = (shared: SharedMembers) => TrialTask<Result>;
 
 /**
  * Drives a run by tasks that arrive later, instead of by a scenario's steps. Once the members have started, the run is paused. It is
  * resumed for each task, such as the trials of one scenario, and pauses again when that task has ended.
+ *
+ * The run gets `runDriver` and `whilePaused`. The other functions are for session.ts, which calls `scheduleTask` and then `resume`.
  */
 export function createSessionDriver() {
   const ready = createDeferred();
@@ -20,6 +23,7 @@ export function createSessionDriver() {
   const runDriver: RunControl['driver'] = {
     stepRows: [],
     start() {},
+    // The run calls this once the members have started, instead of sending its own requests. Calling `finish` ends the run.
     takeOver(ports, finish) {
       running = { ports, shared: shareMembers(ports), finish };
       pause = createDeferred();
@@ -52,9 +56,12 @@ export function createSessionDriver() {
     /** Resolves when the members have started. */
     ready: ready.promise,
     hasStarted: () => running !== undefined,
+    /** Whether the run is in the phase in which it sends requests. That includes the pauses between tasks. */
     isWorking: () => running?.ports.run.phase() === 'working',
     isPaused: () => pause !== undefined,
+    /** Returns a promise if the run is paused. A simulation stands still until it resolves. */
     whilePaused: () => pause?.promise,
+    /** Returns the ranges of events that make up the current scenario's history. */
     listRows: () => running?.shared.listRows() ?? [],
     scheduleTask,
     /** Makes a paused run end in the usual way when it is resumed. */

@@ -13,6 +13,10 @@ import { UnusableMembersError } from './store-marks.js';
  * Keeps members running between the scenarios of one command, in one process. A session is one set of running members. A scenario gets
  * a free session, and new members start only if there is none. Used members may turn out to be unusable: a rate limiter in their memory,
  * for example, now refuses a booking that new ones would accept. The scenario is then repeated on new members.
+ *
+ * The pool has two main uses: `trace` records the traffic of a script (a list of requests without faults), and `compare` runs the
+ * trials of a scenario. It also remembers the first simulated traces, so that `repeatFirstTraces` can test whether they are
+ * deterministic.
  */
 
 export type SessionPool = ReturnType<typeof createSessionPool>;
@@ -31,11 +35,13 @@ const REPEATED_TRACES = 3;
 /** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
 export function canShareMembers(scenario: Scenario): boolean {
   const { trials } = scenario;
-  // `first` marks a run that confirms a finding. It needs members of its own, and the other two need fresh ones for each trial.
+  // `first` names the test whose finding a run must confirm, which takes members of its own. With `fresh` or `readsAfter`, every
+  // trial needs fresh members.
   const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;
   // The parser leaves a digest only in a file that was edited.
   const { generated, digest } = Object(scenario.source);
   const isUnedited = generated === true && digest === undefined;
+  // A stored scenario of a revision before `watchedTimers` must behave as it did, so it gets a run of its own.
   return isScreening && isUnedited && revisionOf(scenario).watchedTimers && hasSavedStore(scenario);
 }
 
@@ -43,6 +49,7 @@ export function createSessionPool() {
   const free: Session[] = [];
   /** The sessions that have served a scenario, each with the key of its members. */
   const used = new WeakMap<Session, string>();
+  /** False after `stopSharing`. No session is kept from then on, and `compare` leaves each scenario to a run of its own. */
   let isSharing = true;
   let firstTraces: FirstTraces | undefined;
 
@@ -57,6 +64,7 @@ export function createSessionPool() {
     use: (session: Session) => Promise<Result>,
   ): Promise<Result> {
     const key = keyOfMembers(scenario);
+    // The idle members were started for another system or configuration, so they cannot serve this scenario.
     if (free.some((session) => used.get(session) !== key)) await close();
     const session = free.pop() ?? openSession(scenario, options.host);
     try {
@@ -67,7 +75,9 @@ export function createSessionPool() {
       return result;
     } catch (error) {
       await session.close();
+      // After an unexpected error, the traces of this session are not used to test determinism.
       if (firstTraces?.session === session && !(error instanceof UnusableMembersError)) firstTraces = undefined;
+      // Starting again helps only if an earlier scenario may have spoiled the members.
       if (!(error instanceof UnusableMembersError) || !used.has(session)) throw error;
       options.onNotice?.(`Note: the members start again, because ${error.message}.`);
       return withSession(scenario, options, use);
@@ -107,7 +117,10 @@ export function createSessionPool() {
       }
     },
 
-    /** Returns whether the state after the serial runs of a scenario with faults certainly stays as it is for a long time. */
+    /**
+     * Returns whether the state after the serial runs of a scenario with faults certainly stays as it is for a long time. In real
+     * time, this runs beside the run that confirms a finding, which then need not wait for that itself.
+     */
     async watchSerialRuns(scenario: Scenario, options: MemberSessionOptions): Promise<boolean> {
       const watch = (session: Session) => session.perform((shared) => shared.watchSerialRuns(scenario), options);
       return (await withSession(scenario, options, watch)) === true;
@@ -122,7 +135,10 @@ export function createSessionPool() {
   };
 }
 
-/** Scenarios with the same key can have the same members. Each sets its own patience. */
+/**
+ * Scenarios with the same key can have the same members. The key leaves out what differs between the scenarios of one suite, such as
+ * the requests. Of the limits it has only the timeout, because each scenario sets its own patience on the running members.
+ */
 function keyOfMembers({ source, definition, config, limits }: Scenario): string {
   const {
     scenario: _title,
@@ -151,6 +167,7 @@ function extendFirstTraces(
   };
 }
 
+/** Runs the scripts again on new members. Returns the earlier history and the new one, or undefined if it was interrupted. */
 async function repeatTraces(
   { scripts, history }: FirstTraces,
   options: MemberSessionOptions,

@@ -16,6 +16,9 @@ import type { TimedEvent } from './excerpt.js';
 /**
  * Starts the one long run in which shared members serve many scenarios. Its events and its traffic are kept in memory, where they can be
  * read while it goes on. Its files are in a temporary folder, which is removed when it ends.
+ *
+ * `driving` comes from session-driver.ts: it decides what the run sends, and when it pauses. This function returns at once. The
+ * promise `ended` settles when the run is over and has been cleaned up.
  */
 export function startSessionRun(
   scenario: Scenario,
@@ -23,6 +26,7 @@ export function startSessionRun(
   driving: Pick<RunControl, 'driver' | 'whileIdle'>,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-session-'));
+  // The folder must also be removed if this process is killed.
   guardFolder(folder);
   const events: TimedEvent[] = [];
   const capture = createTrafficCapture();
@@ -49,9 +53,11 @@ export function startSessionRun(
       // This lets the caller register its first task, which must see the progress of the start.
       await Promise.resolve();
       outcome = await performRun(scenario, { ...options, out: folder }, control, place);
+      // The outcome may lack the output of the members. It is then read from their log files now, before the folder is removed.
       outcome = { ...outcome, output: outcome.output ?? readLogFiles(folder) };
     } catch (error) {
       outcome = { stepRows: [], broken: (error as Error).message };
+      // Members that do not start are an ordinary result, which the caller finds in `broken`.
       if (!(error instanceof RunNotStartedError)) throw error;
     } finally {
       for (const cleanup of cleanups) await cleanup(false);
@@ -66,6 +72,7 @@ export function startSessionRun(
   return {
     ended,
     events,
+    /** Returns the header of the run's history. Call it only once the run has started. */
     header: () => started!.header,
     /** Undefined while the run goes on. */
     outcome: () => outcome,
@@ -83,7 +90,7 @@ export function startSessionRun(
 function createListRecorder(events: TimedEvent[], now: () => number, file: Recorder): Recorder {
   return {
     record(event) {
-      // A body may be a part of a buffer that its host uses again.
+      // A body may be a part of a buffer that its host uses again, so it is copied.
       const body = event.body instanceof Uint8Array ? Uint8Array.from(event.body) : undefined;
       return events.push({ time: now(), event: body ? { ...event, body } : event }) - 1;
     },
@@ -95,6 +102,7 @@ function createListRecorder(events: TimedEvent[], now: () => number, file: Recor
   };
 }
 
+/** Returns the output in each log file. A file's name begins with the name of its member. */
 function readLogFiles(folder: string): NodeOutput[] {
   return readdirSync(folder)
     .filter((file) => file.endsWith('.log'))

@@ -14,10 +14,16 @@ import { copyExchanges, keepRecentExchanges } from './trial-traffic.js';
 /**
  * Runs one scenario on a session, whose members also serve others. The result has the form that a run of its own would give: only the
  * events, the traffic and the output that belong to this scenario.
+ *
+ * `traceOnSession` records what a script, such as `book` and then `cancel`, causes without faults. `compareOnSession` runs the trials
+ * of a scenario. Both get `rows` from their task: the ranges of indexes of the scenario's events in the session's history.
  */
 
 export interface SharedTraceOptions extends MemberSessionOptions, Pick<TraceSettings, 'changesFrom'> {
-  /** Gets each script's run, even if it has not finished. Its traffic ends where the script begins, and so includes that of `given`. */
+  /**
+   * Gets each script's run, even if it has not finished, so that the caller can examine the start of the members and `given`, the
+   * requests that set up the service. Its traffic therefore ends where the script begins.
+   */
   onPreparation?(run: Partial<TracedRun>): void;
 }
 
@@ -28,6 +34,7 @@ export async function runSessionTask(
   task: SessionTask<SharedOutcome>,
 ) {
   const { rows, ...outcome } = (await session.perform(task, options)) ?? {};
+  // A task returns no rows if its scenario must be the last. They are then listed after closing, to include the end of the run.
   if (rows !== undefined && session.isOpen()) return { ...outcome, rows };
   await session.close();
   return { ...outcome, rows: session.listRows() };
@@ -39,9 +46,11 @@ export async function traceOnSession(
   scenario: Scenario,
   options: SharedTraceOptions,
 ): Promise<TracedRun | string> {
+  // `window` is the time span of the script, and is absent if the script did not finish. `changed` names tables and keys.
   const { rows, window, changed } = await runSessionTask(session, options, (shared) =>
     shared.trace(scenario, options.changesFrom),
   );
+  // If the run has ended, `broken` says why it was aborted, and `silent` says who stopped responding.
   const { broken, silent } = session.stopped();
   const output = session.takeTraceOutput();
   if (!session.hasStarted()) {
@@ -59,6 +68,7 @@ export async function traceOnSession(
   if (hasFailedAssertion) await session.close();
   const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
   const hasRequests = scenario.steps!.some((step) => !('wait' in step));
+  // The trace keeps some earlier exchanges, because they show when the next poll is due and which blocking reads are open.
   const traffic = {
     exchanges: copyExchanges(keepRecentExchanges(before), sent, hasRequests),
     omitted: countOmittedSince(window.start, { exchanges, omitted }),
@@ -97,7 +107,7 @@ function selectTraffic(session: Session, ranges: readonly RowRange[]): CapturedT
   };
 }
 
-/** A full capture drops its oldest exchanges. They matter only if some may have begun after `time`. */
+/** A full capture drops its oldest exchanges. Returns how many it has dropped, or 0 if all of those began by `time`. */
 function countOmittedSince(time: number, { exchanges, omitted }: CapturedTraffic): CapturedTraffic['omitted'] {
   return exchanges[0]?.start > time ? omitted : 0;
 }

@@ -17,7 +17,7 @@ export type MemberSessionOptions = Pick<ScenarioRunOptions, 'host' | 'signal' | 
 
 export type Session = ReturnType<typeof openSession>;
 
-/** Starts the members of a scenario. Its steps and trials do not run. */
+/** Starts the members of `first`, the first scenario that needs them. Its steps and trials do not run until a task asks for that. */
 export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   const driver = createSessionDriver();
   const stop = new AbortController();
@@ -28,7 +28,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     signal: stop.signal,
     onProgress(text, progress) {
       if (driver.isPaused()) return;
-      // While tasks run, the usual text would count the operations of all of them.
+      // The usual text would count the operations of all tasks so far, so the stage of the current task is shown instead.
       taskOptions.onProgress?.(progress?.phase === 'working' ? progress.stage! : text);
     },
     onNotice: (text) => taskOptions.onNotice?.(text),
@@ -39,12 +39,16 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   });
   const isOpen = () => run.outcome() === undefined && driver.isWorking();
 
+  /** Aborts the run. A paused run must be resumed to notice that. */
   function interrupt(): void {
     stop.abort();
     driver.resume();
   }
 
-  /** Returns undefined if the run ends first. Rethrows the errors of the task and of the run. */
+  /**
+   * Runs a task once the members have started, and returns its result, or undefined if the run ends first. Rethrows the errors of the
+   * task and of the run.
+   */
   async function perform<Result>(
     task: SessionTask<Result>,
     options: MemberSessionOptions,
@@ -84,11 +88,15 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     close,
     isOpen,
     hasStarted: driver.hasStarted,
-    /** Returns the events of the latest scenario. */
+    /** Returns the ranges of events that make up the latest scenario's history. A row is the index of an event. */
     listRows: driver.listRows,
     countEvents: () => run.events.length,
+    /** Returns the time of an event in ns, or Infinity if it has not happened yet. */
     timeOf: (row: number) => run.events[row]?.time ?? Infinity,
-    /** Returns why the run ended, if that was not on request. */
+    /**
+     * Returns why the run ended, if that was not on request: it was aborted (`broken`), a member or client stopped responding
+     * (`silent`), or a simulated program did not finish a step (`hung`).
+     */
     stopped: () => ({ broken: run.outcome()?.broken, silent: run.outcome()?.silent, hung: run.outcome()?.hung }),
     listConnections: run.listConnections,
     readTraffic: run.readTraffic,
@@ -107,6 +115,7 @@ function withoutRequests(scenario: Scenario): Scenario {
   return { ...scenario, steps: [], trials: { races: [], breaks: [], reads: [], clients } };
 }
 
+/** Returns a function that gives only the output that has been added since its last call. */
 function createOutputCursor(readOutput: () => readonly NodeOutput[]): () => NodeOutput[] {
   const taken = new Map<string, string>();
   return () =>

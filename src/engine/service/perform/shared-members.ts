@@ -25,9 +25,13 @@ import {
  * stores are rewound to the state after `given`, the requests that set up the service. Each scenario returns the ranges of events that
  * make up its own history, which is an excerpt of the members' whole history.
  *
- * Rewinding does not reset a member's memory. So when an operation has done nothing, its witness is sent again: steps in which it has
- * worked on these members before. If they work only after a new `given`, its tokens have expired, and the scenario is repeated. If
- * they do not work even then, the members are unusable, and the scenario needs new ones.
+ * A scenario is served in one of two ways: `trace` sends its steps (here, requests and waits) without faults, and `compare` runs its
+ * trials. Both run inside `serve`, which afterwards checks that the members still behave like new ones.
+ *
+ * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
+ * and its witness is sent again: steps in which `book` has worked on these members before. If the witness works, the result stands. If
+ * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
+ * then, the members are unusable, and the scenario needs new ones.
  */
 
 /** How a scenario has ended. */
@@ -36,7 +40,7 @@ export interface SharedOutcome {
   window?: { start: number; end: number };
   /** The tables and keys that its steps have changed. */
   changed?: string[];
-  /** The events for its excerpt. Absent with `isLast`, because those with which the run ends belong to it too. */
+  /** The ranges of events for its excerpt. Absent with `isLast`, because the events with which the run ends will belong to it too. */
   rows?: RowRange[];
   /** Set if the members must not serve another scenario. */
   isLast?: boolean;
@@ -46,6 +50,7 @@ export interface SharedOutcome {
 interface SharedState {
   ports: TrialPorts;
   crossTrial: CrossTrialState;
+  /** Rewinds the stores to their copies from before and after `given`. */
   marks: StoreMarks;
   witnesses: Witnesses;
   /** The events of the members' start, which every excerpt includes. */
@@ -93,11 +98,14 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   const wereUsed = marks.areUsed();
   witnesses.suspects.clear();
   const outcome = yield* task();
+  // This aborts the run if the requests have shown a mistake in the user's adapter.
   ports.members.reviewAdapter(true);
   if (outcome.isLast) return outcome;
+  // The excerpt is fixed here, so that it does not include the witnesses that are sent below.
   const rows = listExcerptRows(shared);
   const ageOfGiven = marks.ageOfGiven();
 
+  // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
   const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
   const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, false));
   let hasGivenExpired = false;
@@ -114,6 +122,7 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   return yield* serve(shared, task, false);
 }
 
+/** With `renewsGiven`, each replay of a witness first sends `given` again. */
 function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean): WitnessPorts {
   return {
     *replay(steps) {
@@ -127,6 +136,10 @@ function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean)
   };
 }
 
+/**
+ * Sends the steps, and notes each operation's witness, or that it is a suspect. The steps before the index `changesFrom` only prepare
+ * the state, as `book` does for `cancel`, so their changes are not reported.
+ */
 function* trace(shared: SharedState, { steps = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
   const { ports, witnesses } = shared;
   const hasPreparingSteps = changesFrom > 0;
@@ -141,6 +154,7 @@ function* trace(shared: SharedState, { steps = [] }: Scenario, changesFrom = 0):
     if (isAcknowledged) addWitness(witnesses, operation, { steps, hasChangedState: after.length > 0 });
     else witnesses.suspects.set(operation, 'refused');
   }
+  // This keeps the exchanges of these steps from piling up as the traffic of the current trial.
   shared.crossTrial.traffic.beginTrial();
   return { window, changed: listDifferingNames(before, after) };
 }
@@ -151,6 +165,10 @@ function listDifferingNames(before: readonly StoreChange[], after: readonly Stor
   return [...new Set([...byText.values()].flatMap((equal) => (equal.length === 1 ? equal[0].name : [])))];
 }
 
+/**
+ * Runs the trials, and notes the witnesses and suspects among their requests. A `problem` says why the trials could not be completed.
+ * On used members it throws UnusableMembersError, so that the scenario is repeated on new ones.
+ */
 function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutcome> {
   const { ports, marks, witnesses } = shared;
   const wereUsed = marks.areUsed();
@@ -159,19 +177,24 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
   shared.describeStage = trials.describeStage;
   const { problem, neededFreshMembers } = yield* trials.perform();
 
+  // `races` are the pairs of requests that race, and `breaks` are the single requests that get faults.
   const { races, breaks, wait } = scenario.trials!;
   const finalWait = { wait: wait ?? serviceWaitsOf(ports.context.isRealTime).shortest };
   for (const request of [...races.flat(), ...breaks])
     noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);
   if (neededFreshMembers || ports.members.hasExit()) return { isLast: true };
   if (wereUsed && problem !== undefined) throw new UnusableMembersError(`an earlier scenario may be why ${problem}`);
-  // Only the very first request may have shown the cause, such as a wrong password.
+  // If nothing has ever worked, perhaps only the very first request showed the cause, such as a wrong password. New members show it
+  // again.
   const hasNothingWorked = witnesses.byOperation.size === 0 && witnesses.suspects.size > 0;
   if (wereUsed && hasNothingWorked) throw new UnusableMembersError('no request has worked on them');
   return { isLast: problem !== undefined };
 }
 
-/** Decides by the latest serial run that had only this request. `steps` would repeat that run. */
+/**
+ * Notes a witness if the request was acknowledged, and a suspect if it was not, or if it is an update that changed nothing. The latest
+ * serial run that had only this request decides. `steps` would repeat that run.
+ */
 function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps: ScenarioStep[]): void {
   const { ports, crossTrial, witnesses } = shared;
   const { operation } = request;
@@ -193,6 +216,7 @@ function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps
 function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<PreparedTrials | undefined> {
   const { ports, marks } = shared;
   const { steps = [], limits } = scenario;
+  // If the previous scenario had the same steps, the state that they prepared is used again.
   const key = canonicalJson(Object(scenario.source).steps ?? []);
   const wereUsed = marks.areUsed();
   function* prepare(mustRenewGiven?: boolean): TrialTask<boolean> {

@@ -16,6 +16,7 @@ import { callStateHook, sendGiven, type TrialPorts } from './trial-ports.js';
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
 export class UnusableMembersError extends Error {}
 
+/** The adapter numbers the marks in the order in which they are set. */
 const MARKS = { beforeGiven: 0, afterGiven: 1 };
 
 /** Requests that have been sent, and on which later scenarios may build. */
@@ -32,9 +33,13 @@ export type StoreMarks = ReturnType<typeof createStoreMarks>;
 export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run, context } = ports;
   const waits = serviceWaitsOf(context.isRealTime);
+  /**
+   * Later requests can refer to the results of earlier ones. `save` returns a function that takes those results back to this moment.
+   */
   const forgetAllResults = context.results!.save();
+  /** The latest requests of `given`, and when they ended, in ns. Undefined until they have succeeded once. */
   let given: (Preparation & { time: number }) | undefined;
-  /** The steps after which `crossTrial.saved` was taken. Equal steps have the same `key`. */
+  /** The scenario steps that have prepared the state from which trials start (`crossTrial.saved`). Equal steps have the same `key`. */
   let steps: (Preparation & { key: string }) | undefined;
   let maxAgeOfGiven = waits.renewal;
 
@@ -55,6 +60,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     const isFirst = given === undefined;
     const sendsGiven = isFirst || (mustRenewGiven ?? isGivenOld());
     const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
+    // New members are still in their initial state, so the first call sets the first mark instead of rewinding.
     yield* callStateHook(
       ports,
       isFirst ? { hook: 'mark-state' } : { hook: 'rewind-state', mark },
@@ -66,6 +72,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     if (!sendsGiven) return true;
 
     const firstRow = context.eventCount();
+    // `why` is the reason if `given` has failed.
     const why = yield* sendGiven(ports);
     if (why !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
     if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
@@ -80,7 +87,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     ageOfGiven,
     /** Whether an earlier scenario has run on these members. */
     areUsed: () => given !== undefined,
-    /** Call when the tokens of `given` have turned out to expire within `age` ns. */
+    /** Call when the tokens of `given` have turned out to expire within `age` ns. It is then renewed at half that age or sooner. */
     renewGivenSooner(age: number): void {
       maxAgeOfGiven = Math.min(maxAgeOfGiven, age) / 2;
     },
@@ -88,7 +95,10 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     rememberSteps(key: string, firstRow: number): void {
       steps = { key, ...endPreparation(firstRow) };
     },
-    /** Goes back to the results of the remembered steps, if they are the same and still usable. Returns whether it has. */
+    /**
+     * Returns whether the remembered steps have this key and `given` is still recent, so that they need not be sent again. If so,
+     * references resolve as they did right after those steps.
+     */
     reuseSteps(key: string): boolean {
       if (steps?.key !== key || isGivenOld()) return false;
       steps.forgetLaterResults();

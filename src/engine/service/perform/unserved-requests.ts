@@ -11,9 +11,13 @@ import { sleep, type TrialTask } from './task.js';
  * requests are then unserved: they get no reply, or a 502, 503 or 504. The trials send no probe, because any request may change the
  * members' memory. Instead they repeat the work whose first request was unserved. That request may have written something, so the
  * stores go back to their first mark, a copy that was made before all requests.
+ *
+ * The preparation is what precedes the trials: `given`, such as a login, and the scenario's steps. `markBeforePreparation` sets the
+ * mark, `repeatUntilServed` repeats the work, and `undoPreparation` goes back to the mark. All of this needs the revision flag
+ * `awaitedAnswers`, because stored scenarios of older revisions must behave as they did: they make a single attempt.
  */
 
-/** In real time, the user is told why nothing happens after this attempt. The first has the number 0. */
+/** In real time, the user gets a note on the delay once this attempt has failed too. The first attempt has the number 0. */
 const NOTED_ATTEMPT = 4;
 const WAITING_NOTE =
   'Note: the first request still gets no reply, or 502, 503 or 504. It is repeated until members.timeout has passed.';
@@ -31,6 +35,7 @@ export function* repeatUntilServed<Result>(
   const { run, context, members } = ports;
   let deadline: number | undefined;
   for (let count = 0; ; count++) {
+    // `firstAnswer` counts the unserved requests until the service first answers. If the count stays the same, the attempt stands.
     const before = members.firstAnswer.countUnserved();
     const result = yield* attempt(count > 0);
     if (members.firstAnswer.countUnserved() === before || !revisionOf(run.scenario).awaitedAnswers) return result;
@@ -62,10 +67,12 @@ export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolea
   );
 }
 
+/** Whether this run uses the first mark: it has trials, and a store that can be saved. */
 function canRestore({ run: { scenario } }: MemberRunPorts): boolean {
   return scenario.trials !== undefined && hasSavedStore(scenario) && revisionOf(scenario).awaitedAnswers;
 }
 
+/** Asks the adapter to mark, read or rewind the stores. `then` is not called if the run has begun to stop meanwhile. */
 function callStores({ run, members }: MemberRunPorts, call: StateCall, then: (value: unknown) => void): void {
   members.callAdapter(call, memberTimeoutOf(run.scenario.members!.members), ({ value }) => {
     if (run.phase() === 'working') then(value);

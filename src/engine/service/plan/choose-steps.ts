@@ -6,13 +6,17 @@ import { formatStepLabel, STEP_EFFECTS, type WireStep } from '../model/wire-step
  * Decides which steps (the statements, commands and messages that requests cause) get faults, if there are more than
  * the limit allows. Steps with lasting effects come first. The report names each step that is left out, and counts it
  * in the total.
+ *
+ * For example, the COMMIT of `book` is chosen before its SELECT. If `book` inserts 50 rows in a loop, the steps of the middle
+ * iterations have the effect `repeated`, and by default get no faults.
  */
 
 export const DEFAULT_MAX_STEPS = 150;
-/** Thirty updates have 465 pairs. */
+/** The default limit on the pairs of operations that race. It suffices for thirty updates, which form 465 pairs. */
 export const DEFAULT_MAX_PAIRS = 500;
 
 export interface ChosenSteps<Step> {
+  /** The number of distinct steps, chosen or not. */
   total: number;
   /** In the order in which they happened. */
   chosen: Step[];
@@ -21,12 +25,15 @@ export interface ChosenSteps<Step> {
 }
 
 /**
+ * Chooses at most `maxSteps` of the steps that the traces have shown.
+ *
  * `found` may list a step several times, once for each request that caused it. A step without possible faults does not
  * use up the limit, and the caller explains why it has none. The middle iterations of loops are chosen only if the user
  * has set `maxSteps`.
  */
 export function chooseSteps<Step extends WireStep>(found: readonly Step[], maxSteps?: number): ChosenSteps<Step> {
   const isRepeated = ({ effect }: Step) => effect === 'repeated';
+  // Each step is kept once, preferably as an occurrence that can get faults and is not in the middle of a loop.
   const steps = [...groupByKey(found, ({ id }) => id).values()].map(
     (same) => same.find((one) => one.faults.length > 0 && !isRepeated(one)) ?? same[0]!,
   );
@@ -74,6 +81,7 @@ function listSteps(steps: readonly WireStep[]): string {
   return byOperation.join('; ');
 }
 
+/** Merges consecutive numbers: 1, 2, 3 and 7 become [1, 3] and [7, 7]. */
 function listRanges(numbers: readonly number[]): [first: number, last: number][] {
   const ranges: [number, number][] = [];
   for (const number of numbers.toSorted((a, b) => a - b)) {

@@ -14,6 +14,10 @@ import { serviceWaitsOf } from '../waits.js';
  * Each fault can be written as an entry of a scenario's `faults`. A simulated run with one fault is identical to the
  * recorded run (the trace) up to that fault, so a count or a time from the trace selects exactly that step. In real
  * time, runs differ, and the step is recognized as step-address.ts describes.
+ *
+ * An entry fires at a time (`at`) or on a matching message (`when`). An exchange is a request with its reply. Its `message` is a
+ * pattern that matches it, such as `POST /orders/*`. One that was not decoded has none, so the simulator selects it by time. An
+ * exchange `wasWoken` if it waited at its server until there was work, as a worker's blocking read of a queue does.
  */
 
 export interface ConnectedTraffic extends TracedTraffic {
@@ -36,12 +40,17 @@ export interface StepFault {
   toFaultEntry(): Readonly<Record<string, unknown>>;
 }
 
-/** `toTrigger` returns the `when` that matches only this exchange. */
+/** A step with its name for the titles of faults. `toTrigger` returns the `when` that matches only this exchange. */
 type TitledExchange = CausedExchange & { title: string; toTrigger(): Readonly<Record<string, unknown>> };
 
 const downtimeOf = ({ isRealTime }: TracedTraffic) => formatScenarioDuration(serviceWaitsOf(isRealTime).downtime);
 
-/** `findNext` returns the title of a member's next step. `isServing` is true if the receiver is a member that serves clients. */
+/**
+ * Returns the faults of one step. If a member sent it, a member is stopped (see `stopCaller`). If it is a client's request, which
+ * comes from the adapter, its receiver crashes after replying, provided that the receiver is a member that serves clients
+ * (`isServing`). In both cases the reply may also be lost. `findNext` returns the title of a member's next step, for the title of the
+ * fault.
+ */
 export function listStepFaults(
   step: TitledExchange,
   findNext: (member: string) => string | undefined,
@@ -56,7 +65,10 @@ export function listStepFaults(
   return faults.map((fault) => ({ ...fault, toFaultEntry: () => createRealTimeFaultEntry(step, fault) }));
 }
 
-/** In real time, any member of a group may do the work, so the entry names its target as the sender or the receiver. */
+/**
+ * Returns the entry of a fault for a run in real time. There, any member of a group may do the work, so the entry does not name a
+ * member. Its target is the sender or the receiver of the message that matches.
+ */
 export function createRealTimeFaultEntry(
   { exchange: { message, from }, wasWoken, toTrigger }: Omit<TitledExchange, 'title'>,
   { kind, member, moment }: Pick<StepFault, 'kind' | 'member' | 'moment'>,
@@ -93,10 +105,13 @@ function stopCaller(
   const next = findNext(member);
   const thisStep = `${isDelivery ? 'at' : 'after'} ${title}${wasWoken ? ' returns' : ''}`;
   const place = next ? `${thisStep} and before ${next}` : thisStep;
+  // The fault fires 1 ns after the step was sent or woken, or else when the matching message has arrived. `at` counts from the start
+  // of the workload.
   const findTiming = () => {
     if (message === undefined || wasWoken) return { at: formatScenarioDuration(time + 1 - trace.start) };
     return { when: { ...createSimulatedTrigger(exchange, trace), arrived: true } };
   };
+  // A read gets only a crash. Any other step also gets a graceful restart.
   const kinds: StepFault['kind'][] = role === 'read' ? ['crash'] : ['crash', 'restart'];
   return kinds.map((kind) => ({
     kind,
@@ -121,10 +136,13 @@ function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTr
   ];
 }
 
+/** Drops the reply to the step. The receiver has then done the work, but the sender does not learn that. */
 function loseReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepFault[] {
   const { from, to: member, message, start, replied } = exchange;
-  // An exchange that is not decoded is selected by the time of its request, which must not precede the workload.
+  // An exchange that is not decoded is selected by the time of its request, so that request must not precede the workload.
   if (replied === undefined || exchange.protocol === 'udp' || (message === undefined && start < trace.start)) return [];
+  // The fault counts replies, which may come in another order than their requests. This returns the number of the step's reply, from
+  // 1.
   const countReplies = () =>
     listAlike(exchange, trace)
       .filter((one) => one.replied !== undefined)
@@ -148,7 +166,7 @@ export function createSimulatedTrigger(exchange: TrafficExchange, trace: Connect
   return { message, from, to, nth: sent.indexOf(exchange) + 1 };
 }
 
-/** Returns whether a server has sent the exchange to its client. */
+/** Returns whether a server has sent the exchange to its client, as a broker delivers a message to a subscriber. */
 export function isSentByServer({ protocol, from, to }: TrafficExchange, { connections }: ConnectedTraffic): boolean {
   return protocol !== 'udp' && !connections.some(([client, server]) => client === from && server === to);
 }

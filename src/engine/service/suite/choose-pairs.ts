@@ -32,13 +32,15 @@ import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
 export const PAIR_KINDS = ['reads-and-writes', 'writes', 'shared', 'unshared', 'unobserved'] as const;
 
 export interface OperationPair {
+  /** The names of the two operations, which may be the same. */
   subjects: string[];
   kind: (typeof PAIR_KINDS)[number];
+  /** Writes the requests of the race, with those that prepare its state. */
   script(): PairScript;
 }
 
 export interface ChosenPairs {
-  /** In the order of the system file, without those beyond the limit. */
+  /** The pairs of every kind, in the order of the system file. Only those that share data and are beyond the limit are left out. */
   all: OperationPair[];
   omissions: string[];
   /**
@@ -49,10 +51,18 @@ export interface ChosenPairs {
   omissionsForRules: string[];
 }
 
-/** The limits on all pairs in the earlier versions of the suite. See `DerivedScenario.since`. */
+/**
+ * Version 1 of the suite had only the first 20 pairs, and version 2 the first 100. A pair's position thus gives its `since`, the first
+ * version that had it. A baseline (a saved list of accepted findings) of an earlier version cannot list its findings.
+ */
 const FORMER_MAX_PAIRS = [20, 100];
+/** By default, a pair that shares no data is raced for the rules only if it is among this many first pairs. */
 const MAX_PAIRS_WITH_UNSHARED = 100;
 
+/**
+ * Classifies every pair, and applies the limits. `maxPairs` is the user's --max-pairs, which replaces both default limits. Without a
+ * `model`, no traffic was seen, so every pair counts as `unshared`.
+ */
 export function choosePairs(
   inputs: ScriptInputs,
   model: ServiceModel | undefined,
@@ -90,8 +100,9 @@ function describeOmitted(pairs: readonly OperationPair[], why: string): string[]
 }
 
 /**
- * An operation whose accesses to the stores are unknown may share anything. A write that every operation makes, even
- * the reads, is no conflict. An example is the time of the user's last login.
+ * Returns a function that gives a pair its kind, from the accesses of its operations: the statements and commands that they sent to
+ * the stores. An operation whose accesses are unknown may share anything. A write that every operation makes, even the reads, is no
+ * conflict. An example is the time of the user's last login.
  */
 function createPairClassifier(
   inputs: ScriptInputs,
@@ -121,6 +132,8 @@ function createPairClassifier(
     const readsOfBoth = [...dataOfA, ...dataOfB].filter(({ role }) => role === 'read');
     if (anyConflict(conflictingWrites, readsOfBoth)) return 'reads-and-writes';
     if (conflictingWrites.length > 0) return 'writes';
+    // A conflict cannot be ruled out if no access of an operation names a table or key (`resources`), or if an update was never seen
+    // to write.
     const isUnknown = [dataOfA, dataOfB].some((all) => all.every(({ resources }) => resources === undefined));
     const hasUnseenWrite = [a, b].some((name) => updates.includes(name) && !dataOf(name).some(mayWrite));
     return a === b || isUnknown || hasUnseenWrite || anyConflict(dataOfA, dataOfB) ? 'shared' : 'unshared';

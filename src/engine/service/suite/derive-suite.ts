@@ -28,10 +28,19 @@ const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that
 const COMPARISON_HINT = 'Whether races and faults leave the state of a serial run: that needs "compare: true".';
 const UNSEEN_OVERLAPS = 'Whether the adapter lets the requests of a race overlap: that needs --sim.';
 
+/** The scenario "concurrent requests" has this many clients for each member, mean time between requests, and requests at most. */
+const CONCURRENT_LOAD = { clientsPerMember: 3, gapMs: 3, maxOperations: 60 };
+
+/**
+ * Observes the service, chooses the pairs of operations that race, and writes the scenarios. `trace` runs a script (a list of requests
+ * and waits) and captures its traffic. The `pilot` is the system's default scenario, whose settings all others copy.
+ */
 export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
   const { pilot, setup, profile } = inputs;
+  // `alone` means that the comparison is the only safety check, and `added` that it runs beside the user's rules.
   const comparison = chooseComparisonUse(pilot, inputs.hasAddedCheckers);
   const isCompared = comparison === 'alone' || comparison === 'added';
+  // A system whose members report the event `lead` has a leader.
   const hasLeader = 'lead' in profile.events;
   const allOperations: ScriptInputs = { pilot, setup, waits: chooseWaits(inputs, hasLeader), hasLeader };
   const tracing: ScriptInputs = {
@@ -39,6 +48,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     sharesMembers: inputs.sharesMembers,
     isDryRun: inputs.isDryRun,
     onOperation: inputs.onOperation,
+    // Without rules, only the operations of the comparisons that the user has asked for need to be traced.
     ...(comparison === 'alone' && {
       isComparedOnly: true,
       observed: listNeededOperations(allOperations, inputs.isWanted),
@@ -47,7 +57,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   const obstacle = whyNoTraces(pilot, isCompared);
   const record: ScriptRecorder = (title, steps, settings) =>
     trace(createSuiteScenario(inputs, title, title, { steps }).scenario, settings);
-  // Without the traffic, a dry run still shows the replies.
+  // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent despite the obstacle.
   if (obstacle !== undefined && inputs.isDryRun) await observeService(tracing, record);
   const { model, ...gaps } =
     obstacle === undefined ? await observeService(tracing, record) : skipObservation(obstacle, isCompared);
@@ -64,6 +74,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     unsharedTitles: forComparison?.unsharedTitles,
     whyUnknown: gaps.whyUnknown,
   };
+  // There are no rules, so the comparison's scenarios are the whole suite.
   if (comparison === 'alone' && forComparison !== undefined && forComparison.scenarios.length > 0) {
     const omissions = [
       pairs.omissions,
@@ -85,7 +96,9 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     const scenarios = [createSuiteScenario(inputs, name, title, { steps })];
     return { ...common, scenarios, omissions: gaps.omissions, isDiagnostic: true };
   }
+  // In all other cases the suite has the scenarios for rules, followed by those of the comparison, if any.
   const forRules = await scriptForRules(inputs, scripts, pairs, model, isCompared ? undefined : trace);
+  // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
   const hidesOverlaps = pairs.forRules.length > 0 && obstacle !== undefined && pilot.members!.adapter !== undefined;
   return {
     ...common,
@@ -104,7 +117,9 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
 }
 
 /**
- * `trace` serves to test that the requests of a race overlap. It is absent if the comparison's trials show that anyway.
+ * Writes the scenarios for the user's rules: each operation alone, all updates in turn, the races, a concurrent load, a fault at each
+ * step, the holds, and the faults of each group. The steps and the holds need the `model`. `trace` serves to test that the requests of
+ * a race overlap. It is absent if the comparison's trials show that anyway.
  */
 async function scriptForRules(
   inputs: SuiteInputs,
@@ -120,7 +135,7 @@ async function scriptForRules(
   const stepFaults = model && faultEachStep(inputs, model);
   const holds = model && (await holdEachRace(races, model, inputs.maxSteps));
   const overlap = model && trace && races.length > 0 ? await reviewOverlap(inputs, races[0], trace) : undefined;
-  const operations = Math.min(60, profile.shape.contentionOperations ?? Infinity);
+  const operations = Math.min(CONCURRENT_LOAD.maxOperations, profile.shape.contentionOperations ?? Infinity);
   return {
     ...(stepFaults && { steps: stepFaults.steps }),
     whyUnknown: overlap?.whyUnknown,
@@ -130,7 +145,7 @@ async function scriptForRules(
         since,
       })),
       createSuiteScenario(inputs, 'concurrent requests', 'concurrent requests', {
-        workload: { ...chooseLoad(inputs, 3, false, 3), operations },
+        workload: { ...chooseLoad(inputs, CONCURRENT_LOAD.clientsPerMember, false, CONCURRENT_LOAD.gapMs), operations },
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(stepFaults?.scenarios ?? []),
@@ -158,6 +173,10 @@ function whyNoTraces(pilot: Scenario, isCompared: boolean): string | undefined {
   return isCompared || hasServerGroup(pilot) ? whyNoProxies(pilot) : 'no group has "use" or "url"';
 }
 
+/**
+ * Stands in for the observation if the traffic cannot be recorded. The comparison cannot do without it, so `whyUnknown` then keeps the
+ * suite from passing.
+ */
 function skipObservation(obstacle: string, isCompared: boolean): ObservedService {
   return {
     omissions: [`A crash and a lost reply at each step of an operation: that needs --sim, because ${obstacle}.`],

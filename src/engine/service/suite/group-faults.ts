@@ -11,13 +11,15 @@ import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInp
  * faults of step-fault-scenarios.ts, these happen at a fixed time, whatever the service is doing then.
  */
 
+/** The light load lasts this long, and has about this many requests. */
 const FAULT_LOAD_MS = 5000;
 const FAULT_LOAD_OPERATIONS = 30;
 const OUTAGE_MS = 2500;
+/** The two usual timings of a fault: an outage in the middle of the load, and a disturbance of most of it. */
 const DURING = { at: '1s', for: toDuration(OUTAGE_MS) };
 const THROUGHOUT = { at: '0ms', for: '4s' };
 
-/** A member's group, which is undefined if it serves clients, and all members of its kind. */
+/** A member's group, and all members of its kind, including itself. The members that serve clients have no group. */
 interface MemberPlace {
   group: string | undefined;
   peers: readonly string[];
@@ -72,8 +74,9 @@ interface GroupFaults {
 }
 
 /**
- * `lagMs` is how long members may take to replicate an operation. A partition lasts at least twice as long, or it could
- * fall between two of their messages. `actions` are the operator's commands that the system file defines.
+ * Returns the faults of each scenario for one member: what `allows` leaves of each set, and each of `actions`, the operator's commands
+ * that the system file defines. `lagMs` is how long members may take to replicate an operation. A partition lasts at least twice as
+ * long, or it could fall between two of their messages.
  */
 function listGroupFaults(
   member: string,
@@ -82,6 +85,7 @@ function listGroupFaults(
   actions: readonly string[],
   lagMs: number,
 ): GroupFaults[] {
+  // Twice the lag, after rounding it up to whole seconds, less the usual outage.
   const extraMs = Math.max(0, 2000 * Math.ceil(lagMs / 1000) - OUTAGE_MS);
   const usual = FAULT_SETS.flatMap((createSet) => {
     const byKind = createSet(member, { ...place, extraMs });
@@ -102,7 +106,7 @@ function listGroupFaults(
   return [...usual, ...byOperator];
 }
 
-/** `gapMs` is the mean time between two requests of any clients. */
+/** Returns a scenario's `workload`, without its length. `gapMs` is the mean time between two requests of any clients. */
 export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: number, hasFaults: boolean, gapMs: number) {
   const clients = setup.clients ?? Math.max(2, setup.nodes) * clientsPerMember;
   const load = { clients, think: thinkTimeFor(gapMs * clients), mix: pilot.workload!.mix, calm: 'all' };
@@ -110,7 +114,11 @@ export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: numb
   return restrictSerialOperations({ ...load, route, ...(setup.amount && { amount: setup.amount }) }, setup, hasFaults);
 }
 
-/** `leaseMs` is the extra time for recovery if a crashed worker's job is retried only after its lease has ended. */
+/**
+ * Returns the scenarios for the first member that serves clients, for the leader if there is one, and for the first member of each
+ * group. Each gets only the faults that the system claims to tolerate. `leaseMs` is the extra time for recovery if a crashed worker's
+ * job is retried only after its lease has ended.
+ */
 export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: number): DerivedScenario[] {
   const { pilot, setup, profile } = inputs;
   const loadFor = (ms: number) => ({
@@ -123,8 +131,10 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
     return { group, peers };
   };
   const { failoverGroups = [] } = profile.operator ?? {};
+  // A member may lose its data, by `replace` or `wipe`, only if its shard has another member.
   const hasSpare = (profile.operator?.shardSize ?? setup.nodes) > 1;
   const [shard] = Object.keys(pilot.definition.spec.members!.shards ?? {});
+  // This is no name of a member, but a target that stands for whichever member leads when the fault fires.
   const leaders = 'lead' in profile.events && setup.nodes > 1 ? [shard ? `leader of ${shard}` : 'leader'] : [];
   const first = pilot.nodes[0].id;
   const appliesTo = (kind: FaultKind, member: string): boolean => {

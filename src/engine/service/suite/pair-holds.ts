@@ -22,12 +22,14 @@ export interface HeldRace {
   title: string;
   steps: object[];
   faults: FaultEntry[];
+  /** The first version of the suite that had this scenario. Holds came with version 2. See `DerivedScenario.since`. */
   since: number;
 }
 
 /**
- * If there are more holds than `maxSteps` allows, every race gets its first hold before any gets a second. Statements
- * in the middle iterations of a loop are held only if the user has set `maxSteps`.
+ * Returns the scenarios for the races in which both operations use a store. If there are more holds than `maxSteps` allows, every race
+ * gets its first hold before any gets a second. Statements in the middle iterations of a loop are held only if the user has set
+ * `maxSteps`. `found` are the steps of all operations, and `trace` runs a further script without faults.
  */
 export async function holdEachRace(
   races: readonly RaceScript[],
@@ -38,11 +40,16 @@ export async function holdEachRace(
     found.filter(({ accesses }) => accesses.length > 0),
     ({ operation }) => operation,
   );
+  /** `position` counts the holds of one request in one race, from 0. The limit drops the highest positions first. */
   const all: (HeldRace & { position: number })[] = [];
   const omissions: string[] = [];
 
-  // A request may take another path in the state of a race than in its own script, so it is traced again.
+  /**
+   * Traces request `i` of a race alone, because it may take another path in the race's state than in its own script. `firstRace` has
+   * the two requests (`together`) and the steps before them (`preparing`). Returns an empty list if the trace fails.
+   */
   async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
+    // The latest of the operation's statements began this long after its request. The trace waits more than twice as long.
     const lagMs = storeStepsOf.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
     const { preparing, together } = firstRace;
     const steps = [
@@ -67,6 +74,7 @@ export async function holdEachRace(
       omissions.push(`The holds of "${race.title}": one of its requests could not be traced.`);
       continue;
     }
+    // If an operation races with itself, holding either request is the same test, so only the first is held.
     const heldIndexes = race.subjects[0] === race.subjects[1] ? [0] : [0, 1];
     for (const held of heldIndexes) {
       const points = findHoldPoints(requests[held], requests[1 - held]);
@@ -86,7 +94,10 @@ export async function holdEachRace(
   return { chosen: all.filter((one) => !beyond.has(one)), omissions: [...new Set(omissions)] };
 }
 
-/** `held` is the index of the request that is held, 0 or 1. It is sent first. */
+/**
+ * Writes the scenario of one hold. `held` is the index of the request that is held, 0 or 1. It is sent first, and the other follows
+ * when it has reached the held step. The scenario then waits out the hold, and ends with the race's own last wait.
+ */
 function scriptHold(race: RaceScript, held: number, { step, after, fault, limit }: HoldPoint): HeldRace {
   const { preparing, together } = race.firstRace;
   return {
@@ -103,6 +114,7 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
   };
 }
 
+/** A step at which the first request can be held, and the entry of `faults` that holds it. */
 interface HoldPoint {
   step: WireStep;
   /** How long after the first request the second is sent. */
@@ -114,6 +126,10 @@ interface HoldPoint {
   fault: FaultEntry;
 }
 
+/**
+ * Turns the planned holds of the request `held` into faults. Two kinds are left out: a hold that only makes `other` queue on the same
+ * connection, and in real time a step that was not decoded, because it could not be recognized again.
+ */
 export function findHoldPoints(held: LoneRequest & { trace: ConnectedTraffic }, other: LoneRequest): HoldPoint[] {
   const { isRealTime } = held.trace;
   const waits = serviceWaitsOf(isRealTime);
@@ -122,11 +138,11 @@ export function findHoldPoints(held: LoneRequest & { trace: ConnectedTraffic }, 
     .map(({ step, kind, limitMs, endsEarly }) => {
       const limit = toDuration(limitMs);
       const { from, to, message, start } = step.exchange;
-      const since = formatScenarioDuration(start - held.trace.start);
+      const sentAt = formatScenarioDuration(start - held.trace.start);
       // An exchange that is not decoded has no `message`, so its first packet is selected by time.
       const fault =
         message === undefined
-          ? { when: { packet: 'data', from, to, since, nth: 1 }, delay: limit }
+          ? { when: { packet: 'data', from, to, since: sentAt, nth: 1 }, delay: limit }
           : { when: step.toTrigger(), [kind]: limit };
       const after = toDuration(Math.ceil(step.lagMs) + Math.max(1, waits.scheduling / 1e6));
       return { step, after, limit, endsEarly, fault };

@@ -14,6 +14,11 @@ import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteIn
 /** With so many requests, at least two overlap even if the service is fast. */
 const BURST_SIZE = 8;
 
+/**
+ * Sends the two requests of `race`, such as `book` and `cancel`, four times each and all at once. If the traffic shows that they went
+ * out one at a time, the result has `whyUnknown`, which keeps the suite from passing. If the run fails, that is only an omission, a
+ * sentence in the report on what was not tested.
+ */
 export async function reviewOverlap(
   inputs: SuiteInputs,
   race: RaceScript,
@@ -21,6 +26,7 @@ export async function reviewOverlap(
 ): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
   // Without an adapter, the system file declares the requests, and those are always sent concurrently.
   if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
+  // `together` are the two requests, and `preparing` are the steps that lead to the state in which they work.
   const { preparing, together } = race.firstRace;
   const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));
   const title = 'many requests at once';

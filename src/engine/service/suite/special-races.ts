@@ -20,7 +20,8 @@ import { chooseMembers, createStepWriter } from '../observe/step-writer.js';
 import { hasIdempotencyHeader } from '../perform/stub-calls.js';
 
 /**
- * Some bugs need a state or arguments that the usual races of a pair of operations lack. There are five special kinds:
+ * The usual races of a pair, such as `book + cancel`, use default arguments and follow one read, the warming read, so that the
+ * service is in the state of one in use. Some bugs need another state or other arguments. There are five special kinds:
  * - `cold`: no read precedes the race, so a row that the first read creates, such as an empty cart, is still missing.
  * - `limit`: there is room for only one more request, as for the last of three API keys.
  * - `swapped`: a transfer from A to B races with one from B to A.
@@ -54,6 +55,7 @@ export interface SpecialStates extends ReadEffects {
   limits: Map<string, LimitState>;
 }
 
+/** Runs further scripts without faults, to learn which reads write or answer from memory, and which updates have a limit. */
 export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceModel): Promise<SpecialStates> {
   const effects = await findReadEffects(inputs, model, findWarmingRead(inputs));
   const limits = new Map<string, LimitState>();
@@ -61,11 +63,15 @@ export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceM
     const limit = await findLimit(inputs, model, name);
     if (limit !== undefined) limits.set(name, limit);
   }
-  // Without a store, every trial has fresh members and a final read anyway.
+  // `remembered` maps each update to the reads that show its effect from memory. Without a store, every trial has fresh members and
+  // a final read anyway, so it is emptied, and there are no `memory` races.
   return { ...effects, limits, ...(!hasSavedStore(inputs.pilot) && { remembered: new Map() }) };
 }
 
-/** `usual` are the trial scripts of the pair's other scenarios. In a pair with a read, the update comes first. */
+/**
+ * Returns the special races of the operations `name` and `other`. In a pair with a read, `name` is the update. `usual` are the trial
+ * scripts of the pair's other scenarios, and the special ones are variations of the first of them.
+ */
 export function listSpecialRaces(
   inputs: ScriptInputs,
   [name, other]: readonly string[],
@@ -76,13 +82,17 @@ export function listSpecialRaces(
   const [first] = usual;
   const own = model.found.filter(({ operation }) => operation === name);
   const writes = own.flatMap(({ accesses }) => accesses).filter(mayWrite);
+  /**
+   * The usual scripts that start from the same state as the first. They differ in their arguments or in the members that they call.
+   */
   const inFirstState = usual.filter(({ preparing }) => isDeepStrictEqual(preparing, first.preparing));
   const races: SpecialRace[] = [];
   function add(kind: SpecialRace['kind'], together: object[] | undefined): void {
     if (together !== undefined) races.push({ kind, trialScripts: [{ ...first, together }] });
   }
 
-  // The usual races follow this read, which may create data that the race would otherwise have to create.
+  // The warming read may create data the first time (`firstWrites`), such as the cart. A race without it matters if the update races
+  // with that very read, or if the update writes that data too and races with itself or with any read.
   const warming = findWarmingRead(inputs);
   const warmingWrites = firstWrites.get(warming ?? '') ?? [];
   const writesWarmedData = warmingWrites.some((one) => writes.some((write) => areInConflict(one, write)));
@@ -90,6 +100,7 @@ export function listSpecialRaces(
   if (warmingWrites.length > 0 && (other === warming || (isWithItselfOrRead && writesWarmedData)))
     races.push({ kind: 'cold', trialScripts: inFirstState });
 
+  // These three kinds race an update only with itself.
   if (other === name) {
     const limit = limits.get(name);
     if (limit !== undefined) races.push({ kind: 'limit', trialScripts: [{ ...first, ...limit }] });
@@ -112,9 +123,9 @@ function withArguments(steps: readonly object[], name: string, all: readonly Arg
 }
 
 /**
- * Opposite transfers may deadlock. Two arguments are swapped if they seem to name the same kind of thing: both come
- * from the same field of an earlier result, both have the same range, or both are constants of one type and the request
- * writes a table twice.
+ * Returns the two requests with two arguments exchanged in the second, because opposite transfers may deadlock. Returns undefined if
+ * no two arguments seem to name the same kind of thing. They do if both come from the same field of an earlier result, if both have
+ * the same range, or if both are constants of one type and the request writes a table twice.
  */
 function swapArguments(
   inputs: ScriptInputs,
@@ -124,9 +135,11 @@ function swapArguments(
 ): object[] | undefined {
   const drawArguments = (choice: number) =>
     createStepWriter(inputs, choice).drawArguments(name, chooseMembers(inputs)[0], 'c1').args;
-  // Each argument at the lowest value of its range, and at the highest.
+  // `choice` stands in for the random numbers from which arguments are made. So these have each argument at the lowest value of its
+  // range, and at the highest.
   const lowest = drawArguments(0);
   const highest = drawArguments(0.999);
+  // A label, such as `UPDATE accounts`, omits the values. With more distinct writes than labels, two of them share one.
   const writesTableTwice =
     new Set(writes.map(({ request }) => request)).size > new Set(writes.map(({ label }) => label)).size;
   const fieldOf = (value: unknown) => readReference(value)?.split('.').at(-1);
@@ -140,6 +153,7 @@ function swapArguments(
   const keys = Object.keys(drawn);
   for (const [i, a] of keys.entries())
     for (const b of keys.slice(i + 1).filter((key) => areAlike(a, key))) {
+      // Exchanging equal values would change nothing, so the two ends of the range are used instead.
       const areEqual = isDeepStrictEqual(drawn[a], drawn[b]);
       const x = areEqual ? lowest[a] : drawn[a];
       const y = areEqual ? highest[b] : drawn[b];
@@ -153,13 +167,13 @@ function swapArguments(
   return undefined;
 }
 
-/** It has the form of the keys that other trials get. */
+/** The idempotency key of both requests. It has the form of the keys that other trials get. */
 const SHARED_KEY = 'tx-10000000';
 
 /**
- * A client that retries early has two requests with one idempotency key in flight. The key is an argument of the kind
- * `tx`. Or it is sent in a header and derived from the arguments, and then two requests with equal arguments have the
- * same key.
+ * Returns the two requests with equal arguments and one idempotency key, as when a client retries early. The key is an argument of the
+ * kind `tx`. Or it is sent in a header (`hasHeader`) and derived from the arguments, and then equal arguments give the same key.
+ * Returns undefined if there is no key, or if the usual race already has the same one in both headers.
  */
 function shareKey(
   inputs: ScriptInputs,

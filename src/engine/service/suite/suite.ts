@@ -66,7 +66,9 @@ export interface DerivedScenario {
 export interface SuiteInputs {
   /** A scenario that serves as the template. It names the system, its members and its mix of operations. */
   pilot: Scenario;
+  /** The number of members that serve clients, their configuration, and the kind of load that suits them. */
   setup: SearchSetup;
+  /** What is known about the system's behavior, such as the events that it reports and what an operator can do to it. */
   profile: SystemProfile;
   /** Whether the caller adds checkers to those of the system file. */
   hasAddedCheckers?: boolean;
@@ -74,8 +76,9 @@ export interface SuiteInputs {
   isWanted?: ((title: string) => boolean) | undefined;
   /** Whether the traces share their members. */
   sharesMembers?: boolean;
-  /** See `ScriptInputs`. */
+  /** Set for `conform --dry-run`, which only shows what each operation does. */
   isDryRun?: boolean | undefined;
+  /** Gets each operation's row for the report, as soon as the operation has been observed. */
   onOperation?: ((row: OperationRow) => void) | undefined;
   /** The limits that the user has set. */
   maxSteps?: number | undefined;
@@ -85,9 +88,13 @@ export interface SuiteInputs {
 /** Runs a scenario's steps and captures their traffic. Returns undefined if the run did not reach their end. */
 export type ScriptTracer = (scenario: Scenario, settings?: TraceSettings) => Promise<TracedRun | undefined>;
 
+/** The longest title of a derived scenario, in characters. */
 export const MAX_DERIVED_TITLE = 200;
 
-/** `fields` are keys of a scenario file, such as `steps` and `faults`. `detectionMs` is extra time for recovery. */
+/**
+ * Returns a scenario with the settings of the pilot, a fixed seed, and `fields`, which are keys of a scenario file such as `steps` and
+ * `faults`. `detectionMs` is added to its patience, the time that the service may take to recover.
+ */
 export function createSuiteScenario(
   inputs: SuiteInputs,
   name: string,
@@ -106,6 +113,7 @@ export function createSuiteScenario(
   return { name, scenario };
 }
 
+/** Returns whether the system claims to tolerate this kind of fault at this member. */
 export function isToleratedAt({ pilot, setup, profile }: SuiteInputs, kind: FaultKind, member: string): boolean {
   if (kind === 'restart' && !profile.operator?.restartable?.includes(member)) return false;
   return (
