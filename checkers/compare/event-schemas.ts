@@ -1,7 +1,11 @@
 import { TRIAL_OUTCOMES } from '../../src/history/trials.js';
 import { closedRecord } from '../../src/support/closed-record.js';
 
-/** A history may come from anywhere, so the bodies of src/history/trials.ts are validated before they are read. */
+/**
+ * The JSON Schemas of the comparison's two events. A history may come from anywhere, so they are validated before they are read.
+ * A `trial` event records one observation of a serial run or a trial, and a `trials` event sums up all of them at the end.
+ * src/history/trials.ts explains each field. `closedRecord` takes the required fields, and then the optional ones.
+ */
 
 const TEXT = { type: 'string' };
 const COUNT = { type: 'integer', minimum: 0 };
@@ -9,23 +13,23 @@ const listOf = (items: object, limits: object = {}) => ({ type: 'array', items, 
 
 /** `length` is the number of events in the history. */
 export function trialEventSchemas(length: number) {
-  const row = { ...COUNT, maximum: length - 1 };
+  const eventIndex = { ...COUNT, maximum: length - 1 };
   const rows = listOf({ type: 'object' });
   const request = closedRecord({
     id: COUNT,
     operation: TEXT,
     outcome: { enum: [...TRIAL_OUTCOMES] },
     reply: {},
-    events: listOf(row, { minItems: 2, maxItems: 2 }),
+    events: listOf(eventIndex, { minItems: 2, maxItems: 2 }),
   });
   const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
-  const common = { number: COUNT, series: COUNT, since: row, stage: TEXT, changes: listOf(change) };
+  const common = { number: COUNT, series: COUNT, since: eventIndex, stage: TEXT, changes: listOf(change) };
   const flag = { type: 'boolean' };
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
   return {
     trial: {
-      // A serial run, or a trial with a race or a fault.
+      // The first form is a serial run. The second, which has a `test`, is a trial with a race or a fault.
       anyOf: [
         closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenColumns: listOf(TEXT) }),
         closedRecord(

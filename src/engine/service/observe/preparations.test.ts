@@ -7,7 +7,7 @@ import { createPilotScenario } from '../../explore/generate/setups.js';
 import { openSystemFile } from '../../run/open-system.js';
 import type { Recording } from '../../run/simulate.js';
 import type { WireStep } from '../model/wire-steps.js';
-import { listOperationPairs, scriptPairOf } from './operation-scripts.js';
+import { listOperationPairs, scriptPairOf } from './pair-scripts.js';
 import { findPreparations } from './preparations.js';
 import { classifyExchanges, type TracedRequest } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';

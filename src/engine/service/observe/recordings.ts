@@ -28,16 +28,18 @@ export type Recordings = ReturnType<typeof createRecordings>;
 
 /** `sharesMembers` is set if all scripts run on the same members, one after another. */
 export function createRecordings(record: ScriptRecorder, sharesMembers: boolean | undefined) {
-  /** By script: the runs that were started ahead, and all runs on shared members, which may have to be read again. */
+  /** By script: the runs that were started ahead. Runs on shared members are kept too, so that asking again does not run them again. */
   const started = new Map<string, Promise<TracedRun | undefined>>();
   const changedWhileIdle = new Set<string>();
   let membersAgeNs = 0;
   let timerWatch: WireTrace | undefined;
 
+  /** Returns the run of a script. It is recorded now, unless there is one to reuse. */
   async function capture(title: string, steps: object[], settings?: TraceSettings): Promise<TracedRun | TraceProblem> {
     const key = JSON.stringify(steps);
     const run = await (started.get(key) ?? record(title, steps, settings));
     if (sharesMembers) started.set(key, Promise.resolve(run));
+    // On shared members, a run's window is measured from their start.
     membersAgeNs = Math.max(membersAgeNs, run?.window?.end ?? 0);
     if (run === undefined) return 'unfinished';
     return run.traffic?.omitted ? 'too-much-traffic' : run;
@@ -59,7 +61,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
 
   /** Records idle shared members for long enough to see their slow timers. Returns whether that has succeeded. */
   async function watchTimers(limitNs: number): Promise<boolean> {
-    // A timer that has already fired has a period of at most the members' age.
+    // A timer that has already fired has a period of at most the members' age, so a watch of that length sees it again.
     const run = await captureIdle(Math.ceil(Math.min(membersAgeNs, limitNs) / 1e6));
     if (typeof run === 'string') return false;
     timerWatch = readTrace(run, []);

@@ -10,8 +10,14 @@ import { serverKindOf } from '../../../history/traffic/protocols.js';
 import type { RequestEnding } from '../model/operation-row.js';
 
 /**
- * What a request has achieved, from least to most. It is `unwritten` only if there is evidence: its member contacted a
- * store, and changed nothing there. If there is no such traffic, or some that is not decoded, it counts as `done`.
+ * Decides whether a traced request has done its work, from its reply and its traffic. The search for a state in which an operation
+ * works depends on that: `cancel` may answer 200 and delete no row, and is then tried again after `book`.
+ */
+
+/**
+ * What a request has achieved, from least to most. `refused` includes errors and timeouts. It is `unwritten` only if there is
+ * evidence: its member contacted a store, and changed nothing there. If there is no such traffic, or some that is not decoded, it counts
+ * as `done`.
  */
 export const REQUEST_EFFECTS = ['refused', 'unwritten', 'done'] as const;
 
@@ -23,6 +29,7 @@ export interface TracedRequest extends RequestEnding {
 
 /** Reads how request number `i` of a history has ended. `caused` are the exchanges that it has caused, in order. */
 export function readTracedRequest(log: History, i: number, caused: readonly TrafficExchange[]): TracedRequest {
+  // These are columns with an entry for each request. `invoke` and `end` are indexes of events, and `end` is -1 if there is none.
   const { invoke, ending, end, result: resultOf } = clientOperationsOf(log);
   const result = resultOf(i);
   const reply = ending[i] === ENDED_OK || end[i] < 0 ? canonicalJson(result) : log.why(end[i]);
@@ -36,13 +43,15 @@ export function readTracedRequest(log: History, i: number, caused: readonly Traf
   return { ...request, ...classifyExchanges(caused) };
 }
 
+/** Returns whether the exchange is certainly a write. One that is not decoded has no role, and does not count. */
 export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
   return role === 'write' && outcome !== 'error' && changedRows !== 0;
 }
 
 /**
  * Decides from its traffic what an acknowledged request has achieved. The adapter is the client that sends the
- * requests. If the adapter's own call was refused, that reply is returned too.
+ * requests. A user's adapter may return the body of a 409 as if it were a result. The traffic then shows the refusal, whose reply is
+ * returned too.
  */
 export function classifyExchanges(
   caused: readonly TrafficExchange[],
@@ -50,7 +59,7 @@ export function classifyExchanges(
   // BEGIN and COMMIT do no work themselves. Redis's EXEC does, because it stands for the commands that were queued.
   const work = caused.filter(({ role, protocol }) => role !== 'transaction' || serverKindOf(protocol) === 'key-value');
   const calls = work.filter(({ from }) => from === ADAPTER_NAME);
-  // The adapter may log in first, so its last call counts. It may also return the body of a refusal without the status.
+  // The adapter may log in before the call that matters, and read after it. So its last call that is not a read counts.
   const call = calls.findLast(({ role }) => role !== 'read') ?? calls.at(-1);
   if (call?.outcome === 'error') return { effect: 'refused', reply: call.reply ?? '' };
   // The adapter's call to the service, such as a POST, only asks for a change. It is no evidence of one.

@@ -11,8 +11,16 @@ import type { PerformedTrial, TrialRunner } from './trial-runner.js';
  * Performs one race, or one trial with a fault. A plan without a fault sends two requests at once. A plan with a fault sends its first
  * request and watches the traffic, and the fault begins when the chosen step appears. A hold counts as a fault here: to race two
  * bookings, the first is held at its `UPDATE seats`, the second is sent meanwhile, and the first goes on when the second has ended.
+ * The network releases a hold by itself, at that moment or at the hold's limit.
+ *
+ * `runner.send` sends at once, and its result is awaited later. `runner.crossTrial` has what outlasts a trial, such as the watch on the
+ * traffic. Times are in ns.
  */
 
+/**
+ * Runs the trial, and adds two facts from its traffic that the checker needs: whether the adapter sent its two requests one after the
+ * other, and which tables were read with SKIP LOCKED. Stored scenarios of older revisions lack the flags, and record neither.
+ */
 export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTrial> {
   const trial = yield* plan.fault ? runWithFault(runner, plan, plan.fault) : runAtOnce(runner, plan);
   const { sent } = runner.crossTrial.traffic;
@@ -54,13 +62,17 @@ function holdUntilSecondRequest(runner: TrialRunner): void {
 
 const isLoss = ({ kind }: AimedFault) => kind === 'lose-reply' || kind === 'lose-request';
 
+/**
+ * `offset` delays the second request until a lock of the held one has expired. `crashesSender` tests a crash between a
+ * member's reply and a write that it has not awaited: the write is lost, and the member crashes once it has replied.
+ */
 function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault): TrialTask<PerformedTrial> {
   const { context } = runner.ports;
   const { isInBackground, offset = 0, crashesSender } = plan;
   const [first, second] = plan.requests;
   const trial = yield* runner.begin();
 
-  // The second request is sent once: after the fault has begun, or below if that has not happened by then.
+  // The second request is sent when the fault has begun. If the step never comes, it is sent after the first request.
   let secondReply: TrialTask<TrialRequest> | undefined;
   const sendSecond = () => (secondReply ??= runner.send(second));
   let senderCrash: number | undefined;
@@ -73,6 +85,7 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
   // The step may belong to work that follows the reply.
   if (!hasHit()) yield* runner.settle();
   runner.crossTrial.traffic.onMessage = undefined;
+  // A delay must run out before the faults are ended. Any other fault needs only the next instant to fire.
   yield* sleep(runner.ports, fault.kind === 'delay' ? fault.limit! : 1);
   const wasStepReached = hasHit();
   if (second !== undefined) requests.push(yield* sendSecond());
@@ -94,7 +107,9 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
 function injectAtStep(runner: TrialRunner, fault: AimedFault, onStep: (victim: string) => void) {
   const { run, context, members } = runner.ports;
   const { traffic } = runner.crossTrial;
+  // The caller needs the number now, although the fault can be described only when its message is known.
   const number = ++runner.crossTrial.faultCount;
+  // This count includes lost requests.
   const lostBefore = members.wire.countLostReplies();
   traffic.onMessage = (message) => {
     if (!fault.matches(message, traffic.sent)) return;
@@ -139,6 +154,7 @@ function* settleAfterFault(
 ): TrialTask<string | undefined> {
   const { pace } = runner;
   const mayRetry = isLoss(fault) && (plan.isInBackground || firstRequest.outcome === 'timeout');
+  // Only a fault makes a consumer abandon a message. A race does not.
   let wantsRedelivery = pace.isHurried && plan.requests.length === 1;
   redeliverEarlyWhile(runner, () => wantsRedelivery);
   let problem = yield* runner.settle(runner.mode().wait + (mayRetry ? pace.retry : 0));

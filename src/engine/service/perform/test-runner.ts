@@ -14,10 +14,13 @@ import { TrialError } from './trial-ports.js';
 
 /**
  * Runs the tests of a round. A test is a named race or fault, such as "book held at UPDATE seats", with one trial for each of its plans.
- * Its subject is what it tests, such as `book + cancel` or `book + fault`.
+ * The plans differ in details, such as the delay between two requests. A test's subject is what it tests, such as `book + cancel`.
  *
- * The checker's own rule is applied to each trial, but only to decide what to run next. A failing trial is investigated, which is slow.
- * So the symptoms of each subject are remembered, and a later trial that shows only those is not investigated again.
+ * The checker's own rule is applied to each trial, but only to decide what to run next. A failing trial is investigated: further runs
+ * and observations are recorded, which may explain the difference. That is slow. So the symptoms of each subject are remembered, and a
+ * later trial that shows only those is not investigated again.
+ *
+ * A scenario that only confirms an earlier finding names that test as `first`. The test then runs before the others, several times.
  */
 
 export type TestRunner = ReturnType<typeof createTestRunner>;
@@ -37,7 +40,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const knownSymptoms = new Map<string, Set<string>>();
   /** The subjects whose two requests have overlapped in some trial. */
   const overlapped = new Set<string>();
-  /** The requests after whose faults it cannot be tested whether the service recovers. */
+  /** The requests that fail whenever they are repeated. Repeating one therefore cannot show whether the service has recovered. */
   const unrepeatable = new Set<OperationStep>();
 
   /** One finding is enough if the run only confirms a finding, or if a waiver accepts all of them anyway. */
@@ -57,8 +60,10 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     const known = knownSymptoms.get(subject);
     const isKnown = () => known !== undefined && listSymptoms(round, observations).every((one) => known.has(one));
     if (trial.problem === undefined && isFailingTrial(round, observations) && !isKnown()) {
+      // This may add observations or serial runs, after which the trial no longer fails.
       yield* investigate(round, trial, observations, plan);
-      // An undecided trial must not hide a later finding in the same data.
+      // If a job still awaits redelivery after all of the patience, the trial has no verdict. Its symptoms are then not remembered,
+      // because they would hide a later finding in the same data.
       const isUndecided = !runner.pace.isHurried && hasLeasedJob(observations, round.serial);
       if (isFailingTrial(round, observations) && !isUndecided)
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
@@ -69,18 +74,22 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
 
   /** `place` says which entry of the scenario's `races` or `breaks` the tests belong to. */
   function* runTests(place: Omit<TrialTest, 'name'>, tests: readonly PlannedTest[]): TrialTask {
-    // A race may need luck to repeat a finding. A fault does not, and may take a minute in real time.
+    // How often the test `first` runs. A race may need luck to repeat a finding. A fault does not, and may take a minute in real time.
     const repetitions = runner.pace.isRealTime && place.list === 'breaks' ? 1 : TRIAL_ATTEMPTS;
     for (const { name, plans } of moveToFront(tests, first, repetitions))
       for (const plan of plans)
         for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !isFinished(subjectOf(plan.requests)); attempt++) {
           const isComplete = yield* runTrial({ ...place, name }, plan);
           if (isComplete) break;
+          // The step may be missing because the previous fault left a dead connection or an empty cache, which a serial run repairs.
           yield* addSerialRun(round, plan.requests.slice(0, 1));
         }
   }
 
-  /** A fast service may have answered one request of each race while the other still opened its connection, or waited for a CPU. */
+  /**
+   * If no race of a pair has overlapped, this races it again, and holds the first request until the second is sent. A fast service may
+   * answer one request while the other still opens its connection, or waits for a CPU.
+   */
   function* forceOverlap(test: TrialTest, requests: OperationStep[]): TrialTask {
     const subject = subjectOf(requests);
     for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !overlapped.has(subject) && !isFinished(subject); attempt++)
@@ -107,8 +116,8 @@ function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
 }
 
 /**
- * A race that differs only in its replies gets a note, and is not investigated. The difference may be a generated value, and it takes
- * two serial runs of each order to see that.
+ * A race that differs only in its replies gets a note in the report, and is not investigated. The difference may be a generated value,
+ * so this adds a second serial run of each order, which shows that. Stored scenarios without the flag `widerTrials` run as they did.
  */
 function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requests }: TrialPlan): TrialTask {
   if (!revisionOf(round.runner.ports.run.scenario).widerTrials || isFailingTrial(round, observations)) return;

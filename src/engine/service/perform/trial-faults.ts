@@ -10,49 +10,77 @@ import { serviceWaitsOf } from '../waits.js';
 /**
  * Describes the fault of a trial as an ordinary fault of a run. A trial watches the traffic for its step, and only then adds the fault.
  * For example, when it sees n1 send `COMMIT` to db1, it adds "lose the next reply to COMMIT from db1 to n1", which hits that very exchange.
+ *
+ * The result has the form of a fault in a scenario file, after parsing:
+ * - `options` are those of its kind. `resolve` builds them from what a user would write, such as `crash: n1` or `hold: 400ms`.
+ * - `trigger.step` means that the caller begins the fault, and no timer does. With `trigger.when`, it then waits for a matching message.
+ * - `only` limits the messages that it affects, and `lasts` is for how many ns it is active.
  */
 
 export interface AimedFault {
   /** Recognizes the message at which the fault begins. */
   matches: StepMatcher;
   kind: 'crash' | 'lose-reply' | 'lose-request' | 'hold' | 'delay';
-  /** The end of the exchange that crashes. */
+  /** Which member crashes: the one that sent the request, or the one that received it. */
   victim?: 'from' | 'to';
-  /** The length of a hold or a delay, in ns. */
+  /** For how many ns the message waits. A hold ends earlier if another request finishes, and a delay does not. */
   limit?: number;
 }
 
+type UnnumberedFault = Omit<PlannedFault, 'number'>;
+
 /** Returns a crash that happens as soon as it is begun. */
-export function planCrashOf(member: string): Omit<PlannedFault, 'number'> {
+export function planCrashOf(member: string): UnnumberedFault {
   const options = FAULTS.crash.resolve(member, {}, { nodes: [member], clients: [] });
   return { fault: 'crash', options, trigger: { step: true } };
 }
 
-/** Returns an ordinary fault of a step, which hits this message if it begins before the message goes on. */
+/** Returns a fault that hits this message, provided that the trial begins it before the network passes the message on. */
 export function planFaultAt(
   { kind, victim = 'from', limit = 0 }: Omit<AimedFault, 'matches'>,
-  { exchange, isReply }: WireMessage,
-): Omit<PlannedFault, 'number'> {
-  const { from, to, message = '' } = exchange;
-  const when = { message, wire: { from: [from], to: [to] } };
-  if (kind === 'lose-reply' || kind === 'lose-request') {
-    const requesters = [from === ADAPTER_NAME ? ALL_CLIENTS : from];
-    const side = kind === 'lose-reply' ? { to: requesters } : { from: requesters, isRequest: true };
-    return { fault: kind, options: { nodes: [to], ...side, message, nth: 1 }, trigger: { step: true } };
-  }
-  const value = kind === 'crash' ? exchange[victim] : formatScenarioDuration(limit);
-  const options = FAULTS[kind].resolve(value, kind === 'hold' ? { message } : {}, { nodes: [from, to], clients: [] });
-  // A hold lasts until its limit. A delay is active for only 1 ns, so that it hits no later message.
-  if (isReply && kind !== 'crash')
-    return {
-      fault: kind,
-      options: { ...(options as object), replied: true },
-      lasts: kind === 'hold' ? limit : 1,
-      trigger: { step: true, when: { ...when, replied: true } },
-    };
-  if (kind === 'hold') return { fault: kind, options, lasts: limit, trigger: { step: true, when } };
-  if (kind === 'delay') return { fault: kind, options, lasts: 1, only: when, trigger: { step: true, when } };
-  // A crash at a request waits until that has arrived. A crash at a reply happens at once.
-  const trigger = { step: true, ...(!isReply && { when: { ...when, arrived: true as const } }) } as const;
-  return { fault: kind, options, lasts: serviceWaitsOf().downtime, trigger };
+  message: WireMessage,
+): UnnumberedFault {
+  if (kind === 'lose-reply' || kind === 'lose-request') return planLoss(kind, message);
+  return kind === 'crash' ? planCrash(message.exchange[victim], message) : planPause(kind, limit, message);
+}
+
+/** A loss is described from the server's side: it is the next reply of that server to the requester, or the next request from it. */
+function planLoss(kind: 'lose-reply' | 'lose-request', { exchange }: WireMessage): UnnumberedFault {
+  const { from, to: server, message = '' } = exchange;
+  const requesters = [from === ADAPTER_NAME ? ALL_CLIENTS : from];
+  const direction = kind === 'lose-reply' ? { to: requesters } : { from: requesters, isRequest: true };
+  return { fault: kind, options: { nodes: [server], ...direction, message, nth: 1 }, trigger: { step: true } };
+}
+
+/** A crash at a reply happens at once. A crash at a request waits until that has arrived, so that it takes effect. */
+function planCrash(victim: string, { exchange, isReply }: WireMessage): UnnumberedFault {
+  const options = FAULTS.crash.resolve(victim, {}, { nodes: [exchange.from, exchange.to], clients: [] });
+  const arrival = { ...describeExchange(exchange), arrived: true as const };
+  const trigger = { step: true, ...(!isReply && { when: arrival }) } as const;
+  return { fault: 'crash', options, lasts: serviceWaitsOf().downtime, trigger };
+}
+
+/**
+ * A hold keeps the message while the fault is active, so it `lasts` until its limit. A delay adds `limit` to each message that is sent
+ * while it is active. It therefore lasts only 1 ns, which spares the later messages.
+ */
+function planPause(kind: 'hold' | 'delay', limit: number, { exchange, isReply }: WireMessage): UnnumberedFault {
+  const when = describeExchange(exchange);
+  const modifiers = kind === 'hold' ? { message: when.message } : {};
+  const nodes = [exchange.from, exchange.to];
+  const options = FAULTS[kind].resolve(formatScenarioDuration(limit), modifiers, { nodes, clients: [] });
+  const lasts = kind === 'hold' ? limit : 1;
+  if (!isReply)
+    return { fault: kind, options, lasts, ...(kind === 'delay' && { only: when }), trigger: { step: true, when } };
+  return {
+    fault: kind,
+    options: { ...(options as object), replied: true },
+    lasts,
+    trigger: { step: true, when: { ...when, replied: true } },
+  };
+}
+
+/** Returns a condition that matches exchanges with the same statement or command, between the same two members. */
+function describeExchange({ from, to, message = '' }: WireMessage['exchange']) {
+  return { message, wire: { from: [from], to: [to] } };
 }

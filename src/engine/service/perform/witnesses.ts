@@ -3,11 +3,11 @@ import type { TrialTask } from './task.js';
 
 /**
  * Finds out whether shared members still behave like new ones. Rewinding the stores does not reset a member's memory, so a rate limiter
- * or a cache may refuse a request that new members would serve. It does so every time, and no comparison of serial runs shows it.
+ * or a cache may refuse a request that new members would serve. All serial runs then agree on the refusal, so comparing them shows nothing.
  *
  * An operation is therefore a suspect if it was refused or changed nothing in the current scenario. Its witness is a list of steps in
  * which it has worked on these members before. Suppose that `book` worked in the first scenario, and is refused in the fifth. If the
- * steps of the first still work, the fifth scenario's own state explains the refusal. If they fail too, the members are at fault.
+ * steps of the first still work, the fifth scenario's own state explains the refusal. If they fail too, the members must be replaced.
  */
 
 export interface Witness {
@@ -30,13 +30,16 @@ export interface WitnessPorts {
   shortWait: number;
 }
 
-/** Keeps an operation's first witness, which tends to be the shortest, unless only a later one has changed the state. */
+/** Keeps an operation's first witness, which tends to be the shortest. One that changes the state replaces one that does not. */
 export function addWitness({ byOperation }: Witnesses, operation: string, witness: Witness): void {
   const known = byOperation.get(operation);
   if (known === undefined || (witness.hasChangedState && !known.hasChangedState)) byOperation.set(operation, witness);
 }
 
-/** Returns the operations whose witnesses must be sent again. For a suspect without a witness, the first witness of any stands in. */
+/**
+ * Returns the operations whose witnesses must be sent again. If a suspect has none, that of another operation is used, which at least
+ * shows a limit on all requests.
+ */
 export function listOperationsToCheck({ byOperation, suspects }: Witnesses): string[] {
   const [standIn] = byOperation.keys();
   const operations = [...suspects.keys()].flatMap((suspect) => (byOperation.has(suspect) ? suspect : (standIn ?? [])));

@@ -10,7 +10,10 @@ import type { ServiceWaits } from '../waits.js';
  *
  * Suppose that a withdrawal does `SELECT balance` and then `UPDATE balance`. Holding it before the UPDATE, while a
  * second withdrawal runs, shows a lost update. Only statements that conflict with the other request are worth holding.
- * The first of those is skipped, because holding it would give a serial order.
+ * The first of those is usually skipped, because holding it would give a serial order.
+ *
+ * Two further holds are for cases that these miss. `findHeldReply` holds a reply instead of a statement, and `findWriteUnderLock`
+ * chooses where to hold a request until its lock has expired.
  */
 
 /** What one request does when it runs alone. */
@@ -22,15 +25,15 @@ export interface LoneRequest {
 
 export interface PlannedHold {
   step: WireStep;
-  /** A `hold` ends with the other request. A `delay` also outlasts its background work. */
+  /** A `hold` ends when the other request has its reply. A `delay` has a fixed length, which covers that request's background work. */
   kind: 'hold' | 'delay';
   /** The longest time for which the step is held. */
   limitMs: number;
   /** Whether the limit was shortened so much that the hold misses background work of the other request. */
   endsEarly: boolean;
   /**
-   * Set for the first conflict. It is held only if both requests use its connection, so that the other request queues
-   * behind it. Both then continue at the same moment.
+   * Set if the step is the first conflict, which is held only if both requests use its connection, as with one Redis client. The
+   * other request then queues behind it, and both reach the server together, which no serial order does.
    */
   isOnSharedConnection: boolean;
 }
@@ -43,6 +46,7 @@ export function planHolds(
   longestMs = Infinity,
   steps = listHeldSteps(held, other),
 ): PlannedHold[] {
+  // A hold must give the other request time for its reply and its last conflict. It gets twice what it needed alone, and a margin.
   const lastConflictMs = listConflicts(other, held).at(-1)?.lagMs ?? 0;
   const marginMs = (waits.connecting + 2 * waits.scheduling) / 1e6;
   const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastConflictMs)) + marginMs);
@@ -61,9 +65,11 @@ function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {
 }
 
 /**
- * Returns the step whose reply should be held, if any. After its last conflict in a database, a request may do
- * something that no hold can stop. It may fill a cache in the member's memory, or use a connection on which the other
- * request would queue behind it. Holding the database's reply stops the request just before that.
+ * Returns the step whose reply should be held, if any. That is the last conflict in a database, or else the last one anywhere.
+ *
+ * After it, a request may do something that has no statement to hold: it may fill a cache in the member's memory, or build its reply.
+ * Or its next statement is on a shared connection, where a hold would stop the other request too. Holding the reply stops the request
+ * just before that. The three conditions at the end are these three cases.
  */
 export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCompared: boolean): WireStep | undefined {
   const conflicts = listConflicts(held, other);
@@ -75,7 +81,7 @@ export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCom
 
 /**
  * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write under
- * the lock, which is wrong if the lock has expired and another request has taken it.
+ * the lock. The caller holds that write until the lock has expired and another request has taken it, so that both write at once.
  */
 export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireStep | undefined {
   const writes = listConflicts(held, other).filter(({ accesses }) => accesses.some(mayWrite));
@@ -89,8 +95,8 @@ export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireS
 }
 
 /**
- * Returns whether the other request uses the step's connection too. A database connection serves one request at a time,
- * so a concurrent request would take another.
+ * Returns whether the other request would use the step's connection during a race, as all requests of a Redis client do. That is never
+ * so for a database. Its pool gives concurrent requests different connections, even if they had the same one when they ran alone.
  */
 function sharesConnection({ exchange: { protocol, connection } }: WireStep, other: LoneRequest): boolean {
   return (

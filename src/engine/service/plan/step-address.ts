@@ -14,6 +14,8 @@ import { type CausedExchange, outlineExchange, type TracedTraffic } from '../mod
  * an anchor: an earlier exchange that they never send. For example, the COMMIT of an order is the first COMMIT after
  * the first `INSERT INTO orders`, however many transactions a poller has committed meanwhile.
  *
+ * A step that `wasWoken` is a blocking read, such as a worker's BLPOP. It was sent before the request, which only causes its reply.
+ *
  * An address is used in two forms. A trigger is the `when` of a fault in a scenario file. A matcher is a function with
  * which a trial examines each message as it passes.
  */
@@ -51,14 +53,14 @@ function locateStep(
   const needsAnchor = wasWoken || idle.exchanges.some((one) => recognition.isAlike(example, one));
   const found = needsAnchor ? findAnchor(step, sent, recognition) : undefined;
   const anchor = found && { example: found, nth: listAnchors(found, sent, recognition).indexOf(found) + 1 };
-  // A blocking read was sent before the request.
+  // A blocking read precedes its anchor, so it cannot be counted from there. Its reply is the first one after the anchor.
   const nth = wasWoken ? 1 : listCandidates({ example, anchor }, sent, recognition).indexOf(example) + 1;
   return { example, nth, anchor };
 }
 
 /**
- * Prefers the latest distinct exchange of the step's own sender, or own transaction, because only those have a certain
- * order. Otherwise it takes another one since the client's request.
+ * Prefers the latest distinct exchange of the step's own sender, or own transaction, because only those precede the step in every
+ * run. Otherwise it takes another one since the client's request.
  */
 function findAnchor(
   { exchange, time, wasWoken }: CausedExchange,
@@ -72,7 +74,8 @@ function findAnchor(
   const isOwn = (one: TrafficExchange) =>
     endsTransaction ? one.connection === exchange.connection : one.from === exchange.from;
   const ownAnchor = wasWoken ? undefined : ofRequest.findLast(isOwn);
-  // The latest exchange may be on another connection to the same server, where a trigger would wait for the end in vain.
+  // The latest exchange may be on another connection to the same server, where a trigger would wait for the COMMIT in vain. The first
+  // one is usually the client's request, which goes to another server.
   const fallback = endsTransaction && recognition.bindsConnection ? ofRequest.at(0) : ofRequest.at(-1);
   return ownAnchor ?? fallback;
 }
@@ -114,6 +117,7 @@ export function createRealTimeTrigger(
   groupOf: GroupLookup,
 ) {
   const nameOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : groupOf(machine));
+  // An end without a name is any of the members that serve clients, and matches everything.
   const isAlike: Recognition['isAlike'] = (example, other) =>
     (['from', 'to'] as const).every((end) => [undefined, nameOf(other[end])].includes(nameOf(example[end]))) &&
     matchesExchange(example.message!, other);
@@ -145,7 +149,7 @@ export function createStepMatcher(
   const recognition: Recognition = {
     bindsConnection: false,
     isAlike: (example, other) => kindOf(example) === kindOf(other),
-    // A poll that has found work differs only in its reply.
+    // A poll that has found work differs from idle ones only in its reply, which an outline includes.
     isDistinct: (one) => !idleKinds.has(kindOf(one)) || !idleOutlines.has(outlineExchange(one)),
   };
   if (step.wasWoken)

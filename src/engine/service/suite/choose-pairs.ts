@@ -4,13 +4,8 @@ import { getOrCreate } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
-import {
-  isObserved,
-  listOperationPairs,
-  listScriptedOperations,
-  type PairScript,
-  scriptPairOf,
-} from '../observe/operation-scripts.js';
+import { isObserved, listScriptedOperations } from '../observe/operation-scripts.js';
+import { listOperationPairs, type PairScript, scriptPairOf } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';

@@ -11,12 +11,12 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { estimateLagMs } from '../model/wire-steps.js';
 import {
   isObserved,
-  listOperationPairs,
   listScriptedOperations,
   scriptSingleRequests,
   scriptTrial,
   type TrialScript,
 } from '../observe/operation-scripts.js';
+import { listOperationPairs } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { chooseMembers } from '../observe/step-writer.js';
@@ -34,14 +34,22 @@ import {
 /**
  * Writes the scenarios of the comparison, which checks that a race or a fault leaves the same state as some serial run.
  *
- * There is a scenario for each pair of operations that share data, such as `compare book + cancel`, and one for the
- * faults of each update, such as `compare book + fault`. A scenario lists trial scripts: the requests to send together,
- * and the steps that prepare their state. All trials of a scenario start from one state, so a pair that is tried in
- * several states gets several scenarios. Each scenario has a rank, and lower ranks run first, because they are likelier
- * to find a bug or cheaper to run.
+ * There are four kinds of scenario:
+ * - A race of two operations that share data, such as `compare book + cancel`. All trials of a scenario start from one state, so the
+ *   pair gets a scenario for each state: with a booking to cancel, without one ("state 2"), or after further updates ("state 3").
+ * - A special race of such a pair, such as `compare book + book, near a limit`. See special-races.ts.
+ * - A race of a read with itself, if that read writes.
+ * - The faults at the steps of one update, such as `compare book + fault`.
+ *
+ * Each is first planned, and then written. A plan lists trial scripts: the requests to send together, and the steps that prepare their
+ * state. It also has a rank. Lower ranks run first, because they are likelier to find a bug or cheaper to run. `pilot` is the template
+ * from which each scenario copies the system's settings.
  */
 
-/** Decides from the system file whether the comparison runs, and whether other checks run beside it. */
+/**
+ * Decides from the system file whether the comparison runs `alone`, is `added` to the user's checks, or does not run. In the last case
+ * it is `possible` if `compare: true` would turn it on, and otherwise `off`.
+ */
 export function chooseComparisonUse(pilot: Scenario, hasAddedCheckers = false): ComparisonUse {
   const { spec, finalRead } = pilot.definition;
   const hasOwnCheck = hasAddedCheckers || spec.checks.some((name) => !BASIC_CHECKS.includes(name));
@@ -56,13 +64,20 @@ const titleOf = (subjects: readonly string[], suffix = '') =>
 
 const nameState = (index: number) => (index > 0 ? `state ${index + 1}` : '');
 
-/** A pair starts from the usual state, an earlier one, a later one, or a special one. */
+/** Every way in which a title can end. A pair has at most three ordinary states. */
 const TITLE_SUFFIXES = [...[0, 1, 2].map(nameState), ...Object.values(SPECIAL_RACES)];
 
-/** The first version of the suite with special races. See `DerivedScenario.since`. */
+/**
+ * The versions of the suite that introduced the comparison and the special races. Each scenario states its version as `since`, so
+ * that a user's baseline of accepted findings is not expected to list those of a scenario that is newer than the baseline.
+ */
+const COMPARISON_SINCE = 2;
 const SPECIAL_SINCE = 4;
 
-/** Returns the operations of the scenarios that the user may have asked for, or undefined for all. */
+/**
+ * If the user asks for some scenarios by title, only their operations need to be traced. Which scenarios exist is known only after
+ * tracing, so this tries every possible title. It returns undefined if all operations are needed, or if no title matches.
+ */
 export function listNeededOperations(inputs: ScriptInputs, isWanted: SuiteInputs['isWanted']): string[] | undefined {
   if (isWanted === undefined) return undefined;
   const { updates, reads } = listScriptedOperations(inputs);
@@ -96,9 +111,9 @@ function createPriorities(): (rank: number, steps: object[]) => number {
 }
 
 /**
- * The pairs in their first state have the lowest ranks: their index in `PAIR_KINDS`. Further states follow. Faults, and
- * races for data in memory, come last, because they must restart members. The exception is an update with several
- * commits, which a fault often leaves half done.
+ * These constants order the scenarios. A pair in its first state has one of the lowest ranks, which is the index of its kind in
+ * `PAIR_KINDS`: the more the two operations conflict, the lower. Further states follow. Faults, and races for data in memory, come
+ * last, because they must restart members. The exception is an update with several commits, which a fault often leaves half done.
  */
 const SEVERAL_COMMITS_RANK = 1;
 const FURTHER_STATE_RANK = PAIR_KINDS.length;
@@ -122,6 +137,11 @@ interface ScenarioPlan {
   readsAfter?: object[] | undefined;
 }
 
+/**
+ * Returns the scenarios, and what the report lists as not tested. `model` has the traced steps of the operations. Of `special`, this uses
+ * `writers`, which are the reads that write, and `remembered`, which maps each update to the reads that show its effect from a cache
+ * in memory. An operation is "observed" if it was traced, which is so unless the user has asked only for other scenarios.
+ */
 export function scriptComparison(
   suite: SuiteInputs,
   inputs: ScriptInputs,
@@ -165,6 +185,7 @@ export function scriptComparison(
   };
 }
 
+/** Plans the races of one pair: one for each ordinary state, and the special ones. */
 function planPair(
   inputs: ScriptInputs,
   { subjects, kind, script }: OperationPair,
@@ -188,14 +209,14 @@ function planPair(
 }
 
 /** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
-function planEachState(subjects: string[], all: readonly TrialScript[], rank: number, since = 2): ScenarioPlan[] {
+function planEachState(subjects: string[], all: readonly TrialScript[], rank: number, since = 1): ScenarioPlan[] {
   const byState = groupByKey(all, ({ preparing }) => canonicalJson(preparing));
   return [...byState.values()].map((trialScripts, i) => ({
     subjects,
     trialScripts,
     suffix: nameState(i),
     rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
-    since: Math.max(2, since),
+    since: Math.max(COMPARISON_SINCE, since),
   }));
 }
 
@@ -206,12 +227,14 @@ function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
   return { subjects, trialScripts, rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true };
 }
 
+/** Converts a plan into the keys of a scenario file. */
 function writeScenario(
   suite: SuiteInputs,
   model: ServiceModel,
   { subjects, trialScripts, suffix, rank, since, isCold, readsAfter }: ScenarioPlan,
   prioritize: ReturnType<typeof createPriorities>,
 ): DerivedScenario {
+  // A trial waits for the longest delay that the traces show, plus a margin. Without a store, no traffic shows the work, so that is longer.
   const { shortest, unseenWork } = serviceWaitsOf(model.idle.isRealTime);
   const minWaitMs = (hasSavedStore(suite.pilot) ? shortest : unseenWork) / 1e6;
   const caused = model.found.filter(({ operation }) => subjects.includes(operation));
@@ -238,12 +261,16 @@ function writeScenario(
   };
 }
 
+/** A lasting step is one whose effect survives a crash, such as a commit. */
 function rankFaults({ found }: ServiceModel, name: string): number {
   const writes = found.filter(({ operation, effect }) => operation === name && effect === 'lasting');
   return new Set(writes.map(({ id }) => id)).size > 1 ? SEVERAL_COMMITS_RANK : FAULT_RANK;
 }
 
-/** Each request runs alone a few times. Then a race is held at each step, or each write gets a few kinds of fault. */
+const SERIAL_RUNS_PER_SCRIPT = 4;
+const FAULTS_PER_WRITE = 4;
+
+/** Estimates the cost, for the forecast of the time. After its serial runs, a race is held at each step, or each write gets faults. */
 function estimateSize(
   pilot: Scenario,
   caused: ServiceModel['found'],
@@ -253,7 +280,8 @@ function estimateSize(
   const steps = [...new Map(caused.map((step) => [step.id, step])).values()];
   const isRace = requests[0].length > 1;
   const writes = steps.filter(({ effect }) => effect !== 'none').length;
-  const trials = 4 * requests.length + (isRace ? requests.length * steps.length : 4 * writes);
+  const trials =
+    SERIAL_RUNS_PER_SCRIPT * requests.length + (isRace ? requests.length * steps.length : FAULTS_PER_WRITE * writes);
   const crashes =
     isRace || !faultModelOf(pilot).crashes ? 0 : steps.filter(({ effect }) => effect === 'lasting').length;
   return { trials, starts: needsFreshMembers || !hasSavedStore(pilot) ? trials : crashes };
@@ -262,6 +290,7 @@ function estimateSize(
 /** A large API has hundreds of pairs that share no data, so a longer list is replaced by one example. */
 const MAX_NAMED_PAIRS = 12;
 
+/** This and the following functions return entries for the report's list of what was not tested. */
 function describeUnshared(pairs: readonly string[]): string[] {
   const names = pairs.length > MAX_NAMED_PAIRS ? `, such as ${pairs[0]}` : `: ${pairs.join(', ')}`;
   return pairs.length === 0
@@ -287,7 +316,7 @@ function describeFaultsOnMemory(faultedUpdates: readonly string[], { remembered 
   });
 }
 
-/** Names the groups whose data cannot be read, and the routes whose protocol is not decoded. */
+/** Names the groups whose data cannot be read, and the routes whose protocol is not decoded. A route is "SENDER RECEIVER". */
 function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {
   const called = new Set(found.flatMap(({ route, accesses }) => (accesses.length > 0 ? route.split(' ')[1] : [])));
   const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);

@@ -1,7 +1,7 @@
 import { SERIAL_ADAPTER_ADVICE } from '../../../../checkers/compare/obligations.js';
 import { workloadStartTime } from '../../explore/shrink/timeline.js';
 import { wereSentInTurn } from '../model/conflicts.js';
-import type { RaceScript } from '../observe/operation-scripts.js';
+import type { RaceScript } from '../observe/pair-scripts.js';
 import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
 
 /**

@@ -5,7 +5,7 @@ import {
   type StubbedService,
 } from '../../../../test/support/fake-service/script-model.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { scriptPairOf } from '../observe/operation-scripts.js';
+import { scriptPairOf } from '../observe/pair-scripts.js';
 import { listSpecialRaces, observeSpecialStates, type SpecialStates } from './special-races.js';
 
 const UPDATE = createStatement('UPDATE accounts');

@@ -20,22 +20,22 @@ import {
 /**
  * Writes a scenario for each fault at each step, for a system that has rules of its own. A step is a statement, command
  * or message that a request causes. The scenario repeats the script in which the step was found, with one fault, such
- * as "book: crash of n1 after COMMIT and before PUBLISH".
+ * as "book: crash of n1 after COMMIT and before PUBLISH". Such a script sends its request several times, and the fault hits one of them.
+ *
+ * Each scenario states as `since` the first version of the suite that certainly had it. A user's baseline of accepted findings is not
+ * expected to list those of a scenario that is newer than the baseline.
  */
 
-/** The limit on steps in the first version of the suite. See `DerivedScenario.since`. */
+/** The limit on steps in the first version of the suite. */
 const FORMER_MAX_STEPS = 40;
 
 type FoundStep = TracedSteps['found'][number];
 
-/**
- * Returns the steps with only the faults that the system tolerates and the host can inject, and sentences on the
- * others.
- */
+/** Keeps the faults that the system tolerates and the host can inject. For the others, it returns sentences for the report. */
 export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceModel) {
   const omissions: string[] = [];
-  // The profile lists the faults of a random search, which cannot lose replies in real time. At a known step, that
-  // works.
+  // The profile lists the kinds of fault that a random search may use. In real time it lacks lost replies, because those need a known
+  // step. Here the step is known, so they are added.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
   const withLostReplies = idle.isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
   const isAllowed = ({ kind, member }: StepFault): boolean => {
@@ -58,6 +58,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceMo
   return { allowed, omissions: [...new Set(omissions)] };
 }
 
+/** Returns the scenarios, the number of steps that were found, and what is not tested. */
 export function faultEachStep(
   inputs: SuiteInputs,
   model: ServiceModel,
@@ -67,9 +68,11 @@ export function faultEachStep(
   const byName = groupByKey(model.found, ({ name }) => name);
   const makeDistinct = createTitleNumbering();
   const readsLast = chosen.toSorted((a, b) => Number(a.isRead) - Number(b.isRead));
+  // Without a second request, only a final read can show what a crash has left.
   const unrepeated = hasFinalRead(inputs.pilot) ? readsLast.flatMap(withoutRepeats) : [];
   const scenarios = [...readsLast, ...unrepeated].flatMap((step) => {
     const { id, name, operation } = step;
+    // A queue redelivers the job of a crashed worker when its lease expires. The script's own last wait counts toward that.
     const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
     // The first version of the suite tested only the first of the steps that have the same name.
     const isFirstOfName = byName.get(name)?.[0].id === id;
@@ -85,7 +88,10 @@ export function faultEachStep(
   return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };
 }
 
-/** Extends a script for a fault at `member`. It waits for a leased job to be retried, and then checks that the service works. */
+/**
+ * Extends a script for a fault at `member`. It waits for a leased job to be retried. Unless a final read will do so, it then sends
+ * requests that show whether the service works again.
+ */
 function scriptFault(
   { pilot }: SuiteInputs,
   script: FoundStep['script'],
