@@ -23,8 +23,13 @@ import type { PerformedTrial } from './trial-runner.js';
  * finding. Suppose that a crash leaves a payment without its receipt. The service may add the receipt a minute later, or when the
  * client sends the request again. Each check records further observations, from which the checker later derives its verdict.
  *
- * A plan with two requests is a race, and a plan with one is a trial with a fault. After a fault, the service must also work again,
- * which `awaitRecovery` tests. `round.serial` is what the checker has learned from the serial runs, and `pace` holds the waits in ns.
+ * The caller performs the trial and reads the state once. If `isFailingTrial`, it calls `investigate`, and then asks `isFailingTrial`
+ * again. Last it calls `awaitRecovery`, because the service must also work again after a fault.
+ *
+ * A plan with two requests is a race, and a plan with one is a trial with a fault. An observation of the payment looks like
+ * `{stage: 'settled', test: {name: 'crash after COMMIT'}, requests: [{operation: 'pay', outcome: 'timeout'}], changes}`, and
+ * `observeTrial` makes one. Given the trial's `test`, it records a further observation of that trial. Without a test, it records normal
+ * behavior and updates `round.serial`, the checker's analysis of which states are allowed. `pace` holds the waits in ns.
  */
 
 /** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
@@ -105,8 +110,8 @@ function* sendAgain(round: Round, { trial, observations, plan }: Investigation):
   if (unacknowledged.length === 0) return;
   const isRace = plan.requests.length > 1;
   if (isRace && findResidue(latest, round.serial) === undefined) return;
-  for (const step of unacknowledged) {
-    yield* sendUntilServed(round.runner, step);
+  for (const request of unacknowledged) {
+    yield* sendUntilServed(round.runner, request);
     yield* round.runner.settle();
   }
   observations.push(yield* observeTrial(round, trial, 'resent', observations[0].test));
@@ -139,7 +144,7 @@ function* replaceBrokenConnections(round: Round, { plan }: Investigation): Trial
  */
 function* measureDurations(round: Round, { observations, plan }: Investigation): TrialTask {
   if (!listNearestRuns(observations, round.serial).some(({ rows }) => mayDifferInDuration(rows))) return;
-  for (const step of plan.requests) yield* addSlowedRuns(round, step);
+  for (const request of plan.requests) yield* addSlowedRuns(round, request);
 }
 
 /**
@@ -203,8 +208,8 @@ export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask
  * Returns whether `awaitRecovery` can be used for this request. With fresh members, it repeats the request without a reset. That
  * proves nothing if a repetition fails even without a fault, so the request is sent twice here to find out.
  */
-export function* canTestRecovery(round: Round, step: OperationStep): TrialTask<boolean> {
+export function* canTestRecovery(round: Round, request: OperationStep): TrialTask<boolean> {
   if (!round.usesFreshMembers) return true;
-  const { requests } = yield* runSerially(round.runner, [step, step]);
+  const { requests } = yield* runSerially(round.runner, [request, request]);
   return !requests.some(hasFailed);
 }

@@ -13,8 +13,14 @@ import type { PerformedTrial, TrialRunner } from './trial-runner.js';
  * bookings, the first is held at its `UPDATE seats`, the second is sent meanwhile, and the first goes on when the second has ended.
  * The network releases a hold by itself, at that moment or at the hold's limit.
  *
- * `runner.send` sends at once, and its result is awaited later. `runner.crossTrial` has what outlasts a trial, such as the watch on the
- * traffic. Times are in ns.
+ * The plan of that race is `{requests: [book, book], fault: {kind: 'hold', limit: 4e8, matches}}`, where `matches` recognizes the UPDATE
+ * and `limit` is the longest hold. Times are in ns. The trial is built from these parts:
+ *
+ * - `runner.begin` resets the stores. `runner.send` sends at once, and its result is awaited later. `runner.settle` waits until the
+ *   service has finished its work, and returns a `problem` if the state may still change.
+ * - `traffic.onMessage` is a single callback that sees each message before the network passes it on. `traffic.sent` lists the trial's
+ *   exchanges so far. The adapter is the program that sends the clients' requests.
+ * - `planFaultAt` describes a fault that hits a given message. `addFault` registers it under a number, and `toggleFault` begins or ends it.
  */
 
 /**
@@ -98,12 +104,16 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
     ...trial,
     requests,
     problem: wasStepReached ? problem : STEP_NOT_REACHED,
+    // The checker is more lenient with these two kinds of trials, because they can make a correct service give up or skip a write.
     ...(offset > 0 && { outlastsLock: true }),
     ...(fault.kind === 'lose-request' && !isInBackground && !crashesSender && { losesAwaitedStep: true }),
   };
 }
 
-/** Begins the fault at the first message that matches its step, and then calls `onStep` with the member at which it is aimed. */
+/**
+ * Begins the fault at the first message that matches its step, and then calls `onStep` with the member at which the fault is aimed.
+ * Returns at once, with the fault's number and a function that says whether the fault has taken effect yet.
+ */
 function injectAtStep(runner: TrialRunner, fault: AimedFault, onStep: (victim: string) => void) {
   const { run, context, members } = runner.ports;
   const { traffic } = runner.crossTrial;

@@ -48,8 +48,8 @@ export function* runSerially(
 }
 
 /** Sends a request without a reset, and repeats it while the service is still starting. */
-export function sendUntilServed(runner: TrialRunner, step: OperationStep): TrialTask<TrialRequest> {
-  return repeatUntilServed(runner.ports, () => runner.send(step));
+export function sendUntilServed(runner: TrialRunner, request: OperationStep): TrialTask<TrialRequest> {
+  return repeatUntilServed(runner.ports, () => runner.send(request));
 }
 
 function* attemptSerialRun(
@@ -65,8 +65,8 @@ function* attemptSerialRun(
   const requests: TrialRequest[] = [];
   let latencyMs = 0;
   let problem = order.length === 0 ? yield* runner.settle(idleTime) : undefined;
-  for (const step of order) {
-    requests.push(yield* runner.send(step));
+  for (const request of order) {
+    requests.push(yield* runner.send(request));
     latencyMs = (context.now() - start) / 1e6;
     problem = yield* runner.settle();
   }
@@ -102,12 +102,12 @@ export function* runBackToBack(
 }
 
 /**
- * Sends one request, and delays the first `count` requests that the members send, such as SQL statements. Each delay is the fraction
+ * Sends one request, and delays the first `count` messages that the members send, such as SQL statements. Each delay is the fraction
  * `share` of the longest one that is allowed. A stored number that grows with the delay is a duration.
  */
 export function* runSlowed(
   runner: TrialRunner,
-  step: OperationStep,
+  request: OperationStep,
   count: number,
   share: number,
 ): TrialTask<PerformedTrial> {
@@ -125,7 +125,7 @@ export function* runSlowed(
     delaysLeft--;
     context.toggleFault('begin', runner.addFault(planFaultAt({ kind: 'delay', limit: delay }, message)));
   };
-  const requests = [yield* runner.send(step)];
+  const requests = [yield* runner.send(request)];
   yield* runner.settle(runner.mode().wait + count * delay);
   traffic.onMessage = undefined;
   yield* runner.settle();

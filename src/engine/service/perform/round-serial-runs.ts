@@ -25,7 +25,14 @@ import type { TrialTask } from './task.js';
  *
  * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: a third run shows a random
  * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with
- * UnsteadyError. The checker's analysis, `round.serial`, is renewed after each run, and its `unsteady` holds any unexplained difference.
+ * UnsteadyError. The checker's analysis, `round.serial`, is renewed after each run, and its `unsteady` holds any unexplained difference,
+ * as the differing `rows` of the stores and their `paths`, such as `bookings.price`.
+ *
+ * Before its trials, a round calls `ensureSerialRun` with the count 1 and then 2, for the idle run and for each single request. When a
+ * trial differs from those runs, its investigation may call `watchTimers`, `addSlowedRuns` and `addPatientSerialRun`.
+ *
+ * `runSerially` only resets the stores and sends the requests. `observeTrial` then reads the state and renews `round.serial`, and
+ * `addReference` renews it with an earlier scenario's observation. `tracesOf` has a trace for each run that `addSerialRun` has added.
  *
  * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the slowed runs and the check of the ID
  * counters, and `watchedTimers` turns on the long idle run.
@@ -84,7 +91,7 @@ export function* addSerialRun(
   // The first is a third run of the order, because two cannot distinguish a short random value from a counter.
   if (round.serial.unsteady && runCount === 2) yield* addSerialRun(round, order, undefined, obtainRun);
   if (mayDifferInDuration(round.serial.unsteady?.rows ?? []))
-    for (const step of order) yield* addSlowedRuns(round, step);
+    for (const request of order) yield* addSlowedRuns(round, request);
   if (round.serial.unsteady) yield* watchTimers(round, round.serial.unsteady.paths);
   if (round.serial.unsteady) throw new UnsteadyError(round.serial.unsteady);
   return haveDifferentStates(round, settled, late);
@@ -99,6 +106,7 @@ function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerial
     const { trace, ...trial } = yield* runSerially(round.runner, order, idleTimeOf(round));
     if (retriesLeft === 0 || !hasTimeout(trial)) {
       const observation = yield* observeTrial(round, trial, 'settled');
+      // These `rows` are not stored data. They are the range of the run's events in the history.
       return { observation, trace, rows: [trial.since, round.lastRow + 1] };
     }
     round.runner.state.omissions.add('serial runs that timed out, and were repeated');
@@ -141,17 +149,17 @@ function idleTimeOf({ runner, wait }: Round): number {
 }
 
 /** Runs a request with short delays, with long ones and with none, once in a round. That shows which stored numbers are durations. */
-export function* addSlowedRuns(round: Round, step: OperationStep): TrialTask {
+export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask {
   const { runner } = round;
-  const [{ exchanges, start }] = tracesOf(round, [step]);
+  const [{ exchanges, start }] = tracesOf(round, [request]);
   const exchangeCount = exchanges.filter((exchange) => exchange.start >= start).length;
   if (!revisionOf(runner.ports.run.scenario).widerTrials || exchangeCount === 0) return;
-  if (!addIfAbsent(round.slowedRequests, runner.crossTrial.idOf(step))) return;
+  if (!addIfAbsent(round.slowedRequests, runner.crossTrial.idOf(request))) return;
   for (const share of [0.4, 1]) {
-    const trial = yield* runSlowed(runner, step, exchangeCount, share);
+    const trial = yield* runSlowed(runner, request, exchangeCount, share);
     yield* observeTrial(round, trial, 'slowed');
   }
-  yield* performSerialRun(round, [step]);
+  yield* performSerialRun(round, [request]);
 }
 
 /**
@@ -169,11 +177,11 @@ export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask
     !round.usesFreshMembers && scenario.trials!.first === undefined && revisionOf(scenario).watchedTimers;
   if (!canWatch || paths?.every(round.serial.isAlwaysChanged)) return;
   const age = host.now();
-  const limit = limitTimerWatch(tracesOf(round, [])[0]);
-  // The limit varies a little with each idle run. Without the margin, that could cause one watch after another.
-  const hasWatchedEnough = (crossTrial.timers?.span ?? 0) >= Math.min(age, 0.9 * limit);
+  const longestWatch = limitTimerWatch(tracesOf(round, [])[0]);
+  // `longestWatch` varies a little with each idle run. Without the margin, that could cause one watch after another.
+  const hasWatchedEnough = (crossTrial.timers?.span ?? 0) >= Math.min(age, 0.9 * longestWatch);
   if (hasWatchedEnough) return;
-  const span = Math.min(2 * age, limit);
+  const span = Math.min(2 * age, longestWatch);
   // The late work of a request must end first, or it would be mistaken for that of a timer.
   yield* runner.settle(runner.pace.slowWait);
   const { trace, ...trial } = yield* runSerially(runner, [], span);

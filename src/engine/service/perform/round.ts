@@ -20,6 +20,14 @@ import type { PerformedTrial, TrialMode, TrialRunner } from './trial-runner.js';
  *
  * A test is a named race or fault, such as "crash after COMMIT". An observation that belongs to no test is a reference: it shows what
  * the service does normally, and the observations of tests are compared with it. The functions at the end look up serial runs.
+ *
+ * The caller calls `beginRound` once. It then performs each serial run or trial itself, and passes the result to `observeTrial`, which
+ * adds the `changes` to the stores. A serial run of `book` gives this reference, with some fields left out:
+ *
+ *   {number: 7, series: 1, stage: 'settled', requests: [{id: 1, operation: 'book', outcome: 'acknowledged', reply: {seat: 3}}],
+ *    changes: [{kind: 'table', name: 'bookings', added: [{seat: 3}], removed: []}]}
+ *
+ * `number` counts the trials and serial runs, and `series` is the round's number. Equal requests have the same `id`.
  */
 
 /** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
@@ -93,6 +101,7 @@ export function* observeTrial(
   );
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(context.results!.given, changes) : [];
+  // The trial's start stays, and its end becomes the time of this read.
   const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
   return record(round, { ...trial, requests, ...observed, clock, ...(givenColumns.length > 0 && { givenColumns }) });
 }
@@ -104,6 +113,7 @@ function record(round: Round, observation: TrialEvent): TrialEvent {
   return observation;
 }
 
+/** Adds a reference without recording an event, and repeats the checker's analysis with it. */
 export function addReference(round: Round, observation: TrialEvent): void {
   round.references.push(observation);
   round.serial = studySerialRuns(round.references, round.runner.ports.run.header);
@@ -121,7 +131,7 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
 
 /** Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID. */
 function findGivenColumns(given: unknown, changes: readonly StoreChange[]): string[] {
-  // A flag or a short value may be equal by chance.
+  // Flattening turns a value into cells, one for each field. A flag or a short value may be equal by chance, so it is left out.
   const distinctive = flattenReply('given', given).cells.filter(
     ({ value }) => typeof value !== 'boolean' && `${value}`.length > 2,
   );

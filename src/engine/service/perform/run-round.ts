@@ -20,8 +20,12 @@ import { TrialError } from './trial-ports.js';
  * which shows its steps and the values that vary by themselves. Then come both serial orders of the pair, the races, and the faults
  * if the scenario lists any under `breaks`. At the end each update runs alone again, which shows that the service still works.
  *
- * `updates` means the requests under test, those in `races` and `breaks`, even if one of them only reads. The scenario's `reads` only run
- * alone. An `OperationStep` is a request of the scenario, while the `steps` of a studied request are the statements that it causes.
+ * The scenario's `trials` look like `{races: [[book, cancel]], breaks: [book], reads: [list]}`. Each request in them is an `OperationStep`,
+ * such as `{operation: 'book', arguments: {seat: 3}, at: 'n1'}`. Despite the name of that type, a step here is a statement or message that
+ * a request causes. `updates` means the requests in `races` and `breaks`, even if one of them only reads. The `reads` only run alone.
+ *
+ * An order is the list of requests of a serial run. `addSerialRun` runs an order, and `ensureSerialRun` does so only if the round has
+ * fewer runs of it than the given count. The round keeps the results, which `findSerialRuns` and `tracesOf` look up.
  *
  * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the further serial runs of reads, and
  * `forcedOverlaps` turns on further trials for a pair whose requests were never in progress at the same time.
@@ -42,19 +46,20 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
   // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
-  const hasLateStep = (step: OperationStep) =>
-    study(round, step).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
+  const hasLateStep = (request: OperationStep) =>
+    study(round, request).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
   if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
-  if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((step) => study(round, step).backgroundMs)));
+  if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((request) => study(round, request).backgroundMs)));
 
   const tests = createTestRunner(round, onTest);
   for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
-  for (const step of faulted.filter((one) => hasEffect(round, one))) yield* testFaults(round, tests, step);
+  for (const request of faulted.filter((one) => hasEffect(round, one))) yield* testFaults(round, tests, request);
   noteUntestedPairs(round, races);
 
-  const effective = updates.filter((step) => hasEffect(round, step));
-  const onePerOperation = new Map(effective.map((step) => [step.operation, step]));
-  for (const step of onePerOperation.values()) yield* addSerialRun(round, [step]);
+  // This throws UnsteadyError if the trials have changed what a request does when it runs alone.
+  const effective = updates.filter((request) => hasEffect(round, request));
+  const onePerOperation = new Map(effective.map((request) => [request.operation, request]));
+  for (const request of onePerOperation.values()) yield* addSerialRun(round, [request]);
   return effective.length > 0;
 }
 
@@ -62,7 +67,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
   const { scenario, header } = round.runner.ports.run;
   const requests = [...reads, ...updates];
-  const orders = [[], ...requests.map((step) => [step])];
+  const orders = [[], ...requests.map((request) => [request])];
   // The requests take turns, so that what one leaves in a member's memory shows in the second run of another.
   for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
   if (!revisionOf(scenario).widerTrials) return;
@@ -81,16 +86,16 @@ function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: r
 }
 
 /** Finds the steps of a request in the traces of its serial runs. */
-function study(round: Round, step: OperationStep): StudiedRequest {
+function study(round: Round, request: OperationStep): StudiedRequest {
   const { crossTrial, ports } = round.runner;
   const { timers } = crossTrial;
-  const traces = tracesOf(round, [step]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
-  return studyRequest(step, traces, tracesOf(round, [])[0], ports.run.scenario);
+  const traces = tracesOf(round, [request]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
+  return studyRequest(request, traces, tracesOf(round, [])[0], ports.run.scenario);
 }
 
 /** Returns whether the request changes the state when it runs alone. */
-function hasEffect(round: Round, step: OperationStep): boolean {
-  return findSerialRuns(round, [step]).some(round.serial.hasEffect);
+function hasEffect(round: Round, request: OperationStep): boolean {
+  return findSerialRuns(round, [request]).some(round.serial.hasEffect);
 }
 
 /** Adds to the report's list of what was not tested. */
@@ -103,7 +108,7 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   const { ports, crossTrial } = round.runner;
   const { scenario } = ports.run;
   // The subject is a name such as `book + cancel`. It is finished once it has a finding, if the run needs no more than one.
-  if (!pair.some((step) => hasEffect(round, step)) || tests.isFinished(subjectOf(pair))) return;
+  if (!pair.some((request) => hasEffect(round, request)) || tests.isFinished(subjectOf(pair))) return;
   const [a, b] = pair;
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
   if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
@@ -118,11 +123,11 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
  * Equal requests share their serial runs, whichever member (`at`) they go to. If the second member lacks the login that the setup requests
  * (`given`) have made, it refuses its request, and the race would pass without having happened. So that request is first tried alone.
  */
-function* requireSharedLogin(round: Round, step: OperationStep): TrialTask {
-  const [request] = (yield* runSerially(round.runner, [step])).requests;
-  if (request.outcome === 'acknowledged' || hasWaiver(round, subjectOf([step, step]))) return;
+function* requireSharedLogin(round: Round, request: OperationStep): TrialTask {
+  const [result] = (yield* runSerially(round.runner, [request])).requests;
+  if (result.outcome === 'acknowledged' || hasWaiver(round, subjectOf([request, request]))) return;
   throw new TrialError(
-    `"${step.operation}" succeeds at one member, but at ${step.at} it ${describeTrialReply(request)}. If it needs a login, all members must share their sessions. An adapter must get the token as an argument, as in {from: login.token}, because in real time its variables are separate for each member`,
+    `"${request.operation}" succeeds at one member, but at ${request.at} it ${describeTrialReply(result)}. If it needs a login, all members must share their sessions. An adapter must get the token as an argument, as in {from: login.token}, because in real time its variables are separate for each member`,
   );
 }
 
@@ -149,16 +154,16 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
 /** A race proves little if neither request changes anything, or if one is refused in every serial run. So it is reported as untested. */
 function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): void {
   for (const [subject, pairs] of groupByKey(races, subjectOf)) {
-    const alwaysRefused = pairs.map((pair) => pair.find((step) => !isEverAcknowledged(round, step, pair)));
-    if (!pairs.flat().some((step) => hasEffect(round, step)))
+    const alwaysRefused = pairs.map((pair) => pair.find((request) => !isEverAcknowledged(round, request, pair)));
+    if (!pairs.flat().some((request) => hasEffect(round, request)))
       noteOmission(round, `${subject} in a state in which neither changes anything`);
-    else if (alwaysRefused.every((step) => step !== undefined))
+    else if (alwaysRefused.every((request) => request !== undefined))
       noteOmission(round, `${subject} in a state in which ${alwaysRefused[0].operation} is always refused`);
   }
 }
 
-function isEverAcknowledged(round: Round, step: OperationStep, pair: OperationStep[]): boolean {
-  const serialRuns = [[step], pair, pair.toReversed()].flatMap((order) => findSerialRuns(round, order));
-  const id = round.runner.crossTrial.idOf(step);
-  return serialRuns.some(({ requests }) => requests.some((request) => request.id === id && isAcknowledged(request)));
+function isEverAcknowledged(round: Round, request: OperationStep, pair: OperationStep[]): boolean {
+  const serialRuns = [[request], pair, pair.toReversed()].flatMap((order) => findSerialRuns(round, order));
+  const id = round.runner.crossTrial.idOf(request);
+  return serialRuns.some(({ requests }) => requests.some((sent) => sent.id === id && isAcknowledged(sent)));
 }

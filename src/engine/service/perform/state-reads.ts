@@ -12,6 +12,11 @@ import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
  * Reads state through the service's own API, for data that no store shows. The replies become tables, so that they are compared like
  * stored data. If `list` returns `{total: 2, bookings: [a, b]}`, the table `list` gets one row with the total, and the table
  * `list.bookings` gets the rows a and b.
+ *
+ * The caller reads the tables twice, and `listReplacements` turns the two results into changes like those of a store:
+ * - It calls `sendFinalReads` before a trial and after it.
+ * - It calls `sendReadsAfter` only afterwards, because a read before the trial would fill the caches. The replies after the first serial
+ *   run, which has no requests, stand for the state before every trial.
  */
 
 /** The rows that were made from replies, by the name of their table. */

@@ -16,6 +16,10 @@ import { TrialError } from './trial-ports.js';
  * Runs the tests of a round. A test is a named race or fault, such as "book held at UPDATE seats", with one trial for each of its plans.
  * The plans differ in details, such as the delay between two requests. A test's subject is what it tests, such as `book + cancel`.
  *
+ * The caller creates one runner for a round. For each pair it calls `runTests` and then `forceOverlap`, and for each request that gets
+ * faults it calls `runTests`. A test looks like `{name: 'crash after COMMIT', plans: [{requests: [book], fault}]}`. A plan with two
+ * requests is a race. The verdicts are not returned: `observeTrial` records the state in the history, which the checker reads later.
+ *
  * The checker's own rule is applied to each trial, but only to decide what to run next. A failing trial is investigated: further runs
  * and observations are recorded, which may explain the difference. That is slow. So the symptoms of each subject are remembered, and a
  * later trial that shows only those is not investigated again.
@@ -47,7 +51,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const isFinished = (subject: string) =>
     knownSymptoms.has(subject) && (first !== undefined || hasWaiver(round, subject));
 
-  /** Returns whether the trial has reached its step and settled. */
+  /** Runs one trial. Returns false if it has a `problem`: its fault has missed the step, or the service has not settled. */
   function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
     onTest(test.name);
     const trial = yield* runPlan(runner, plan);
@@ -110,7 +114,7 @@ function moveToFront(tests: readonly PlannedTest[], first: string | undefined, r
   return [...repeated, ...tests.filter((test) => !isFirst(test))];
 }
 
-/** Returns the rule that a failing trial violates, and the paths of the data in which it differs. */
+/** Returns the rule that a failing trial violates, and the tables or columns that differ, such as `['not-atomic', 'seats.free']`. */
 function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
   return [findAnomaly(observations, serial)!, ...listDifferingPaths(observations, serial)];
 }
@@ -125,6 +129,7 @@ function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requ
   for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
 }
 
+/** Ends the trials with a TrialError if the request keeps failing after its fault, unless a waiver accepts the subject's findings. */
 function* requireRecovery(round: Round, test: TrialTest, plan: TrialPlan): TrialTask {
   const failed = yield* awaitRecovery(round, plan);
   if (failed === undefined || hasWaiver(round, subjectOf(plan.requests))) return;

@@ -11,10 +11,16 @@ import { serviceWaitsOf } from '../waits.js';
  * Describes the fault of a trial as an ordinary fault of a run. A trial watches the traffic for its step, and only then adds the fault.
  * For example, when it sees n1 send `COMMIT` to db1, it adds "lose the next reply to COMMIT from db1 to n1", which hits that very exchange.
  *
- * The result has the form of a fault in a scenario file, after parsing:
+ * The trial passes its `AimedFault` and the message that it has seen to `planFaultAt`, adds the result to the run, and begins it. The
+ * message is `{isReply: false, exchange: {from: 'n1', to: 'db1', message: 'COMMIT'}}`, where the inner `message` is a pattern that matches
+ * the statement. The result has the form of a fault in a scenario file, after parsing:
+ *
+ *   {fault: 'lose-reply', options: {nodes: ['db1'], to: ['n1'], message: 'COMMIT', nth: 1}, trigger: {step: true}}
+ *
  * - `options` are those of its kind. `resolve` builds them from what a user would write, such as `crash: n1` or `hold: 400ms`.
- * - `trigger.step` means that the caller begins the fault, and no timer does. With `trigger.when`, it then waits for a matching message.
- * - `only` limits the messages that it affects, and `lasts` is for how many ns it is active.
+ * - `trigger.step` is unrelated to the steps of a request. It means that the caller begins the fault, and no timer does.
+ * - With `trigger.when`, the begun fault waits until a matching request is sent, has `arrived`, or has been `replied` to.
+ * - `only` limits the messages that the fault affects, and `lasts` is for how many ns the fault is active.
  */
 
 export interface AimedFault {
@@ -52,7 +58,7 @@ function planLoss(kind: 'lose-reply' | 'lose-request', { exchange }: WireMessage
   return { fault: kind, options: { nodes: [server], ...direction, message, nth: 1 }, trigger: { step: true } };
 }
 
-/** A crash at a reply happens at once. A crash at a request waits until that has arrived, so that it takes effect. */
+/** A crash at a reply happens at once. A crash at a request waits until the request has arrived, so that the receiver gets it. */
 function planCrash(victim: string, { exchange, isReply }: WireMessage): UnnumberedFault {
   const options = FAULTS.crash.resolve(victim, {}, { nodes: [exchange.from, exchange.to], clients: [] });
   const arrival = { ...describeExchange(exchange), arrived: true as const };

@@ -25,6 +25,18 @@ import type { AimedFault } from './trial-faults.js';
  * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
  * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
  *
+ * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults`. A step is a
+ * `WireStep`. For a commit that member n1 sends to db1, the fields that matter here are:
+ *
+ *   label: 'COMMIT', ordinal: 1      It is the request's first step with this label. `name` identifies it across traces.
+ *   exchange: {from: 'n1', to: 'db1', message: 'COMMIT', replied, end}
+ *                                    `message` is a pattern that matches it. Its reply left at `replied`, and arrived at `end`.
+ *   accesses: [UPDATE seats]         The exchanges that read or write a store: the step itself, or the writes that it commits.
+ *   effect: 'lasting'                The others are `pending` (as for an uncommitted write), `none`, and `repeated` (inside a loop).
+ *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
+ *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
+ *                                    What can go wrong here. The moment is the step's `request`, its `delivery`, or its `reply`.
+ *
  * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the later kinds of tests: held replies, holds
  * that outlast a lock, lost requests, and crashes before an unawaited write or within a MySQL transaction.
  */
@@ -50,11 +62,12 @@ export interface PlannedTest {
   plans: TrialPlan[];
 }
 
-/** A request with the steps that it causes when it runs alone. */
+/** A request with what it does when it runs alone. It inherits `steps`, and `latencyMs`, the time until its reply. */
 export interface StudiedRequest extends LoneRequest {
   request: OperationStep;
   /** The trace of a run without requests, which shows the traffic that no request causes. */
   idle: WireTrace;
+  /** Returns the group of a member, such as `db`. */
   groupOf: GroupLookup;
   /** The labels of the writes that only some of its serial runs had. */
   irregular: string[];
@@ -62,7 +75,7 @@ export interface StudiedRequest extends LoneRequest {
   backgroundMs: number;
 }
 
-/** The trace of a serial run, with the time until its last reply. */
+/** The trace of a serial run: its `exchanges`, each a request on the network with its reply, and the time until the run's last reply. */
 export interface LoneTrace extends WireTrace {
   latencyMs: number;
 }
@@ -81,16 +94,17 @@ export function studyRequest(
   const stepsByTrace = traces.map((trace) => findWireSteps(trace, idle, groupOf));
   const names = stepsByTrace.map((steps) => new Set(steps.map(({ name }) => name)));
   const isRegular = ({ name }: WireStep) => names.every((all) => all.has(name));
-  const fewest = stepsByTrace.reduce((best, one) => (one.length <= best.length ? one : best));
+  const shortestTrace = stepsByTrace.reduce((best, one) => (one.length <= best.length ? one : best));
   const irregularWrites = stepsByTrace.flat().filter((step) => step.effect === 'lasting' && !isRegular(step));
   return {
     request,
+    // `estimateLagMs` includes a margin, so the least estimate is used. The result must still cover the last step of every trace.
     backgroundMs: Math.max(
       Math.min(...stepsByTrace.map((steps) => estimateLagMs(steps, idle))),
       ...stepsByTrace.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
     ),
     irregular: [...new Set(irregularWrites.map(labelOf))],
-    steps: fewest.filter((step) => step.exchange.message && isRegular(step)),
+    steps: shortestTrace.filter((step) => step.exchange.message && isRegular(step)),
     latencyMs: traces.at(-1)!.latencyMs,
     idle,
     groupOf,
@@ -133,8 +147,9 @@ function planHoldsOf(
   omit: (text: string) => void,
 ): PlannedTest[] {
   const waits = serviceWaitsOf(held.idle.isRealTime);
-  // Plans a hold for each of `steps`, by default for those that conflict with the other request.
-  const plan = (steps?: WireStep[]) =>
+  // Plans a hold for each of `steps`, by default for those that conflict with the other request. A hold lasts at most `limitMs`. Its
+  // `kind` is `delay` if it must last all of that time, to cover the background work of the other request.
+  const planHoldsAt = (steps?: WireStep[]) =>
     planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6, steps);
   function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
     const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
@@ -143,7 +158,7 @@ function planHoldsOf(
       plans: [{ requests: [held.request, other.request], fault, offset }],
     };
   }
-  const planned = plan();
+  const planned = planHoldsAt();
   const steps = limitSteps(
     planned.map(({ step }) => step),
     scenario,
@@ -159,11 +174,12 @@ function planHoldsOf(
 
   // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
   const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
-  if (replied) tests.push(toTest(plan([replied])[0], `the reply to ${labelOf(replied)}`, true));
+  if (replied) tests.push(toTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, true));
+  // If the request takes and releases a lock, this is its first write in between. The other request is sent `offset` ns into the hold.
   const locked = findWriteUnderLock(held, other);
   if (locked) {
     const offset = Math.round(LOCK_HOLD * scenario.limits.timeout);
-    tests.push(toTest(plan([locked])[0], `${labelOf(locked)} until a lock may have expired`, false, offset));
+    tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, false, offset));
     omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
   }
   return tests;
@@ -174,6 +190,7 @@ function planHoldsOf(
  * at a lost reply ends the run.
  */
 export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
+  // These say whether the service claims to tolerate crashes, and lost messages.
   const { crashes, loss } = faultModelOf(scenario);
   const steps = limitSteps(studied.steps, scenario, omit);
   if (studied.irregular.length > 0)
@@ -182,11 +199,13 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   // Any step may then be the write, so the filters below do not spare the reads.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
   // Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members.
-  const plan = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
+  const planAt = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
     // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
-    const place = kind === 'crash' ? kind : 'lose-reply';
+    const listedKind = kind === 'crash' ? kind : 'lose-reply';
     return step.faults
-      .filter((one) => one.kind === place && !listSparedMembers(scenario.definition, place).includes(one.member))
+      .filter(
+        (one) => one.kind === listedKind && !listSparedMembers(scenario.definition, listedKind).includes(one.member),
+      )
       .map(({ member, moment }) => {
         // The fault is aimed at the step's sender, except for a crash of its receiver.
         const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
@@ -207,16 +226,16 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   const tests: PlannedTest[] = [];
   if (crashes) {
     const crashPoints = steps.filter((step) => hasUnseenWrite || isCrashPoint(step) || unsure.includes(step));
-    tests.push(...crashPoints.flatMap((step) => plan('crash', step)));
+    tests.push(...crashPoints.flatMap((step) => planAt('crash', step)));
   }
   if (crashes && unawaited) {
     // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
     const name = `crash before ${labelOf(unawaited)}`;
-    for (const { plans } of plan('lose-request', unawaited))
+    for (const { plans } of planAt('lose-request', unawaited))
       tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true })) });
   }
-  if (loss) tests.push(...steps.flatMap((step) => plan('lose-reply', step)));
-  if (loss && widerTrials) tests.push(...steps.filter(isLastingCall).flatMap((step) => plan('lose-request', step)));
+  if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
+  if (loss && widerTrials) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
   return tests;
 }
 
@@ -230,7 +249,7 @@ const CRASH_NAMES: Record<StepFault['moment'], string> = {
 
 /**
  * A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous
- * lasting write.
+ * lasting write. The exception is a crash at a delivery or at a reply, because the member may then have work to lose.
  */
 function isCrashPoint({ effect, faults }: WireStep): boolean {
   return effect === 'lasting' || effect === 'repeated' || faults.some(({ moment }) => moment !== 'request');

@@ -5,13 +5,21 @@ import type { TrialTask } from './task.js';
  * Finds out whether shared members still behave like new ones. Rewinding the stores does not reset a member's memory, so a rate limiter
  * or a cache may refuse a request that new members would serve. All serial runs then agree on the refusal, so comparing them shows nothing.
  *
- * An operation is therefore a suspect if it was refused or changed nothing in the current scenario. Its witness is a list of steps in
- * which it has worked on these members before. Suppose that `book` worked in the first scenario, and is refused in the fifth. If the
- * steps of the first still work, the fifth scenario's own state explains the refusal. If they fail too, the members must be replaced.
+ * An operation is therefore a suspect if it was refused or changed nothing in the current scenario. Its witness is a sequence of requests
+ * and waits in which it has worked on these members before, such as `book`, `cancel`, `{wait: 5e8}` for the operation `cancel`.
+ * Suppose that `cancel` worked in the first scenario, and is refused in the fifth. If its witness still works, the fifth scenario's own
+ * state explains the refusal. If the witness fails too, the members have changed.
+ *
+ * The caller keeps one `Witnesses` for as long as the members run, and does this for each scenario:
+ * 1. It clears `suspects`, and runs the scenario. It calls `addWitness` for each acknowledged operation, and fills `suspects` itself.
+ * 2. If the members have served an earlier scenario, it passes the result of `listOperationsToCheck` to `findFailingWitness`.
+ * 3. If a witness fails, and repeating the setup requests, such as a login, does not help, it gives up these members.
  */
 
 export interface Witness {
+  /** The requests and the waits. These are the steps of a scenario, and not the statements that a request causes. */
   steps: readonly ScenarioStep[];
+  /** Whether they changed the stores when they first worked. */
   hasChangedState: boolean;
 }
 
@@ -25,6 +33,7 @@ export interface Witnesses {
 export interface WitnessPorts {
   /** Rewinds the stores, and sends the steps. Returns for each operation whether any of its requests was acknowledged. */
   replay(steps: readonly ScenarioStep[]): TrialTask<Map<string, boolean>>;
+  /** Returns whether the latest replay has changed the stores. */
   hasChangedState(): TrialTask<boolean>;
   /** The longest wait between two requests, in ns, if only their replies matter. */
   shortWait: number;
@@ -37,8 +46,8 @@ export function addWitness({ byOperation }: Witnesses, operation: string, witnes
 }
 
 /**
- * Returns the operations whose witnesses must be sent again. If a suspect has none, that of another operation is used, which at least
- * shows a limit on all requests.
+ * Returns the operations whose witnesses must be sent again. If a suspect has no witness, the first operation that has one stands in
+ * for it. That still detects a rate limit that applies to all operations.
  */
 export function listOperationsToCheck({ byOperation, suspects }: Witnesses): string[] {
   const [standIn] = byOperation.keys();
