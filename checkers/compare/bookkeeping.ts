@@ -26,9 +26,14 @@ export interface Bookkeeping {
 type RowsOf = (run: TrialEvent) => readonly ChangedRow[];
 
 /**
- * Collects the bookkeeping from the runs with one read or no request, then from those with only a restart, and then from those that
- * only wait. `rowsOf` returns the rows that a run has added (with the sign 1) or removed (-1). `selfRaced` are the operations that
- * the scenario races with themselves.
+ * Collects the bookkeeping from the runs with one read or no request, then from those with only a restart (`index.restarted`), and
+ * then from those that only wait (`index.idle`). `selfRaced` are the operations that the scenario races with themselves.
+ *
+ * `index.settled` and `index.late` group the runs by their requests, as in `[[book, book], [getCart, getCart], ...]`, where each name
+ * stands for one run. `index.find(requests)` returns the runs that have sent those requests.
+ *
+ * `rowsOf` returns the rows that a run has added (with the sign 1) or removed (-1). An update of a row gives one of each. For the
+ * read above, it returns `{table: 'access_log', sign: 1, cells: [{column: 'url', value: '/cart'}]}` and a similar row of `carts`.
  */
 export function learnBookkeeping(
   index: RunIndex,
@@ -82,12 +87,15 @@ function findCommonBookkeeping(
   return inAllRuns.filter((path) => !isRealData(path));
 }
 
-/** Returns the paths that a run without updates has changed in a way that bookkeeping could. */
+/**
+ * Returns the paths that a run without updates has changed in a way that bookkeeping could. `listChangedPaths` names a whole table if
+ * its number of rows has changed, and otherwise its changed columns. `growth` is the number of rows that the table has gained.
+ */
 function listCandidates({ stage, requests }: TrialEvent, rows: readonly ChangedRow[]): string[] {
-  // During a long wait real data may expire, so only the tables that grow count then.
+  // A table that loses rows is never a candidate. During a long wait real data may expire, so only the tables that grow count then.
   const minGrowth = stage === 'late' ? 1 : 0;
   return listChangedPaths(listNetRows(rows)).flatMap(({ path, growth, row }) => {
-    // A key that a read has added is a cache. It is compared, because it must not become stale.
+    // If a read has added a key to a store such as Redis, that key is a cache. It is compared, because it must not become stale.
     const isCache = requests.length > 0 && growth > 0 && row.source.kind === 'key';
     return isCache || growth < minGrowth ? [] : path;
   });
@@ -117,7 +125,10 @@ function countAddedRows(rows: readonly ChangedRow[], table: string): number {
   return sum(rows.map((row) => (row.table === table ? row.sign : 0)));
 }
 
-/** Returns a text that is equal if a table has gained as many rows, or if a column has gained and lost the same values. */
+/**
+ * Describes what a run has done to a path, so that two runs can be compared. For a table, the text is the number of rows gained. For
+ * a column, it lists the values lost and gained: a counter of views that goes from 4 to 5 gives `0 [-1,4],[1,5]`.
+ */
 function summarizeChange(rows: readonly ChangedRow[], path: string): string {
   const inColumn = rows.map((row) => ({ ...row, cells: row.cells.filter((cell) => pathOfCell(row, cell) === path) }));
   const values = listChangedCells(inColumn).map(({ count, value }) => JSON.stringify([count, value]));

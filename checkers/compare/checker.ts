@@ -24,8 +24,14 @@ import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResu
  *
  * The verdict also lists omissions, which are what was not tried or not compared, so that a pass does not claim too much.
  *
- * In `TrialResults`, `tests` are the trials, and `serial` is what was learned from the serial runs. The keys of `rows` are the
- * observations of both kinds, of which only those of a trial have a `test`. `problem` says why the run, or one trial, proves nothing.
+ * `trialResultsOf` has already compared every trial. It returns:
+ *
+ * - `tests`, with one result for each trial, such as `{subject: 'book + cancel', observations, anomaly: 'no-serial-order'}`. A trial
+ *   that passes has no `anomaly`, and one that proves nothing has a `problem` instead.
+ * - `rows`, whose keys are all observations. Those of a trial have a `test`, which is its race or fault. The others are serial runs.
+ * - `serial`, which is what was learned from the serial runs. `serial.stateOf(run)` holds the changes of a run that are compared.
+ *   `serial.hasEffect(run)` tells whether it was acknowledged and changed more than bookkeeping, even if that is ignored or masked.
+ * - `problem`, if the whole scenario proves nothing.
  */
 
 export const compare: Checker = {
@@ -130,7 +136,10 @@ function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
 }
 
-/** Names the data that the runs have changed, but that the comparison leaves out. */
+/**
+ * Names the data that the runs have changed, but that the comparison leaves out. `serial.erratic` are the calls to stubs and the
+ * replies that differ between equal serial runs. Of a Redis key, an observation records only whether it expires, and not when.
+ */
 function listPartlyCompared({ rows, serial }: TrialResults): string[] {
   const setsExpiry = [...rows.keys()].some(({ changes }) =>
     changes.some(({ kind, added }) => kind === 'key' && added.some(({ expires }) => expires === true)),

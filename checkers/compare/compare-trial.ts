@@ -24,7 +24,9 @@ import { isSecondSuccessHarmful } from './two-successes.js';
  * A state is the net change to the stores. A difference of two states is a list of rows, with the sign 1 for those that only the
  * trial has, and -1 for those that only the serial run has.
  *
- * The last functions of this file serve a trial that differs: they find the nearest serial runs, and tell whether a job is pending.
+ * The entry point is `findAnomaly`. The engine calls it after each trial, and adds observations or serial runs while the trial fails.
+ * The checker later calls it on the recorded events. For a trial that fails, `listNearestRuns` shows what differs, and `hasLeasedJob`
+ * tells whether a queue may still change the state.
  */
 
 /**
@@ -86,7 +88,10 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
   return outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
 }
 
-/** Names the anomaly of a trial whose state equals that of no allowed serial run. */
+/**
+ * Names the anomaly of a trial whose state equals that of no allowed serial run. Three excuses are tried in turn: a retry has completed
+ * the request, the trial only lacks residue, or it only has extra residue. Without an excuse, the anomaly is one that always fails.
+ */
 function classifyWrongState(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly {
   const { requests, outlastsLock } = observations[0];
   const isRace = requests.length > 1;
@@ -107,7 +112,10 @@ export function findFinalObservation(observations: readonly TrialEvent[]): Trial
   return observations.findLast((one) => !isAfterResend(one))!;
 }
 
-/** Returns the rows by which a trial differs from a serial run of one of these orders, if they are all residue. */
+/**
+ * Returns the rows by which a trial differs from a serial run of one of these orders, if they are all residue. `isResidue` also gets
+ * the trial's own state, because an extra row is residue only if the trial has written it, and not if it has failed to delete it.
+ */
 export function findResidue(
   trial: TrialEvent,
   serial: SerialRuns,
@@ -152,6 +160,7 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   // If a request was acknowledged despite a fault, a retry has already done the work, so the residue is harmless. In a race with two
   // successes, no attempt has failed, so nothing excuses the difference.
   if (requests.every(isAcknowledged)) return requests.length === 1;
+  // After the retry, the state must be that of a serial run with all requests, apart from the residue of the failed attempt.
   const resent = observations.find(isAfterResend);
   const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
   return resent !== undefined && findResidue(resent, serial, completeOrders) !== undefined;
@@ -176,7 +185,7 @@ function findReplyAnomaly(
   );
   if (withSameReplies.some(({ order }) => order.length === requests.length)) return undefined;
   if (requests.some(({ outcome }) => outcome === 'error')) return 'error-under-conflict';
-  // Any run that is left omits a request, so that request failed only because of the other one.
+  // Every run in `withSameReplies` now omits one of the two requests, which therefore failed only because of the other request.
   return withSameReplies.length > 0 ? 'refused-under-conflict' : 'replies';
 }
 
@@ -221,8 +230,9 @@ export function listDifferingPaths(observations: readonly TrialEvent[], serial: 
 const LEASE_KEY = /unacked_index$/;
 
 /**
- * Returns whether a fault has left a job that its queue will deliver again, so that the state is not final. This reads the raw
- * changes, so `compare.ignore` does not hide such a job.
+ * Returns whether a fault has left a job that its queue will deliver again, so that the state is not final. That is so if, after the
+ * long wait, the trial has added more entries to `LEASE_KEY` than any serial run of its request. `changes` is the unfiltered record
+ * of what each table or key has gained and lost, so `compare.ignore` does not hide such a job.
  */
 export function hasLeasedJob(observations: readonly TrialEvent[], serial: SerialRuns): boolean {
   const countLeases = ({ changes }: TrialEvent) =>

@@ -37,19 +37,21 @@ export function omitHarmlessRows(
   run: TrialEvent,
   { caches, routes, repeatable }: Tolerances,
 ): ChangedRow[] {
-  // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race.
+  // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race. The serial run must
+  // have called the route too, because the trial's call would otherwise be no repetition.
   const mayRepeat = (route: string) =>
     trial.requests.length === 1 &&
     run.changes.some(({ name }) => name === route) &&
     repeatable.some((pattern) => matchesIgnored(pattern, route));
   const rows = [...groupByKey(difference, ({ table }) => table)].flatMap(([table, tableRows]) => {
     if (caches.has(table) && tableRows.every(({ sign }) => sign < 0)) return [];
+    // `skipsLocked` lists the tables that the trial has read with SKIP LOCKED.
     const skipsLockedRows = trial.skipsLocked?.some((name) => isSameTable(name, table));
     // If no cell has changed on balance, the same values are merely in other rows.
     if (skipsLockedRows && listChangedCells(tableRows).length === 0) return [];
     const areSurplusCalls = tableRows[0].source.kind === 'call' && !tableRows.some(({ sign }) => sign < 0);
     if (!areSurplusCalls) return tableRows;
-    // Each call that was undone excuses one surplus call.
+    // `countCompensations` returns how many of the trial's calls on this route were undone. Each excuses one surplus call.
     return mayRepeat(table) ? [] : tableRows.slice(countCompensations(trial, run, table, routes));
   });
   // Link rows are made up by id-links.ts, to record which rows share a generated ID. They repeat the cells of real rows, so they are

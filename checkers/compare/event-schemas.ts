@@ -4,7 +4,13 @@ import { closedRecord } from '../../src/support/closed-record.js';
 /**
  * The JSON Schemas of the comparison's two events. A history may come from anywhere, so they are validated before they are read.
  * A `trial` event records one observation of a serial run or a trial, and a `trials` event sums up all of them at the end.
- * src/history/trials.ts explains each field. `closedRecord` takes the required fields, and then the optional ones.
+ * `closedRecord` takes the required fields, and then the optional ones. src/history/trials.ts explains each field.
+ *
+ * For example, this is trial 5 of round 1. It began at the event 80, and its request was sent at 82 and ended at 97:
+ *
+ *   {number: 5, series: 1, since: 80, stage: 'settled', test: {list: 'breaks', index: 0, name: 'crash after COMMIT'},
+ *    requests: [{id: 0, operation: 'book', outcome: 'acknowledged', reply: {seat: 1}, events: [82, 97]}],
+ *    changes: [{name: 'bookings', kind: 'table', added: [{id: 7, seat: 1}], removed: []}]}
  */
 
 const TEXT = { type: 'string' };

@@ -33,18 +33,22 @@ const MAX_ARGUMENTS_LENGTH = 100;
 
 /**
  * Returns the text (`diagnosis`) and the data (`details`) of the violation for the trial `result`. `failed` are all failing trials of
- * the same subject, such as `book + cancel`. `rows` maps each observation to the index of its event in the history.
+ * the same subject, such as `book + cancel`. `eventIndices` maps each observation to the index of its event in the history.
+ *
+ * `nearest` has one serial run for each order of requests that the replies allow, with the `rows` in which the trial differs from it.
+ * The run with the fewest such rows comes first. The diagnosis is a summary, then a line for each request, and then a line for each
+ * of those runs. `step` and `failingStep` build such a line from its text and the events that prove it.
  */
 export function explainFinding(
   result: TrialResult,
   failed: readonly TrialResult[],
-  { serial, rows }: TrialResults,
+  { serial, rows: eventIndices }: TrialResults,
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
   const { observations } = result;
   const trial = findFinalObservation(observations);
   const nearest = listNearestRuns(observations, serial);
-  const describeRun = (run: TrialEvent) => describeRunBesideTrial(history, run, rows.get(run)!, trial);
+  const describeRun = (run: TrialEvent) => describeRunBesideTrial(history, run, eventIndices.get(run)!, trial);
   const listPaths = (difference: readonly ChangedRow[]) => [
     ...new Set(listChangedPaths(difference).map(({ path, row }) => generalizePath(history, trial, path, row))),
   ];
@@ -76,31 +80,34 @@ export function explainFinding(
   const diagnosis: Diagnosis = [
     `${describeAnomaly(result)}. ${describeSerialRun(details.serial[0], 1)}`,
     ...details.trial.requests.map((one) => step(`${one.name} ${one.arguments} ${one.reply}`, ...one.events)),
-    ...details.serial.map((run) => failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), rows.get(trial))),
+    ...details.serial.map((run) =>
+      failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), eventIndices.get(trial)),
+    ),
   ];
   return { diagnosis, details };
 }
 
-/** `run` is the trial itself, or a serial run that is shown beside it. Its events reach from the index `run.since` to `lastRow`. */
-function describeRunBesideTrial(history: History, run: TrialEvent, lastRow: number, trial: TrialEvent): ComparedRun {
+/** `run` is the trial itself, or a serial run that is shown beside it. Its events reach from the index `run.since` to `lastEvent`. */
+function describeRunBesideTrial(history: History, run: TrialEvent, lastEvent: number, trial: TrialEvent): ComparedRun {
   const [a, b] = trial.requests;
   // Two different requests of one operation are numbered in the order of the trial.
   const needsNumbers = a.operation === b?.operation && a.id !== b.id;
   const nameOf = ({ operation, id }: TrialRequest) =>
     needsNumbers ? `${operation} #${id === a.id ? 1 : 2}` : operation;
   const requests = run.requests.map((request) => {
+    // The first event of a request is its invocation, such as `{do: 'book', seat: 1}`. Without `do` and `at`, the arguments remain.
     const { do: _operation, at: _member, ...args } = history.body(request.events[0]);
     const shown = clipWireText(canonicalJson(args), MAX_ARGUMENTS_LENGTH);
     return { name: nameOf(request), arguments: shown, reply: describeTrialReply(request), events: request.events };
   });
   const order = run.requests.map(nameOf).join(', then ');
   const titlesByRequestCount = ['no request', `${order} alone`, order];
-  return { title: run.test?.name ?? titlesByRequestCount[requests.length], requests, events: [run.since, lastRow] };
+  return { title: run.test?.name ?? titlesByRequestCount[requests.length], requests, events: [run.since, lastEvent] };
 }
 
 /**
- * Returns a path as `compare.ignore` should name it. An argument of the trial within a key becomes `*`, because a waiver for
- * `job:b.attempts` would not cover the next argument.
+ * Returns a path as `compare.ignore` should name it. If the name of a Redis key contains an argument of the trial, that part becomes
+ * `*`. With the argument `b`, `job:b.attempts` becomes `job:*.attempts`, so that the waiver also covers other arguments.
  */
 function generalizePath(history: History, trial: TrialEvent, path: string, { table, source }: ChangedRow): string {
   if (table.startsWith(LINK_TABLE)) return table.slice(LINK_TABLE.length);
@@ -133,7 +140,10 @@ function describeSerialRun(run: SerialRun, limit: number): string {
   return `Compared with "${run.title}", ${listRunDifferences(run, limit).join('; ')}`;
 }
 
-/** Describes in at most `limit` clauses how the trial differs from a serial run. */
+/**
+ * Describes in at most `limit` clauses how the trial differs from a serial run. If their states are equal, the finding is about the
+ * replies, so the serial run's replies are stated instead.
+ */
 export function listRunDifferences({ requests, differences, omittedDifferences }: SerialRun, limit: number): string[] {
   if (differences.length === 0) {
     const replies = requests.slice(-limit).map((one) => `${one.name} ${one.reply} there`);
@@ -155,7 +165,10 @@ const REPORTED_ERROR = 'A reply reports an error, but counts as acknowledged. If
 
 const LEASED_JOB = 'If a job is only waiting for its lease to end, outlast the lease, as in:';
 
-/** Returns the lines for the system file that would make a finding go away, each with the case in which it is right. */
+/**
+ * Returns the lines for the system file that would make a finding go away, each with the case in which it is right. In `details`,
+ * `ignorable` are the differing paths if they all look like bookkeeping, and `repeated` are the routes of stubs that were called again.
+ */
 export function listWaiverChoices(details: ComparisonDetails): { when: string; line: string }[] {
   const { errorRow, waiver, ignorable, repeated, test, serial } = details;
   const choices: { when: string; line: string }[] = [];
@@ -181,6 +194,10 @@ export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFin
   return all.find((one): one is ComparisonFinding => one.details?.kind === 'comparison');
 }
 
+/**
+ * A difference is either a cell, as in `{table: 'seats', column: 'free', row: 'id 1', observed: '9', expected: '8'}`, or, without
+ * `column`, a whole row that only the trial (`observed`) or only the serial run (`expected`) has.
+ */
 function formatStateDifference({ table, column, row, observed, expected }: StateDifference): string {
   if (column !== undefined && table.startsWith(LINK_TABLE))
     return `for one ID in ${table.slice(LINK_TABLE.length)}, ${column} is ${observed} instead of ${expected}`;

@@ -91,7 +91,8 @@ function groupTimes(rows: readonly ChangedRow[], mask: Mask): Map<string, number
 
 /**
  * Returns whether two runs have stored the same offsets into the future. A jitter is often smaller than the tolerance,
- * so this test is stricter: two times may be only as far apart as two moments within those runs can be.
+ * so this test is stricter: two times may be only as far apart as two moments within those runs can be. If one run lasts from second
+ * 0 to 2 and the other from 10 to 12, their values of "now + 30 days" must be 8 to 12 seconds apart, give or take the rounding.
  */
 function haveSameOffsets(
   times: readonly number[],

@@ -20,12 +20,14 @@ import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-result
  * booking is refused with 401, no race can go wrong. So each update must change the state, each trial must reach its
  * step, and the two requests of each pair must overlap.
  *
- * `obligate(kind, what, source, required)` declares an obligation, which then ends as `met()` or as `open(why)`. When obligations of
- * the same name are merged, one that is met makes up for an open one, unless that has the cause `defect`. A subject is what a trial
- * tests, such as `book + cancel` or `book + fault`. If `compare.allow` waives it, its obligations are not required.
+ * `obligate(kind, what, source, required)` declares an obligation, which then ends as `met()` or as `open(why)`. Obligations with the
+ * same `what` are merged, both here and later across runs. One that is met then makes up for an open one with the cause `chance` or
+ * with no cause, but not for one with the cause `defect`. A subject is what a trial tests, such as `book + cancel` or `book + fault`.
+ * If `compare.allow` waives a subject, its obligations are not required.
  *
- * In the results, `tests` are the trials, and `problem` says why one trial or the whole run proves nothing. The keys of `rows` are
- * all observations, and those without a `test` belong to serial runs.
+ * `trialResultsOf` returns `tests`, with one result for each trial, such as `{subject: 'book + fault', observations, problem: 'its
+ * step was not reached'}`. A `problem` says why the trial proves nothing, and the one beside `tests` says so of the whole run. The keys
+ * of `rows` are all observations. Those of a trial have a `test`, which is its race or fault, and the others belong to serial runs.
  */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
@@ -80,6 +82,9 @@ function adviseOn({ outcome, reply }: TrialRequest): string {
  * Each update must change the state when it is sent alone, and some trial must have a request whose change is compared. Another
  * scenario of the suite may prepare the state that an update needs, so an open obligation has the cause `chance` and not `defect`.
  * The result includes the obligations of `requireFaultTrials`.
+ *
+ * The two tests differ in what they count. `serial.hasEffect` counts any acknowledged change other than bookkeeping, even an ignored
+ * or masked one. `serial.stateOf` holds only the changes that are compared. `serial.find([one])` returns the runs of a request alone.
  */
 function requireEffects(history: History): Obligation[] {
   const { rows, serial, tests } = trialResultsOf(history);
@@ -103,7 +108,7 @@ function requireEffects(history: History): Obligation[] {
   ];
 }
 
-/** Each request that the scenario lists under `breaks` must have met a fault in at least one trial. */
+/** A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial. */
 function requireFaultTrials(history: History): Obligation[] {
   const { breaks = [] }: { breaks?: WrittenRequest[] } = Object(history.header.scenario).trials;
   return breaks.map((request) => {

@@ -15,8 +15,13 @@ import { TIME_MASK } from './variation.js';
  * Residue only adds, so a missing time or a lower count is not residue. This file recognizes it by its form alone.
  * compare-trial.ts also requires that it does not keep a retry from doing the work.
  *
- * Keys of a store such as Redis are represented as rows too. All values are already masked, so the current time appears as `<time>`.
- * The `count` of a row or a cell is positive if it was added, and negative if it was removed.
+ * All values are already masked, so the current time appears as `<time>`. A Redis key is represented as a row too. If the rate limiter
+ * is at 3 after the trial and at 2 after the serial run, the difference has these two rows:
+ *
+ *   sign  1: {(key): 'hits', value: '3', expires: true}
+ *   sign -1: {(key): 'hits', value: '2', expires: true}
+ *
+ * `listChangedCells` cancels the cells that both sides have. That leaves the value 3 with the `count` 1, and 2 with the `count` -1.
  */
 
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
@@ -44,7 +49,10 @@ function isExpiringKey({ source, cells }: ChangedRow): boolean {
   return source.kind === 'key' && cells.some(({ column, value }) => column === 'expires' && value === true);
 }
 
-/** Returns whether the number of rows is the same, and the only change is that some cells have gained a time. */
+/**
+ * Returns whether the number of rows is the same, and the only change is that some cells have gained a time. A null has no cell, so
+ * setting an empty `last_seen_at` adds one cell and removes none.
+ */
 function onlySetsTimes(rows: readonly ChangedRow[]): boolean {
   const addedRows = sum(rows.map(({ sign }) => sign));
   const cells = listChangedCells(rows);

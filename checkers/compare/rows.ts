@@ -6,7 +6,8 @@ import { generalizeIds } from '../../src/history/traffic/message-pattern.js';
  * serves them all. An update of a row is a removed row and an added one. For example, `{id: 7, items: [{price: 5}]}` in
  * the table `orders` has two cells: the column `id`, and the column `items.price` at the position `[0]`.
  *
- * A path is the name of a table, or of a column as in `orders.items.price`.
+ * A path is the name of a table, or of a column as in `orders.items.price`. `flattenChanges` and `flattenReply` build the rows, and the
+ * other exports are independent helpers that name or filter their parts.
  */
 
 export type CellValue = string | number | boolean;
@@ -33,7 +34,11 @@ export interface ChangedRow {
 /** The column that holds the name of a key of a key-value store. */
 export const KEY_COLUMN = '(key)';
 
-/** Returns a row for each removed and each added entry. The row of a key has the key's full name in an extra cell, `KEY_COLUMN`. */
+/**
+ * Returns a row for each removed and each added entry. For example, setting a Redis key is the change
+ * `{name: 'cart:7', kind: 'key', removed: [{value: 'a'}], added: [{value: 'b'}]}`. It gives two rows of the table `cart:*`, with the
+ * signs -1 and 1. Each has the cell `value`, and the full name `cart:7` in an extra cell, `KEY_COLUMN`.
+ */
 export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
   return changes.flatMap(({ added, removed, ...source }) => {
     const isKey = source.kind === 'key';

@@ -92,6 +92,13 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
 /**
  * Learns what can be compared, and returns the functions with which trials are then compared. `events` are the observations of one
  * round. Only those without a race or a fault are learned from.
+ *
+ * The changes of an observation pass through these stages, each of which builds on the one before:
+ *
+ * 1. `readRows` turns them into added and removed rows, and drops what the user ignores.
+ * 2. `rowsOf` also drops the bookkeeping, and the calls to stubs and the replies of reads that differ between equal runs.
+ * 3. `stateOf` masks the values and counts equal rows. A booking may give the row `{id: <id>, seat: 1}` of `bookings` the count 1.
+ * 4. `differenceOf` subtracts the state of a serial run from that of a trial, and drops harmless rows, such as a missing cache entry.
  */
 export function studySerialRuns(events: readonly TrialEvent[], system: ComparedSystem): SerialRuns {
   const settings = system.spec.compare || {};
@@ -135,13 +142,13 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   };
 }
 
-/** Returns the operations that the scenario races with themselves. */
+/** Returns the operations that the scenario races with themselves, as in `trials: {races: [[{do: 'book'}, {do: 'book'}]]}`. */
 function listSelfRaced({ scenario }: ComparedSystem): string[] {
   const { races = [] }: { races?: WrittenRequest[][] } = Object(scenario).trials ?? {};
   return races.map((pair) => pair.map(operationOfRequest)).flatMap(([a, b]) => (a === b ? a : []));
 }
 
-/** Returns the keys that some read adds, and that no update adds. They count as caches, so a trial may lack them. */
+/** Returns the Redis keys, such as `cart:*`, that some read adds and no update adds. They count as caches, so a trial may lack them. */
 function findCaches(
   index: RunIndex,
   readRows: (run: TrialEvent) => ChangedRow[],
@@ -156,17 +163,18 @@ function findCaches(
 }
 
 /**
- * Builds `stateOf`. Masks alone would hide a line that belongs to the wrong order, or a subscription that ends a month early. So a
- * state also records which rows share an ID (`linksOf`), and how far a time lies in the future (`maskOf`).
+ * Builds `stateOf`. Masks alone would hide a line item that refers to the wrong invoice, or a subscription that ends a month early. So
+ * `linksOf` adds made-up rows that record which rows share an ID, and `maskOf` replaces a future time by its offset, as in `<time +30d>`.
  */
 function createStateReader(
   { settled }: RunIndex,
   { rowsOf, mask }: ComparedRows,
   caches: ReadonlySet<string>,
 ): SerialRuns['stateOf'] {
-  const lastingRowsOf = (trial: TrialEvent) =>
+  // Calls to stubs, replies of reads and caches take no part in links.
+  const primaryRowsOf = (trial: TrialEvent) =>
     rowsOf(trial).filter((row) => isStoredRow(row) && !caches.has(row.table));
-  const linksOf = learnIdLinks(settled, lastingRowsOf, mask);
+  const linksOf = learnIdLinks(settled, primaryRowsOf, mask);
   const maskOf = learnFutureTimes(settled, rowsOf, mask);
   const states = new Map<TrialEvent, NetState>();
   return (trial) => getOrCreate(states, trial, () => toNetState([...rowsOf(trial), ...linksOf(trial)], maskOf(trial)));

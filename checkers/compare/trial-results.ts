@@ -35,7 +35,12 @@ import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-ru
  *
  * An event `trial` is one observation. Its `series` numbers the round, its `number` is shared by all observations of one trial or
  * serial run, and its `test` names the race or the fault, so a serial run has none. One event `trials` follows the last of them,
- * and says what was omitted and whether the trials ended early.
+ * and says what was omitted and whether the trials ended early. For example, a round may consist of these `trial` events:
+ *
+ *   {series: 1, number: 1, stage: 'settled'}          a serial run, read when its background work had ended
+ *   {series: 1, number: 2, stage: 'settled', test}    a trial, whose state differs
+ *   {series: 1, number: 2, stage: 'late', test}       the same trial, read again after a long wait
+ *   {series: 1, number: 3, stage: 'settled'}          a further serial run, which shows that the service still works
  *
  * The end of the file has two formatters that the messages about trials share.
  */
@@ -121,6 +126,7 @@ function decideTrial(
   round: Round,
 ): Pick<TrialResult, 'anomaly' | 'problem' | 'isSuspect'> {
   const { serial } = round;
+  // This is the last observation before any request was sent again. Its `problem` is one that the engine has recorded.
   const final = findFinalObservation(observations) ?? observations[0];
   const problem = final.problem ?? round.problem;
   if (problem === STEP_NOT_REACHED) return { problem };
@@ -136,6 +142,7 @@ function decideTrial(
       problem: 'both requests timed out and changed nothing. Look for a deadlock, or raise limits.timeout',
       isSuspect: true,
     };
+  // The trial has passed, or its anomaly is only a note. The remaining checks ask whether a failure can be trusted.
   if (!isSuspect) return { anomaly };
   // If a job queue still holds a job for a worker (a lease), it will deliver that job again, so the state is not final. But a hurried
   // run must keep its finding, because only a finding causes the patient run that may outlast the lease.
@@ -155,7 +162,10 @@ function mayBeDeadlocked(trial: TrialEvent, serial: SerialRuns): boolean {
   return haveBothTimedOut && !outlastsLock && serial.stateOf(trial).size === 0;
 }
 
-/** Returns whether the trial, and a serial run of each allowed order, were observed again after a long wait. */
+/**
+ * Returns whether the trial, and a serial run of each allowed order, were observed again after a long wait. An order of the trial's
+ * requests is allowed if it omits no acknowledged one. If `book` has timed out, the allowed orders are `[book]` and `[]`.
+ */
 function hasWaitedForRecovery(
   observations: readonly TrialEvent[],
   requests: readonly TrialRequest[],
@@ -165,6 +175,7 @@ function hasWaitedForRecovery(
   return hasLate(observations) && listAllowedOrders(requests).map(serial.find).every(hasLate);
 }
 
+/** Says how two equal serial runs disagree: either in the outcome of one request (`requests`), or in the data at `paths`. */
 function explainUnsteadiness({ paths, requests }: Unsteadiness): string {
   if (requests === undefined)
     return `the same requests left different data in ${joinWithAnd(paths)}, even with fresh members. If that is intended, add: ${formatWaiver('ignore', paths)}`;

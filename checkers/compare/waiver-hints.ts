@@ -14,6 +14,9 @@ import { listChangedPaths, type NetState } from './states.js';
  *
  * `observations` are the readings of one trial's state. The last may be `resent`: it was made after the request was sent again, to
  * see whether a retry completes the work.
+ *
+ * `listNearestRuns` returns the serial runs with which the trial may be compared, each with the `rows` that differ, the fewest first.
+ * If `book` timed out, these are a run of `book` and a run without requests, because the request may or may not have taken effect.
  */
 
 /** How logs, statistics and the records of job queues tend to be named. This only selects a hint. */
@@ -49,7 +52,10 @@ function looksLikeBookkeeping(difference: readonly ChangedRow[], written: NetSta
   return tables.every((rows) => isResidueInTable(rows, written) || hasTypicalName(rows));
 }
 
-/** Returns the routes of stubs that a trial has called more often than the serial run of its request has. */
+/**
+ * Returns the routes of stubs that a trial has called more often than the serial run of its request has. A call is represented as a row
+ * of a table that is named after its route, so a positive `growth` is the number of surplus calls.
+ */
 export function listRepeatedCalls(observations: readonly TrialEvent[], serial: SerialRuns): string[] {
   const [completeRun] = serial.find(observations[0].requests);
   const changes = listChangedPaths(serial.differenceOf(observations.at(-1)!, completeRun));
