@@ -11,12 +11,20 @@ import { getOrCreate, groupByKey } from '../../../support/collections.js';
  * a row. That poll is caused, because the idle run has no such reply, and so is the rest of its transaction. The empty
  * polls around it are not.
  *
- * Exchanges with the same sender, receiver and kind of message have the same signature, and may come from one timer. An
- * exchange is caused if its text or its reply is new for its signature. One that looks the same as when idle is still
- * caused if it is out of the signature's rhythm, if it follows caused work at once, or if it belongs to a caused
+ * The poll that finds the job may look like this:
+ *
+ *   {from: 'worker1', to: 'db1', request: 'UPDATE jobs SET taken = 17', message: ..., reply: 'UPDATE 1', role: 'write'}
+ *
+ * `request` is its full text, and `message` is a pattern that all requests of its kind share. An exchange has four times: the request
+ * leaves at `start` and arrives at `arrival`, and the reply leaves at `replied` and arrives at `end`. Its `transaction` is set if it
+ * begins or ends one. A command such as BEGIN or COMMIT also has the `role` 'transaction'.
+ *
+ * Exchanges with the same `from`, `to` and `message` have the same signature, and may come from one timer. The rhythm of a signature
+ * is the gaps between its exchanges in the idle run. An exchange is caused if its text or its reply is new for its signature. One that
+ * looks the same as when idle is still caused if it is out of rhythm, if it follows caused work at once, or if it belongs to a caused
  * transaction. In doubt it counts as caused, because a needless step only costs a run.
  *
- * In real time, no timer keeps its rhythm, and a needless step may never occur again. So timing is ignored there.
+ * In real time, no timer keeps its rhythm, and a needless step may never occur again. So only the simulator tests for rhythm.
  *
  * A worker may also wait at its server instead of polling, as with Redis's BLPOP. It sends that read before `book`, and
  * `book` wakes it by pushing a job. Such a woken exchange is dated by its reply, so that it is attributed to `book`.
@@ -165,9 +173,9 @@ function createNewTextTest(idle: TracedTraffic): (exchange: TrafficExchange) => 
 }
 
 /**
- * Returns the exchanges that come from a timer, even if they happen to follow work at once. In the idle run, most
- * exchanges with their signature follow no other activity. In this run, each is one idle period away from both of its
- * neighbours.
+ * Returns the exchanges of `trace` that come from a timer, even if they happen to follow work at once. There are two conditions. In
+ * the idle run, most exchanges with the signature are unprompted: their sender had not just sent or received something. And in `trace`,
+ * the exchange is one period away from the previous and the next with its signature. The period is the mean gap in the idle run.
  */
 function findTimerTicks(trace: TracedTraffic, idle: TracedTraffic): Set<TrafficExchange> {
   const lastActive = new Map<string, number>();
@@ -237,6 +245,7 @@ function learnRhythm(exchanges: readonly TrafficExchange[], { start, end }: Trac
       // Work may postpone a poll, so no gap is too long to be expected.
       if (gap >= longest - slack) return true;
       if (previous === undefined) return Math.abs(time - times[0]!) <= slack;
+      // A signature may have short and long gaps, so this gap is compared only with the idle gaps within a factor of two of it.
       const similar = usual.filter((one) => one >= gap / 2 - slack && one <= 2 * gap + slack);
       if (similar.length === 0) return false;
       // If the gaps are random, the idle run has not seen their extremes, so twice the range that it has seen is

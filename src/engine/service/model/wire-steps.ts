@@ -22,13 +22,23 @@ import { findMiddleIterations } from './loops.js';
  * background. For example, the steps of `transfer` may be the client's POST, then BEGIN, two UPDATEs and a COMMIT, and
  * later a worker's call to a mail server.
  *
+ * The exchange of one such UPDATE has these fields, among others:
+ *
+ *   {from: 'n1', to: 'db1', request: 'UPDATE accounts SET balance = 5 WHERE id = 1', label: 'UPDATE accounts', role: 'write'}
+ *
+ * Its `message` is a pattern that matches all requests of its kind. BEGIN and COMMIT have the role 'transaction', and their field
+ * `transaction` is 'begin' or 'end'. The client's POST comes from the adapter (`ADAPTER_NAME`), the machine of all clients.
+ *
+ * `findWireSteps` drops what cannot be a step, keeps the exchanges that requests have caused, and assigns each of those to a request
+ * by its time. `listRequestSteps` then turns the exchanges of one request into steps.
+ *
  * A step is identified by its position: it is the nth exchange of its kind between two groups of members since the
  * request began. The second UPDATE therefore has the same ID whichever member serves the transfer, and another ID than
  * the first.
  *
  * A group is a named set of members that serve no clients, such as `db` or `worker`. `groupOf` returns a member's group, or
- * undefined for a member that serves clients. `idle` is the traffic of a run without requests. What the members send there
- * too, such as a poll that finds nothing, is usually no step (see caused-exchanges.ts).
+ * undefined for a member that serves clients. `idle` is the traffic of a run without requests. What the members send in
+ * that run too, such as a poll that finds nothing, is usually no step (see caused-exchanges.ts).
  *
  * Each step also says whether it writes, which faults are possible at it, and how long after its request it begins (its lag).
  */
@@ -47,11 +57,14 @@ export interface WireTrace extends ConnectedTraffic {
  */
 export const STEP_EFFECTS = ['lasting', 'pending', 'none', 'repeated'] as const;
 
-/** `wasWoken` is set for a blocking read, such as BLPOP, that was already waiting when the request gave it something to return. */
+/**
+ * A step inherits `exchange`, `time` and `wasWoken`. `wasWoken` is set for a blocking read, such as BLPOP, that was already waiting
+ * when the request gave it something to return. `time` is when the exchange was sent, or for such a read when its server replied.
+ */
 export interface WireStep extends CausedExchange {
   /** The same for this step of this operation at any member of a group, and in any trace. */
   id: string;
-  /** Names it in files and baselines. Steps on different paths of an operation may share it. */
+  /** Names it in files and baselines, such as `transfer members COMMIT db`. Steps on different paths of an operation may share it. */
   name: string;
   operation: string;
   /** Whether the first request of its trace has caused it. */
@@ -179,6 +192,7 @@ function listRequestSteps(
     const transaction = transactions.get(exchange);
     const committedWrites = exchange.transaction === 'end' ? (transaction ?? []).filter(mayWrite) : [];
     // Two paths of an operation may each end with a COMMIT, but of different writes. So the ID includes those writes.
+    // `place` is the ID without its last part, which counts the steps of this request that are otherwise equal.
     const content = [exchange.label, exchange.message ?? exchange.request, ...committedWrites.map((one) => one.label)];
     const place = `${operation} ${caller} ${content.join()} ${server}`;
     const id = `${place} ${countPlace(place)}`;
@@ -189,6 +203,7 @@ function listRequestSteps(
     const toTrigger = () =>
       trace.isRealTime ? createRealTimeTrigger(step, trace, idle, groupOf) : createSimulatedTrigger(exchange, trace);
     const isToServingMember = groupOf(exchange.to) === undefined;
+    // These are a crash or restart of a member at this step, and the loss of the step's reply, as far as each is possible.
     const faults = listStepFaults({ ...step, toTrigger }, findNextTitle, trace, isToServingMember);
     if (faults.length === 0) return [];
     // A client's request, a call to a serving member, a delivery and a woken read do not count as accesses to a store.

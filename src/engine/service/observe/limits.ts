@@ -36,8 +36,10 @@ export async function findLimit(
   // The updates that must come first and the arguments to use, if this update does not work in the initial state.
   const preparation = inputs.preparations?.needed.get(name);
   const [at, other] = chooseMembers(inputs);
+  // `request` returns the script entry that sends an operation to a member, and `prepare` the entries that must precede it.
   const { request, prepare, drawArguments } = createStepWriter(inputs, preparation?.choice);
   const preparing = prepare([name], preparation?.after);
+  // `model.trace` runs a script without faults. It returns how each request under test ended, or a string if the run is unusable.
   const alone = await model.trace(scriptAlone({ ...inputs, waits: model.waits }, name, preparation));
   if (typeof alone === 'string') return undefined;
 
@@ -69,8 +71,8 @@ export async function findLimit(
     const sent = requests.length > 2 ? await send(requests) : [];
     const beyond = findFirstBeyondLimit(sent);
     if (beyond === undefined) continue;
-    // A rate limit ends by itself, so not all trials would start at it. The simulator tests for that with a long pause. In real
-    // time that is too slow, and only the status 429 identifies a rate limit.
+    // A rate limit expires, so not all trials would start just below it, and it is skipped. In the simulator, the requests are sent
+    // again with a long pause before the one beyond the limit. In real time that is too slow, so only status 429 shows a rate limit.
     const pause = { wait: formatScenarioDuration(serviceWaitsOf().longest) };
     const isLasting = model.idle.isRealTime
       ? sent[beyond].result.status !== 429

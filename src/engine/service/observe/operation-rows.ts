@@ -16,10 +16,18 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
  * faults. The user can then correct a request before any trial runs. For example, the row of `book` may show status 201
  * and `INSERT bookings`, and that of `cancel` that it was refused with 404.
  *
- * A row is read from a trace: a run without faults of a script, which is a short list of requests and waits. Rows are reported in
- * two passes. The updates that work alone come first. The others wait until their preparation is known: the updates that must
- * precede them, as `book` precedes `cancel`. The requests under `given` in the system file, which set up the initial state,
- * get rows too.
+ * A row is read from a trace: a run without faults of a script, which is a short list of requests and waits. `scriptAlone` writes a
+ * script that sends one operation two or more times. In its trace, `requests` says how each of those ended, with the `effect`
+ * 'refused', 'unwritten' or 'done'. `steps` has the exchanges that they caused, which are statements or messages with their replies.
+ *
+ * The caller, trace-steps.ts, gets the rows in two passes, so that the user sees the first ones early:
+ *
+ *   1. It calls `reportWorking`, which reports the updates that work alone, such as `book`.
+ *   2. It searches for the preparation of each other operation: the updates that must precede it, as `book` precedes `cancel`.
+ *   3. It calls `reportOthers` with the result, which reports `cancel` and the reads.
+ *
+ * `listGivenRows` is called separately. It makes the rows of the requests under `given` in the system file, which set up the initial
+ * state.
  */
 
 /**
@@ -59,6 +67,7 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
       return { row: withProblem(row, 'refused', traced), isCertain: true };
     const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
     // `changed` lists the tables and keys that have really changed. It is known only if the scripts share their members.
+    // A message on NATS does not count as stored data.
     const hasStored = traced.changed?.length !== 0 && writes.some(({ protocol }) => protocol !== 'nats');
     const isCertain = row.kind === 'read' || request.effect === 'refused' || hasStored;
     return { row, isCertain };
@@ -74,6 +83,7 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     if (!inputs.sharesMembers) return row;
     const traced = await trace(scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs));
     if (traced?.changed === undefined) return row;
+    // `resources` are the tables or keys that an exchange names. The row already shows those writes, so only the others are added.
     const named = traced.steps.flatMap(({ exchange }) => (isOwnWrite(exchange) && exchange.resources) || []);
     const unnamed = traced.changed.filter((name) => !named.includes(name));
     if (traced.changed.length > 0) return { ...row, wrote: [...row.wrote, ...unnamed] };
@@ -93,7 +103,10 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
         if (found?.isCertain && found.row.problem === undefined) report(found.row);
       }
     },
-    /** Reports the remaining operations, once the states in which they work are known. */
+    /**
+     * Reports the remaining operations. `needed` has the preparations of the updates, and `servedAfter` those of the reads.
+     * `failingReads` are the reads that succeed after no preparation.
+     */
     async reportOthers({ needed, servedAfter, failingReads }: FoundPreparations): Promise<void> {
       for (const name of listUnreported([...updates, ...reads])) {
         const preparation = needed.get(name) ?? servedAfter.get(name);
@@ -128,6 +141,7 @@ function scriptFirstRequest(script: OperationScript, { waits }: ScriptInputs): O
 
 /** Returns a row for each of the `count` requests of `given`. If one was repeated, only its last attempt counts. */
 export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: number): OperationRow[] {
+  // The run's requests are numbered. `invoke[i]` is the index of the event that sent request `i`, and `args(i).do` is its operation.
   const { invoke, args } = clientOperationsOf(log);
   const sent = [...invoke.keys()].filter((i) => log.processes[log.process[invoke[i]]].participant === GIVEN_CLIENT);
   const isDone = (i: number) => operationClassesOf(log)[i].class === 'acknowledged';

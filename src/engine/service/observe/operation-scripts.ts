@@ -4,12 +4,21 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
 
 /**
- * Writes the scripts that exercise a system's operations. A script is a list of scenario steps, which are requests and
- * waits. (They are not the steps that a request causes on the wire.) The script for `cancel` alone might be: `book`,
- * wait, `cancel` at the first member, wait, `cancel` at the second, wait, read.
+ * Writes the scripts that exercise a system's operations. A script is a list of scenario steps, which are requests and waits. In this
+ * file, "step" never means a statement that a request causes. With two members, `scriptAlone` may write these `steps` for `cancel`:
  *
- * An update is an operation that changes data, and the others are reads. An `OperationScript` is traced, to learn what each
- * operation does. A `TrialScript` says what the comparison sends in a trial. The races of two operations are in pair-scripts.ts.
+ *   {client: 'c1', at: 'n1', do: {book: {seat: 3}}},    {wait: '1s'},   // prepares the state, so `preparingSteps` is 2
+ *   {client: 'c1', at: 'n1', do: {cancel: {seat: 3}}},  {wait: '1s'},   // under test, then the wait `between`
+ *   {client: 'c2', at: 'n2', do: {cancel: {seat: 3}}},  {wait: '5s'},   // under test, then the longer wait `last`
+ *   {client: 'c1', at: 'n1', do: 'list'}                                // observes the result
+ *
+ * The steps come from a step writer. Its `request` returns one request, and `requestEverywhere` a list of one, or of one for each
+ * member if only a leader serves requests. Its `prepare(names, after)` returns the requests and waits that must come first: those of
+ * `after`, and those whose results the operations `names` take as arguments.
+ *
+ * An update is an operation that changes data, and the others are reads. The functions here are independent, and write two kinds of
+ * script. An `OperationScript` is traced, to learn what each operation does. A `TrialScript` says what a trial sends. The races of two
+ * operations are in pair-scripts.ts. `inputs.pilot` is the template scenario, which defines the operations.
  *
  * A preparation leads to a state in which an update works. `cancel` has `{after: ['book']}`, which means that it is sent after `book`.
  * Its `choice`, if any, picks the lowest or the highest arguments. Tracing finds the preparation that each update has `needed`, and
@@ -130,12 +139,12 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
 }
 
 /**
- * Returns the requests of an update that get faults: two for each of its preparations. One has the usual arguments, and the other has
- * all of them changed, in case one of the two writes a value that is already there.
+ * Returns the trial scripts in which an update gets faults: two for each of its preparations. One has the usual arguments, and the
+ * other has all of them changed, in case one of the two writes a value that is already stored.
  *
- * Their order matters, because only the first gets a fault at every step. After a preparation, the usual arguments come first, as they
- * name the prepared rows. Otherwise the changed ones do. Of a list such as `[standard, express]` they happen to pick the first value,
- * which tends to be the ordinary case.
+ * Their order matters, because only the first script gets a fault at every statement or message. After a preparation, the usual
+ * arguments come first, because they name the prepared rows. Otherwise the changed arguments come first. From a list such as
+ * `[standard, express]` those happen to pick the first value, which tends to be the ordinary case.
  */
 export function scriptSingleRequests(inputs: ScriptInputs, name: string): TrialScript[] {
   const { needed, further } = inputs.preparations ?? {};

@@ -17,10 +17,18 @@ import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
  * A pair also has variants: with no earlier `book`, after further updates, or with another seat in the second request. Each argument
  * comes from a named random draw, which gives all requests of a script the same value. `changedDraw` names the draw that differs.
  *
- * The result has two forms. For a system with rules of its own, a `RaceScript` is a whole scenario with several races in a row. For the
- * comparison, a `TrialScript` is a single race, because every trial starts from restored stores.
+ * The caller takes the pairs from `listOperationPairs`, and passes those that it chooses to `scriptPairOf`. The result has two forms.
+ * For the comparison with serial runs, a `TrialScript` is a single race, because every trial starts from restored stores:
+ *
+ *   {preparing: [book at n1, wait], together: [book at n1, cancel at n2], reads: [list at n1]}
+ *
+ * For a system with rules of its own, a `RaceScript` is a whole scenario with several races in a row. Without reads, its `steps` are:
+ *
+ *   book at n1, wait, {together: [book at n1, cancel at n2]}, wait,
+ *   book at n1, wait, {together: [book at n1, cancel at n1]}, wait
  */
 
+/** It inherits a `name`, a `title`, the `steps`, which are its requests and waits, and the `subjects`, which are the pair. */
 export interface RaceScript extends OperationScript {
   /** The first two requests that are sent together, in the order of `subjects`, and the steps before them. */
   firstRace: { preparing: object[]; together: object[] };
@@ -48,6 +56,7 @@ export function listOperationPairs(inputs: ScriptInputs): string[][] {
  */
 export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number): PairScript {
   const { needed } = inputs.preparations ?? {};
+  // `needed` has the preparation of each update that does not work in the initial state.
   const usual = combinePreparations(pair.flatMap((name) => needed?.get(name) ?? []));
   const variants = listVariants(inputs, pair, usual);
   const scriptVariant = ({ suffix, preparation, changedDraw }: PairVariant): RaceScript => {
@@ -60,6 +69,7 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
     };
   };
   const [first, second] = chooseMembers(inputs);
+  // The trials race at two members, at one member, and in each variant. If no update precedes the pair, one more changes every draw.
   const listTrialScripts = () => [
     scriptTrial(inputs, pair, [first, second], usual),
     scriptTrial(inputs, pair, [first, first], usual),
@@ -92,6 +102,7 @@ function listVariants(inputs: ScriptInputs, pair: string[], usual: Preparation):
     const preparation = { ...usual, after: usual.after.slice(0, ownIndex) };
     variants.push({ suffix: `with no earlier ${usual.after[ownIndex]}`, preparation });
   }
+  // An update has a `further` preparation if it works alone, but behaves differently after other updates.
   const further = pair.flatMap((name) => inputs.preparations?.further.get(name) ?? []);
   const fullest = combinePreparations([usual, ...further]);
   if (fullest.after.length > usual.after.length)
@@ -116,7 +127,9 @@ function scriptPair(
   const members = chooseMembers(inputs);
   // For example, [[n1, n2], [n1, n1]].
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
+  // `request` returns one request of the script, and `prepare` the requests and waits that must precede some operations.
   const { request, prepare } = createStepWriter(inputs, preparation.choice);
+  // `given` are the requests that set up the initial state before every script.
   const { given } = inputs.pilot;
   // This read comes from the mix. A final read would not do, because a rule may assume that clients never send it.
   const [read] = listScriptedOperations(inputs).reads;
@@ -157,7 +170,8 @@ function combinePreparations(all: readonly Preparation[]): Preparation {
 /**
  * Two requests that write equal values hide a lost update. So `rename(id, title)` should race with the same `id` and another `title`.
  * Nothing says which argument names the row, so each argument that the two requests have in common is changed in one variant. This
- * maps each such argument to the name of a draw that changes it, which it finds by changing each draw in turn.
+ * maps each such argument to the name (purpose) of a draw that changes it, such as `title` to `argument 1`. It finds them by changing
+ * each draw of the second request in turn.
  */
 function findArgumentsToVary(inputs: ScriptInputs, pair: string[], choice: number | undefined): Map<string, string> {
   const members = chooseMembers(inputs);
@@ -169,7 +183,7 @@ function findArgumentsToVary(inputs: ScriptInputs, pair: string[], choice: numbe
   const common = listLeaves(second.args).filter((leaf) =>
     listLeaves(first.args).some((one) => isDeepStrictEqual(one, leaf)),
   );
-  // Requests that already differ, and share only one value, would no longer use the same row.
+  // If the requests already differ and share only one value, that value must stay. Otherwise they would no longer use the same row.
   if (common.length < 2 && (pair[0] !== pair[1] || !isDeepStrictEqual(first.args, second.args))) return new Map();
   return new Map(
     second.purposes.flatMap((purpose): [string, string][] => {

@@ -28,15 +28,20 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
  *
  * Reads that fail alone get the same search. An operation that works in no state is listed, so that the user can be told.
  *
- * Each attempt runs a script, a short list of requests and waits, without faults. Its outcome has a rank, which is an index in
- * `REQUEST_EFFECTS`: refused, accepted without a write, or done. An operation is observed unless the user has asked only for
- * scenarios that do not need it. The `usual` trace of an update is the one with its highest rank.
+ * Each attempt is `trace(scriptAlone(inputs, 'cancel', {after: ['book']}))` or the like. That runs a script without faults: `book`, and
+ * then `cancel` two or more times, with waits between them. The trace has only the requests of `cancel`. Its rank is the most that one
+ * of them has achieved: REFUSED < UNWRITTEN (accepted without a write) < DONE. The search keeps a preparation if it raises the rank.
+ * The `usual` trace of an update is the one with its highest rank.
+ *
+ * An operation is observed unless the user has asked only for scenarios that do not need it. It is the user's own if the system file
+ * defines it, and only such updates are searched.
  */
 
 /** What one run of a script without faults has shown. */
 export interface ScriptTrace {
-  /** The requests under test. */
+  /** The requests under test. Each has its `result`, and an `effect`: 'refused', 'unwritten' or 'done'. */
   requests: TracedRequest[];
+  /** The statements and messages that those requests have caused. The same step has the same `id` in every trace. */
   steps: WireStep[];
   /** Why a request was not sent. */
   unsent?: string | undefined;
@@ -136,6 +141,7 @@ async function searchWorkingStates(inputs: ScriptInputs, trace: Tracer): Promise
 /** Traces the observed updates, and those that supply their arguments. The others are traced only if one of these fails alone. */
 async function traceUpdatesAlone(inputs: ScriptInputs, trace: Tracer): Promise<Map<string, ScriptTrace>> {
   const own = listScriptedOperations(inputs).updates.filter((name) => isOwnOperation(inputs, name));
+  // An operation that takes an argument from the result of `book` has a reference such as `book.id`, whose source is `book`.
   const sources = (inputs.observed ?? [])
     .flatMap((name) => inputs.pilot.definition.operations[name].references ?? [])
     .map(sourceOfReference);
@@ -183,9 +189,9 @@ async function findFurtherState(
     if (traced === undefined || rankOf(traced) < Math.max(UNWRITTEN, rankOf(usual))) continue;
     const differsFrom = (other: ScriptTrace) => differsInResult(other, traced, inputs) || hasNewWrite(other, traced);
     if (!differsFrom(usual)) continue;
-    // On shared members, the difference may have another cause than the state, so it must also hold against a control.
-    const reference = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
-    if (differsFrom(reference)) return { after, hasOtherResult: differsInResult(reference, traced, inputs) };
+    // On shared members, the difference may have another cause than the state, so it must also hold against a new trace alone.
+    const controlled = inputs.sharesMembers ? await addControl(inputs, name, usual, after.length, trace) : usual;
+    if (differsFrom(controlled)) return { after, hasOtherResult: differsInResult(controlled, traced, inputs) };
   }
   return undefined;
 }
@@ -198,6 +204,7 @@ async function prepareReads(
 ): Promise<Pick<FoundPreparations, 'servedAfter' | 'failingReads'>> {
   const servedAfter = new Map<string, Preparation>();
   const failingReads = new Map<string, string>();
+  // `cluster.requests` has the operations that are declared with `http` or `nats`.
   const { cluster, spec } = inputs.pilot.definition;
   const { reads } = listScriptedOperations(inputs);
   for (const name of reads.filter((read) => cluster?.requests?.[read] && isObserved(inputs, read))) {
@@ -311,7 +318,7 @@ function differsInResult(usual: ScriptTrace, other: ScriptTrace, { sharesMembers
 
 /**
  * Returns a rough description of each field: the sign of a number, whether a list is empty, the keys of a map, and a
- * text itself unless it has a digit and so may be an ID.
+ * text itself unless it has a digit and so may be an ID. `{id: 'b7', seats: 2}` gives ` {id,seats}`, `.id <id>` and `.seats 1`.
  */
 function outlineResult(value: unknown, path = ''): string[] {
   if (typeof value === 'number') return [`${path} ${Math.sign(value)}`];

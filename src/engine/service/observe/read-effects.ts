@@ -13,10 +13,12 @@ import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
  * use up a one-time link, or answer from the member's memory. For example, the first `show-cart` may insert an empty
  * cart. Sending the read twice reveals that: the first request has an INSERT, and the second has none.
  *
- * An access is a statement or command with which a request reads or writes a store.
+ * An access is a statement or command with which a request reads or writes a store. Its `label` names its kind, such as `INSERT carts`.
+ * `hasWritten` means that an access has certainly changed something, and `mayWrite` that it is a write or of an unknown kind. Two
+ * accesses are in conflict if they may use the same table or key, and one may write.
  *
- * A read answers from memory if, for example, `list-bookings` shows a new booking although the stores return the same to it as
- * before `book`. The stores then do not hold all of the state, so `book` gets a race in which that read follows each trial.
+ * A read answers from memory if, for example, `list-bookings` shows a new booking although its queries return the same rows as before
+ * `book`. The stores then do not hold all of the state. So the caller adds a race of `book` in which that read follows each trial.
  */
 
 export interface ReadEffects {
@@ -53,6 +55,7 @@ export async function findReadEffects(
     const sent = await sendInTurn(inputs, model, `${name} first`, [name, name]);
     const first = sent[0]?.accesses ?? [];
     const second = sent[1]?.accesses ?? [];
+    // An access is repeated if the second request has it too, and common if another operation has it too.
     const isRepeated = (exchange: TrafficExchange) =>
       second.some((one) => one.label === exchange.label && hasWritten(one) === hasWritten(exchange));
     const isCommon = ({ label }: TrafficExchange) =>
@@ -88,6 +91,7 @@ async function listRememberedReads(
   const sent = await sendInTurn(inputs, model, `${update} between reads`, names);
   const writes = sent.flatMap(({ name, accesses }) => (name === update ? accesses.filter(mayWrite) : []));
   return reads.filter((read) => {
+    // These are six requests, in three pairs: before, between and after the two updates. So each half below has three.
     const own = sent.filter(({ name }) => name === read);
     const firstReads = own.filter((_, i) => i % 2 === 0);
     const secondReads = own.filter((_, i) => i % 2 === 1);
@@ -98,6 +102,7 @@ async function listRememberedReads(
     }
     const showsUpdate = own.some(({ cells }) => cells.some(({ column }) => changesOnlyWithUpdate(column)));
     const storeReads = secondReads.map(({ accesses }) => accesses.filter((one) => !mayWrite(one)));
+    // `reply` is one line, and `details` is a longer text with further rows.
     const storeReplies = storeReads.map((all) => all.map(({ reply, details }) => details ?? reply).join());
     const readsUpdatedData = storeReads.flat().some((one) => writes.some((write) => areInConflict(one, write)));
     return showsUpdate && new Set(storeReplies).size === 1 && !readsUpdatedData;
@@ -106,7 +111,7 @@ async function listRememberedReads(
 
 interface SentRequest {
   name: string;
-  /** Its result, flattened into the cells of a table. */
+  /** Each value in its result, with its path as the `column`. `{seats: [3, 4]}` gives two cells in the column `reply.seats`. */
   cells: ReturnType<typeof flattenReply>['cells'];
   accesses: TrafficExchange[];
 }
@@ -139,6 +144,7 @@ async function sendInTurn(
   const steps = [...preparing, ...requests];
   const traced = await model.trace({ name: title, title, subjects, steps, preparingSteps: preparing.length, since: 1 });
   if (typeof traced === 'string' || traced.requests.length !== names.length) return [];
+  // Each request has a window, the time until the next request. The steps in that window are the ones that it has caused.
   return traced.trace.windows.map(({ operation, from, to }, i) => ({
     name: operation,
     cells: flattenReply(operation, traced.requests[i].result).cells,

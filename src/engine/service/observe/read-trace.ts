@@ -22,7 +22,12 @@ import { readTracedRequest } from './request-effects.js';
  * first `preparingSteps` entries only prepare the state. If the script is `book`, wait, `cancel`, and its subject is `cancel`,
  * then the result has only the request and the steps of `cancel`.
  *
- * Each request under test has a window: the time until the next request. The steps in that window belong to it.
+ * A recording has the `traffic` between the machines, and the `log` of events. The requests in the log are numbered in the order in
+ * which they were sent. For request `i`, `args(i).do` is its operation, and `log.time[invoke[i]]` is when it was sent.
+ *
+ * `readTrace` gives each request under test a window, the time until the next request: `{operation: 'cancel', from: 2e9, to: 3e9}`.
+ * `findWireSteps` then picks the traffic in each window that the request has caused, and `readTracedRequest` decides from those steps
+ * and the reply whether the request has done its work.
  */
 
 export type TracedScript = ScriptTrace & { trace: WireTrace };
@@ -39,7 +44,7 @@ export function readScriptTrace(
   checkers: readonly Checker[] = [],
 ): TracedScript {
   const { log } = recording;
-  // The indexes, among all requests of the run, of those under test. The others only prepare or read the state.
+  // The numbers of the requests under test. The others only prepare or read the state. `index` is a request's position in the script.
   const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
     index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
   );
@@ -51,6 +56,7 @@ export function readScriptTrace(
     return readTracedRequest(log, tested[i], caused);
   });
   // This event records that a request was not sent, because no earlier result supplied one of its arguments.
+  // `rowsOfKind` returns the indexes of the events of a kind, and `log.why` the text of one.
   const [unresolved] = rowsOfKind(log, 'run', 'unresolved');
   const isCheckedRefusal = checkers.some((checker) => examinesRefusals(log, checker, tested));
   return {
@@ -69,13 +75,13 @@ function describeExit(log: History): string | undefined {
   return exit === undefined ? undefined : `${log.body(exit).member} exited with ${readExitStatus(log.why(exit))}`;
 }
 
-/** Returns the traffic from the start of the workload on. `tested` are the indexes of the requests under test. */
+/** Returns the traffic from the start of the workload on. `tested` are the numbers of the requests under test, if there are any. */
 export function readTrace(
-  { log, traffic, window, connections = listConnections(log) }: TracedRun,
+  { log, traffic, window: sharedPart, connections = listConnections(log) }: TracedRun,
   tested: readonly number[],
 ): WireTrace {
-  // `window` is set if the members serve many scripts. It is the part of their run that belongs to this one.
-  const { start, end } = window ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
+  // `sharedPart` is set if the members serve many scripts. It is the part of their run that belongs to this script.
+  const { start, end } = sharedPart ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
   const { invoke, args } = clientOperationsOf(log);
   const windows = tested.map((i) => ({
     operation: String(args(i).do),
@@ -85,7 +91,7 @@ export function readTrace(
   // An exchange from before the workload is kept if it was still open, because a request may wake such a blocking read.
   const outlastsStartup = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
-  const exchanges = (traffic?.exchanges ?? []).filter((one) => window !== undefined || outlastsStartup(one));
+  const exchanges = (traffic?.exchanges ?? []).filter((one) => sharedPart !== undefined || outlastsStartup(one));
   return {
     start,
     end,

@@ -8,7 +8,16 @@ import { readTrace } from './read-trace.js';
 /**
  * Runs scripts without faults, and remembers what later scripts can reuse: runs that are under way or finished, and what the
  * members do while they are idle. For example, if an idle run changes the table `heartbeats`, a change of that table during
- * the script of `book` is not attributed to `book`.
+ * the script of `book` is not attributed to `book`. A script is a list of requests and waits, here called `steps`.
+ *
+ * The caller, trace-steps.ts, uses the functions like this:
+ *
+ *   1. `captureIdle` records the members without requests.
+ *   2. `capture` records each script. The caller drops from the run's `changed` tables and keys those for which `changesWhileIdle` holds.
+ *      In real time it calls `startAhead` first, so that the scripts run concurrently.
+ *   3. On shared members in the simulator, work that comes long after its request may stem from a slow timer, such as a cleanup every
+ *      minute. If there is such work, the caller calls `watchTimers`. It then calls `capture` again, which returns the same runs, and
+ *      ignores the late traffic that `getTimerWatch` shows too.
  */
 
 /** Runs a script and captures its traffic. Returns undefined if the run did not reach the end of the script. */
@@ -39,7 +48,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
     const key = JSON.stringify(steps);
     const run = await (started.get(key) ?? record(title, steps, settings));
     if (sharesMembers) started.set(key, Promise.resolve(run));
-    // On shared members, a run's window is measured from their start.
+    // On shared members, `window.end` is when the script ended, measured from the start of the members. So it is their age.
     membersAgeNs = Math.max(membersAgeNs, run?.window?.end ?? 0);
     if (run === undefined) return 'unfinished';
     return run.traffic?.omitted ? 'too-much-traffic' : run;
@@ -64,6 +73,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
     // A timer that has already fired has a period of at most the members' age, so a watch of that length sees it again.
     const run = await captureIdle(Math.ceil(Math.min(membersAgeNs, limitNs) / 1e6));
     if (typeof run === 'string') return false;
+    // The empty list says that the run has no requests under test.
     timerWatch = readTrace(run, []);
     return true;
   }

@@ -17,6 +17,10 @@ import type { ScriptInputs } from './script-inputs.js';
  * conflict. To make one request differ, such as in its amount, a caller changes the draw with that purpose. Values that
  * must be unique differ anyway.
  *
+ * For example, the `draw` function of `transfer` may call `draw('argument 0')` for the account and `draw('argument 1')` for the amount,
+ * and scale each number to its range. The writer supplies those numbers: 0.65 for the first purpose and 0.268 for the second, unless
+ * the caller chooses others. `request('transfer', 'n1', 'c1', 'argument 1')` shifts the second to 0.768, and so changes the amount.
+ *
  * The writer also adds the requests that must come first. If `cancel` takes the ID that `book` returns, then `book` is a source of
  * `cancel`, and `prepare(['cancel'])` returns a request of `book` and a wait.
  */
@@ -113,6 +117,7 @@ export function createStepWriter(inputs: ScriptInputs, choice?: number) {
    * operations that are `done`, by default those that the script has already sent.
    */
   function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
+    // An argument from the result of `book` is a reference such as `book.id`. A source that `given` has sent is not needed again.
     const sourcesOf = (name: string) =>
       (operations[name].references ?? []).map(sourceOfReference).filter((source) => !given.includes(source));
     const send = (name: string): object[] =>

@@ -30,6 +30,13 @@ import type { ScriptInputs } from './script-inputs.js';
  * worker sends a mail 3 s after `book`, and the script waits only 2 s. The mail would seem to belong to the next request. If the
  * traces show such a lag, the scripts run again with longer waits. A script has two main waits: `between` follows each request,
  * and the longer `last` follows the final request under test.
+ *
+ * `scriptEachAlone` returns one script for each operation, such as [book at n1, wait `between`, book at n2, wait `last`, read].
+ * `scriptAllInTurn` returns at most one, which sends all updates in order. The `steps` of a script are these requests and waits, whereas
+ * the `steps` of a trace are what the requests have caused.
+ *
+ * `traceAllOperations` makes one pass over all scripts with given waits. The functions above it choose the waits. The simulator makes
+ * a pass, and repeats it if the lag was too long. In real time, one script measures the lag first, and a single pass follows.
  */
 
 export interface TracedSteps {
@@ -49,9 +56,11 @@ export interface TracedSteps {
 
 /** What stays the same when the scripts run again with other waits. */
 interface Tracing {
-  /** These have the initial waits. A parameter named `spaced` is a copy with the waits that are being tried. */
+  /** These have the initial waits. `passInputs` is a copy with the waits of the current pass. */
   inputs: ScriptInputs;
+  /** Runs scripts. It returns a `TraceProblem`, which is a string, in place of a run that is unusable. */
   recordings: Recordings;
+  /** Returns the group of a member, such as `db`. */
   groupOf: GroupLookup;
   /** The operations that have been reported to `onOperation`, which must get each only once. */
   reported: Set<string>;
@@ -88,24 +97,24 @@ function withWaits(inputs: ScriptInputs, between: string, last: string): ScriptI
   return { ...inputs, waits: { between, prepared: between, last } };
 }
 
-/** Records the idle members, and then traces all operations with the waits of `spaced`. */
-async function traceSimulated(tracing: Tracing, spaced: ScriptInputs): Promise<TracedSteps | TraceProblem> {
+/** Records the idle members, and then traces all operations with the waits of `passInputs`. */
+async function traceSimulated(tracing: Tracing, passInputs: ScriptInputs): Promise<TracedSteps | TraceProblem> {
   const { inputs, recordings } = tracing;
   const { between, last } = inputs.waits;
   // The idle run must be as long as the longest script, or the work of a slow timer would seem to be caused by a request.
   // Shared members live longer than any idle run, so their slow timers are handled below.
-  const scriptLengthsMs = inputs.sharesMembers ? [] : listLongestScripts(spaced).map(sumWaits);
+  const scriptLengthsMs = inputs.sharesMembers ? [] : listLongestScripts(passInputs).map(sumWaits);
   const longIdleRun = await recordings.captureIdle(Math.max(toMs(last), ...scriptLengthsMs));
   const idleRun = typeof longIdleRun === 'string' ? await recordings.captureIdle(toMs(last)) : longIdleRun;
   if (typeof idleRun === 'string') return idleRun;
   const idle = readTrace(idleRun, []);
-  const traced = await traceAllOperations(tracing, spaced, idle);
+  const traced = await traceAllOperations(tracing, passInputs, idle);
 
   const hasLateSteps = longestLagOf(traced) > toMs(between);
   if (!inputs.sharesMembers || recordings.getTimerWatch() !== undefined || !hasLateSteps) return traced;
   // The late steps may come from slow timers. Watch the idle members, and read the same runs again without their work.
   const hasWatched = await recordings.watchTimers(limitTimerWatch(idle));
-  return hasWatched ? traceAllOperations(tracing, spaced, idle) : traced;
+  return hasWatched ? traceAllOperations(tracing, passInputs, idle) : traced;
 }
 
 /**
@@ -115,7 +124,8 @@ async function traceSimulated(tracing: Tracing, spaced: ScriptInputs): Promise<T
 async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TraceProblem> {
   const { inputs, recordings, groupOf } = tracing;
   const { between, last } = inputs.waits;
-  const startAhead = (spaced: ScriptInputs) => recordings.startAhead(inputs.isDryRun ? [] : listLongestScripts(spaced));
+  const startAhead = (passInputs: ScriptInputs) =>
+    recordings.startAhead(inputs.isDryRun ? [] : listLongestScripts(passInputs));
   const survey = [...scriptAllInTurn(inputs), ...scriptEachAlone(inputs)][0];
   const [idleRun, surveyRun] = await Promise.all([
     recordings.captureIdle(sumWaits(survey) + toMs(between)),
@@ -134,19 +144,20 @@ async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TracePro
   // Late work may stem from any request of the survey, so the waits between those requests are added.
   const worstLagMs = lagMs + sumWaits(survey) - toMs(last);
   const wait = lagMs <= toMs(between) ? between : toDuration(Math.min(toMs(last), worstLagMs));
-  const spaced = withWaits(inputs, wait, wait);
-  await startAhead(spaced);
-  return traceAllOperations(tracing, spaced, idle);
+  const passInputs = withWaits(inputs, wait, wait);
+  await startAhead(passInputs);
+  return traceAllOperations(tracing, passInputs, idle);
 }
 
 /** Finds a state in which each operation works, reports the operations to the user, and collects their steps. */
-async function traceAllOperations(tracing: Tracing, spaced: ScriptInputs, idle: WireTrace): Promise<TracedSteps> {
+async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, idle: WireTrace): Promise<TracedSteps> {
   const trace = createScriptTracer(tracing, idle);
   const tryTrace: Tracer = (script) =>
     trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced));
-  const rows = createRowReporter(spaced, tryTrace, tracing.reported);
+  // The user sees a table with a row for each operation. The updates that work alone are shown before the search for preparations.
+  const rows = createRowReporter(passInputs, tryTrace, tracing.reported);
   await rows.reportWorking();
-  const preparations = await findPreparations(spaced, tryTrace);
+  const preparations = await findPreparations(passInputs, tryTrace);
   await rows.reportOthers(preparations);
 
   const found: TracedSteps['found'] = [];
@@ -160,16 +171,16 @@ async function traceAllOperations(tracing: Tracing, spaced: ScriptInputs, idle: 
     }
     // An earlier version of the suite may have lacked these steps, so an old baseline may not list their findings. `since` is the
     // first version that had the script.
-    const mayBeNew = script.since > 1 || idle.isRealTime || spaced.waits.between !== tracing.inputs.waits.between;
+    const mayBeNew = script.since > 1 || idle.isRealTime || passInputs.waits.between !== tracing.inputs.waits.between;
     for (const step of traced.steps)
       found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
   }
-  for (const script of [...scriptEachAlone({ ...spaced, preparations }), ...scriptObservedInTurn(spaced)])
+  for (const script of [...scriptEachAlone({ ...passInputs, preparations }), ...scriptObservedInTurn(passInputs)])
     await collectSteps(script);
   // An update that behaves differently in a further state is traced there too. Another result means that it took another path.
   for (const [name, further] of preparations.further)
-    await collectSteps(scriptAlone(spaced, name, further), further.hasOtherResult ? ' prepared' : '');
-  return { found, incomplete, waits: spaced.waits, idle, preparations, trace };
+    await collectSteps(scriptAlone(passInputs, name, further), further.hasOtherResult ? ' prepared' : '');
+  return { found, incomplete, waits: passInputs.waits, idle, preparations, trace };
 }
 
 /** Returns a function that runs a script and reads its steps, at most once for each script. */
