@@ -10,7 +10,7 @@ import type { TrialEvent } from '../../../history/trials.js';
  * A scenario that shares its members still gets a history of its own, so that every checker and report can read it like any other.
  * That is an excerpt of the members' whole history: their start, the preparation of its state, its serial runs and its trials. Times
  * stay as they were, so it has gaps. Everything that counts events is numbered again: in an excerpt of the events 0 to 9 and 500 to
- * 599, a reference to event 500 becomes one to event 10.
+ * 599, the index 500 becomes 10.
  *
  * A row is the index of an event in a history. Messages have sequence numbers of their own, which are also assigned again.
  */
@@ -44,7 +44,7 @@ export function writeExcerpt(
       if (newRows.has(row)) continue;
       newRows.set(row, recorder.count);
       const { event } = events[row];
-      // The events of messages have the source `relay`. In the others, a reference to an event that was not copied becomes 0.
+      // The events of messages have the source `relay`. In the others, the index of an event that was not copied becomes 0.
       const copy = event.v === 'relay' ? renumberMessage(event) : renumberRows(event, (old) => newRows.get(old) ?? 0);
       time = events[row].time;
       if (copy !== undefined) recorder.record(copy);
@@ -67,6 +67,7 @@ function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEv
     trial.since = renumber(trial.since);
     for (const request of trial.requests) request.events = [renumber(request.events[0]), renumber(request.events[1])];
   } else {
+    // A reference is an argument such as `{from: login.token}`. `sources` has the row of the request whose result has filled it in.
     const { sources }: ReferenceEvent = fields;
     for (const [from, row] of Object.entries(sources)) sources[from] = renumber(row);
   }
@@ -76,6 +77,10 @@ function renumberRows(event: NewEvent, renumber: (row: number) => number): NewEv
 /**
  * Returns a function that renumbers the events of messages, because the sends and the deliveries of each process must be numbered
  * without gaps. It returns undefined for an event whose cause is not in the excerpt, such as a late reply to an earlier scenario.
+ *
+ * A send is an event such as `{node: 'c1', life: 1, seq: 40, to: 'n1'}`: the 40th send of c1 in its first incarnation (`life`). Its
+ * delivery refers to it with `{from: 'c1', fromLife: 1, fromSeq: 40}`, and has a number of its own at the receiver (`delivery`). If this
+ * is the first send of c1 in the excerpt, both `seq` and `fromSeq` become 1.
  */
 function createMessageNumbering(): (event: NewEvent) => NewEvent | undefined {
   const counts = new Map<string, number>();
@@ -88,7 +93,7 @@ function createMessageNumbering(): (event: NewEvent) => NewEvent | undefined {
   const sends = new Map<string, number>();
   /** The requests in the excerpt, by sender and message ID. A reply to any other request is dropped. */
   const requests = new Set<string>();
-  // `handling` is dropped, because it refers to a delivery by its old number. `life` is the incarnation of a process.
+  // `handling` is dropped, because it refers to a delivery by its old number.
   return ({ handling: _handling, ...event }) => {
     const { k, node, life, to, msgId, inReplyTo } = event;
     // An event with `fromSeq` says what became of an earlier send. Any other is a send.

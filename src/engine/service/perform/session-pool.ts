@@ -14,9 +14,13 @@ import { UnusableMembersError } from './store-marks.js';
  * a free session, and new members start only if there is none. Used members may turn out to be unusable: a rate limiter in their memory,
  * for example, now refuses a booking that new ones would accept. The scenario is then repeated on new members.
  *
- * The pool has two main uses: `trace` records the traffic of a script (a list of requests without faults), and `compare` runs the
- * trials of a scenario. It also remembers the first simulated traces, so that `repeatFirstTraces` can test whether they are
- * deterministic.
+ * The `conform` command calls the pool in this order:
+ * 1. `trace`, for each script from which the suite is derived. A script is a scenario that only sends requests, without faults.
+ * 2. `compare`, for each derived scenario that `canShareMembers` accepts. It runs the scenario's trials.
+ * 3. `watchSerialRuns`, in real time, while fresh members confirm the finding of a fault.
+ *
+ * The pool also remembers the first simulated scripts and their history. `repeatFirstTraces` runs them again on new members, and its
+ * caller compares the two histories to test whether the simulation is deterministic.
  */
 
 export type SessionPool = ReturnType<typeof createSessionPool>;
@@ -35,13 +39,13 @@ const REPEATED_TRACES = 3;
 /** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
 export function canShareMembers(scenario: Scenario): boolean {
   const { trials } = scenario;
-  // `first` names the test whose finding a run must confirm, which takes members of its own. With `fresh` or `readsAfter`, every
-  // trial needs fresh members.
+  // `trials.first` is set if the run must confirm a finding, which takes members of its own. With `trials.fresh`, or with `readsAfter`
+  // (reads that show the members' memory), every trial needs fresh members.
   const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;
-  // The parser leaves a digest only in a file that was edited.
+  // `source` is the parsed scenario file. `conform` marks its files as `generated`, and the parser leaves a `digest` only in an edited one.
   const { generated, digest } = Object(scenario.source);
   const isUnedited = generated === true && digest === undefined;
-  // A stored scenario of a revision before `watchedTimers` must behave as it did, so it gets a run of its own.
+  // A scenario that an older version has saved lacks the flag `watchedTimers`. It must behave as it did, so it gets a run of its own.
   return isScreening && isUnedited && revisionOf(scenario).watchedTimers && hasSavedStore(scenario);
 }
 
@@ -118,8 +122,8 @@ export function createSessionPool() {
     },
 
     /**
-     * Returns whether the state after the serial runs of a scenario with faults certainly stays as it is for a long time. In real
-     * time, this runs beside the run that confirms a finding, which then need not wait for that itself.
+     * Runs no trials, but the serial runs of a scenario with faults. Returns true if the stores then stay unchanged for a long time.
+     * A run that confirms a finding needs to know that, and saves the long wait if the shared members find it out meanwhile.
      */
     async watchSerialRuns(scenario: Scenario, options: MemberSessionOptions): Promise<boolean> {
       const watch = (session: Session) => session.perform((shared) => shared.watchSerialRuns(scenario), options);

@@ -16,13 +16,17 @@ import { copyExchanges, keepRecentExchanges } from './trial-traffic.js';
  * events, the traffic and the output that belong to this scenario.
  *
  * `traceOnSession` records what a script, such as `book` and then `cancel`, causes without faults. `compareOnSession` runs the trials
- * of a scenario. Both get `rows` from their task: the ranges of indexes of the scenario's events in the session's history.
+ * of a scenario. Both leave the sending to a task of shared-members.ts, and then cut their result out of the session's records.
+ *
+ * The task returns `rows`, which are ranges of indexes in the session's history. For example, `[[0, 10], [10, 14], [500, 600]]` are the
+ * events of the members' start, of `given` (the requests that set up the service, such as a login), and of the scenario itself.
+ * `session.excerpt` makes a history of those events. The traffic has no such indexes, so it is cut by time.
  */
 
 export interface SharedTraceOptions extends MemberSessionOptions, Pick<TraceSettings, 'changesFrom'> {
   /**
-   * Gets each script's run, even if it has not finished, so that the caller can examine the start of the members and `given`, the
-   * requests that set up the service. Its traffic therefore ends where the script begins.
+   * Gets each script's run, even if it has not finished, so that the caller can examine the start of the members and `given`. The
+   * traffic that it gets ends where the script begins.
    */
   onPreparation?(run: Partial<TracedRun>): void;
 }
@@ -63,12 +67,14 @@ export async function traceOnSession(
   options.onPreparation?.({ log, output, traffic: { exchanges: before, omitted } });
   if (window === undefined) return findGivenFailure(log) ?? broken ?? silent ?? 'the members stopped';
 
-  // A trace gives no verdict, and a member may report only the first failure of an assertion. Later scenarios need new members to see it.
+  // A member may report a failed assertion of its own only once. A trace gives no verdict, so the failure would be lost. The members
+  // are therefore stopped, and a later scenario can hit the assertion again on new ones.
   const hasFailedAssertion = runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail');
   if (hasFailedAssertion) await session.close();
   const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
   const hasRequests = scenario.steps!.some((step) => !('wait' in step));
-  // The trace keeps some earlier exchanges, because they show when the next poll is due and which blocking reads are open.
+  // The traffic is that of the script, preceded by some earlier exchanges. Those show when the next poll is due, and which blocking
+  // reads are open. `omitted` counts the exchanges that the capture has dropped because it was full.
   const traffic = {
     exchanges: copyExchanges(keepRecentExchanges(before), sent, hasRequests),
     omitted: countOmittedSince(window.start, { exchanges, omitted }),

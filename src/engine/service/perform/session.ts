@@ -11,6 +11,9 @@ import { startSessionRun } from './session-run.js';
  * A session is a run whose members stay up between the tasks that it is given, in the simulator or in real time. A caller opens one,
  * performs a task such as the trials of `book + cancel`, takes the excerpt of the history that belongs to that task, and later performs
  * the next. A simulation stands still in between, so the same tasks always give the same history.
+ *
+ * A session joins two parts. `run` starts the members, and keeps their events, traffic and output in memory. `driver` pauses that run
+ * whenever it has no task. So `perform` schedules its task, resumes the run, and waits until the task or the whole run has ended.
  */
 
 export type MemberSessionOptions = Pick<ScenarioRunOptions, 'host' | 'signal' | 'onProgress' | 'onNotice'>;

@@ -25,8 +25,9 @@ import {
  * stores are rewound to the state after `given`, the requests that set up the service. Each scenario returns the ranges of events that
  * make up its own history, which is an excerpt of the members' whole history.
  *
- * A scenario is served in one of two ways: `trace` sends its steps (here, requests and waits) without faults, and `compare` runs its
- * trials. Both run inside `serve`, which afterwards checks that the members still behave like new ones.
+ * A scenario is served in one of two ways: `trace` sends its steps without faults, and `compare` runs its trials. Both run inside
+ * `serve`, which afterwards checks that the members still behave like new ones. In this file, steps are always the entries of a
+ * scenario's `steps`, which are requests and waits. In a scenario with trials, they prepare the state from which each trial starts.
  *
  * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
  * and its witness is sent again: steps in which `book` has worked on these members before. If the witness works, the result stands. If
@@ -48,10 +49,16 @@ export interface SharedOutcome {
 
 /** What lasts from one scenario to the next. */
 interface SharedState {
+  /** Access to the run: its `members`, and its clock and count of events (`context`). */
   ports: TrialPorts;
+  /** What the trials of all scenarios share. Its `usedSerialRuns` are those that the current scenario has performed or reused. */
   crossTrial: CrossTrialState;
-  /** Rewinds the stores to their copies from before and after `given`. */
+  /**
+   * Keeps copies of the stores from before and after `given`. `rewind()` restores the second, or, if `given` is old, restores the first
+   * and sends `given` again. `rewind(true)` always sends it again. `areUsed()` says whether a scenario has run on these members.
+   */
   marks: StoreMarks;
+  /** The witness of each operation that has ever worked (`byOperation`), and the `suspects` of the current scenario. */
   witnesses: Witnesses;
   /** The events of the members' start, which every excerpt includes. */
   startRows: RowRange;
@@ -107,6 +114,7 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
 
   // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
   const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
+  // `failing` is the first operation whose witness no longer works. That witness gets a second try after a new `given`.
   const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, false));
   let hasGivenExpired = false;
   if (failing !== undefined && mayRepeat && ports.run.scenario.given !== undefined) {
@@ -118,6 +126,7 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   if (failing === undefined) return { ...outcome, rows };
   if (!hasGivenExpired)
     throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
+  // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
   marks.renewGivenSooner(ageOfGiven);
   return yield* serve(shared, task, false);
 }
@@ -184,8 +193,8 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
     noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);
   if (neededFreshMembers || ports.members.hasExit()) return { isLast: true };
   if (wereUsed && problem !== undefined) throw new UnusableMembersError(`an earlier scenario may be why ${problem}`);
-  // If nothing has ever worked, perhaps only the very first request showed the cause, such as a wrong password. New members show it
-  // again.
+  // If no request has ever worked, the members may have reported the cause, such as a wrong password, only at their very first request.
+  // New members report that cause again.
   const hasNothingWorked = witnesses.byOperation.size === 0 && witnesses.suspects.size > 0;
   if (wereUsed && hasNothingWorked) throw new UnusableMembersError('no request has worked on them');
   return { isLast: problem !== undefined };
@@ -198,6 +207,7 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
 function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps: ScenarioStep[]): void {
   const { ports, crossTrial, witnesses } = shared;
   const { operation } = request;
+  // Requests with the same operation and arguments have the same ID. `changes` are what the serial run has changed in the stores.
   const alone = crossTrial.usedSerialRuns.findLast(
     ({ observation: { requests } }) => requests.length === 1 && requests[0].id === crossTrial.idOf(request),
   );
@@ -231,6 +241,7 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
   ports.members.settling.setPatience(limits.patience ?? limits.settle);
   const isPrepared = marks.reuseSteps(key) || (yield* prepare());
   if (!isPrepared) return undefined;
+  // If the trials prove unusable on used members, they call `prepareAnew` and try again from a new `given`.
   const scenarioPorts = { ...ports, run: { ...ports.run, scenario }, prepareAnew: wereUsed ? prepareAnew : undefined };
   return createTrials(scenarioPorts, shared.crossTrial);
 }

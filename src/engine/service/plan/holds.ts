@@ -12,14 +12,21 @@ import type { ServiceWaits } from '../waits.js';
  * second withdrawal runs, shows a lost update. Only statements that conflict with the other request are worth holding.
  * The first of those is usually skipped, because holding it would give a serial order.
  *
- * Two further holds are for cases that these miss. `findHeldReply` holds a reply instead of a statement, and `findWriteUnderLock`
- * chooses where to hold a request until its lock has expired.
+ * This file only chooses the steps and the durations. The caller invokes `planHolds` with the request to hold and the other one, and
+ * turns each result into a trial or a scenario. For trials it then asks for two more steps, and passes each to `planHolds` too:
+ * - `findHeldReply` returns a step whose reply the caller holds, instead of its statement.
+ * - `findWriteUnderLock` returns a step that the caller holds for much longer, so that a lock expires.
  */
 
 /** What one request does when it runs alone. */
 export interface LoneRequest {
-  /** The statements, commands and messages that it causes, in order. */
+  /**
+   * The statements, commands and messages that it causes, in order. A step began `lagMs` after the request was sent, and `afterReplyMs`
+   * after the client got its reply, which is negative for a step before that reply. Its `accesses` are what it reads or writes in a
+   * store. Those of a COMMIT are the writes that it commits.
+   */
   steps: readonly WireStep[];
+  /** How long its client waits for the reply. */
   latencyMs: number;
 }
 
@@ -52,7 +59,7 @@ export function planHolds(
   const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastConflictMs)) + marginMs);
   const kind = lastConflictMs > other.latencyMs ? 'delay' : 'hold';
   return steps.map((step) => {
-    // While its client waits for the reply, a long hold would make the request time out.
+    // If the held request's client still waits for its reply at this step, a long hold would make that request time out.
     const isAwaited = step.afterReplyMs < 0;
     const limitMs = isAwaited ? Math.min(usualMs, other.latencyMs + waits.awaitedHold / 1e6) : usualMs;
     const endsEarly = kind === 'delay' && limitMs < usualMs && other.steps.some(({ lagMs }) => lagMs > limitMs);
@@ -67,9 +74,10 @@ function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {
 /**
  * Returns the step whose reply should be held, if any. That is the last conflict in a database, or else the last one anywhere.
  *
- * After it, a request may do something that has no statement to hold: it may fill a cache in the member's memory, or build its reply.
- * Or its next statement is on a shared connection, where a hold would stop the other request too. Holding the reply stops the request
- * just before that. The three conditions at the end are these three cases.
+ * Holding the reply stops the request just before work that no other hold can stop. That is worthwhile in three cases:
+ * - `isMemoryCompared`: the trials check the members' memory, and the request may fill a cache there next.
+ * - The step is a read, from whose result the request may build its own reply.
+ * - A later conflict is on a shared connection, where a hold would stop the other request too.
  */
 export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCompared: boolean): WireStep | undefined {
   const conflicts = listConflicts(held, other);
@@ -80,8 +88,9 @@ export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCom
 }
 
 /**
- * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write under
- * the lock. The caller holds that write until the lock has expired and another request has taken it, so that both write at once.
+ * A lock is a lasting write whose key or table the request writes again later, to release it. Returns the first write under the lock:
+ * of `SET lock`, `SET stock` and `DEL lock`, that is `SET stock`. The caller holds that write until the lock has expired and the other
+ * request has taken the lock, so that both write at once.
  */
 export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireStep | undefined {
   const writes = listConflicts(held, other).filter(({ accesses }) => accesses.some(mayWrite));

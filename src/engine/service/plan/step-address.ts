@@ -16,8 +16,15 @@ import { type CausedExchange, outlineExchange, type TracedTraffic } from '../mod
  *
  * A step that `wasWoken` is a blocking read, such as a worker's BLPOP. It was sent before the request, which only causes its reply.
  *
- * An address is used in two forms. A trigger is the `when` of a fault in a scenario file. A matcher is a function with
- * which a trial examines each message as it passes.
+ * `locateStep` computes an address from a trace. Each of the two exported functions calls it, and gives the address another form:
+ * - `createRealTimeTrigger` returns a trigger, which is the `when` of a fault in a scenario file. For a worker's COMMIT, that may be
+ *   `{message: 'COMMIT', from: 'worker', to: 'db', nth: 1, following: ANCHOR}`, where the anchor has the same first four fields.
+ * - `createStepMatcher` returns a matcher, a function that a trial calls for each message as it passes. It repeats the count on the
+ *   trial's own traffic, and returns true at the step.
+ *
+ * An exchange has a pattern that matches its kind (`message`, such as `POST /orders/*`), and a short name for that kind (`label`, such
+ * as `UPDATE stock`). A trigger compares patterns, and a matcher compares labels. `idle` is the traffic of a run without requests.
+ * The requests of all clients come from the machine `ADAPTER_NAME`.
  */
 
 /** The nth exchange, from 1, that is like `example`. */
@@ -33,7 +40,7 @@ interface StepAddress extends CountedExchange {
 /** How exchanges are matched. A trial can compare more of their details than a `when` can express. */
 interface Recognition {
   isAlike(example: TrafficExchange, other: TrafficExchange): boolean;
-  /** Whether idle members never send it. */
+  /** Whether idle members never send such an exchange. Only a distinct exchange can be an anchor. */
   isDistinct(exchange: TrafficExchange): boolean;
   /**
    * Set for a trigger. If the anchor and the end of a transaction have the same server, a trigger expects them on the
@@ -42,7 +49,7 @@ interface Recognition {
   bindsConnection: boolean;
 }
 
-/** `sent` are the exchanges that count, in order. */
+/** Returns the address of `step`. `sent` are the exchanges of the trace among which it is counted, in order. */
 function locateStep(
   step: CausedExchange,
   sent: readonly TrafficExchange[],
@@ -59,8 +66,8 @@ function locateStep(
 }
 
 /**
- * Prefers the latest distinct exchange of the step's own sender, or own transaction, because only those precede the step in every
- * run. Otherwise it takes another one since the client's request.
+ * Chooses the anchor among the distinct exchanges between the client's request and the step. It prefers the latest one from the step's
+ * own sender, or for a COMMIT from its own connection, because only those precede the step in every run.
  */
 function findAnchor(
   { exchange, time, wasWoken }: CausedExchange,
@@ -74,12 +81,14 @@ function findAnchor(
   const isOwn = (one: TrafficExchange) =>
     endsTransaction ? one.connection === exchange.connection : one.from === exchange.from;
   const ownAnchor = wasWoken ? undefined : ofRequest.findLast(isOwn);
-  // The latest exchange may be on another connection to the same server, where a trigger would wait for the COMMIT in vain. The first
-  // one is usually the client's request, which goes to another server.
+  // Otherwise the latest exchange of any sender will do, except for the trigger of a COMMIT. That exchange may be on another connection
+  // to the same server, and the trigger would wait in vain for a COMMIT on that connection. So such a trigger gets the first exchange,
+  // which is usually the client's request and goes to another server.
   const fallback = endsTransaction && recognition.bindsConnection ? ofRequest.at(0) : ofRequest.at(-1);
   return ownAnchor ?? fallback;
 }
 
+/** Returns the exchanges among which an anchor's `nth` counts: the distinct ones of its kind. */
 function listAnchors(
   example: TrafficExchange,
   sent: readonly TrafficExchange[],
@@ -117,7 +126,7 @@ export function createRealTimeTrigger(
   groupOf: GroupLookup,
 ) {
   const nameOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : groupOf(machine));
-  // An end without a name is any of the members that serve clients, and matches everything.
+  // A member that serves clients has no group, so the trigger omits its `from` or `to`. An omitted field matches any machine.
   const isAlike: Recognition['isAlike'] = (example, other) =>
     (['from', 'to'] as const).every((end) => [undefined, nameOf(other[end])].includes(nameOf(example[end]))) &&
     matchesExchange(example.message!, other);
@@ -149,9 +158,10 @@ export function createStepMatcher(
   const recognition: Recognition = {
     bindsConnection: false,
     isAlike: (example, other) => kindOf(example) === kindOf(other),
-    // A poll that has found work differs from idle ones only in its reply, which an outline includes.
+    // A poll that has found work differs from idle ones only in its reply. An outline is the pattern with a simplified reply.
     isDistinct: (one) => !idleKinds.has(kindOf(one)) || !idleOutlines.has(outlineExchange(one)),
   };
+  // A blocking read needs no count. The matcher fires at a reply to such a read that idle members never get.
   if (step.wasWoken)
     return ({ isReply, exchange }) =>
       isReply && recognition.isAlike(step.exchange, exchange) && recognition.isDistinct(exchange);

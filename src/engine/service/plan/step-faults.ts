@@ -15,9 +15,17 @@ import { serviceWaitsOf } from '../waits.js';
  * recorded run (the trace) up to that fault, so a count or a time from the trace selects exactly that step. In real
  * time, runs differ, and the step is recognized as step-address.ts describes.
  *
- * An entry fires at a time (`at`) or on a matching message (`when`). An exchange is a request with its reply. Its `message` is a
- * pattern that matches it, such as `POST /orders/*`. One that was not decoded has none, so the simulator selects it by time. An
- * exchange `wasWoken` if it waited at its server until there was work, as a worker's blocking read of a queue does.
+ * For example, this simulated entry crashes n1 for a second, once its second COMMIT has arrived at db1:
+ *
+ *     {when: {message: 'COMMIT', from: 'n1', to: 'db1', nth: 2, arrived: true}, for: '1s', crash: 'n1'}
+ *
+ * A step's `exchange` is what the machine `from` has sent to the machine `to` at the time `start`, with the reply that left at the time
+ * `replied`. Its `message` is a pattern that matches it, such as `POST /orders/*`. An exchange that was not decoded has no pattern, so
+ * its simulated entry fires at a time (`at`) instead. A step `wasWoken` if it waited at its server until there was work, as a worker's
+ * blocking read of a queue does.
+ *
+ * The caller invokes `listStepFaults` for each step of a trace, and later `toFaultEntry` for the faults that become scenarios. The
+ * helpers below write simulated entries. In real time, `listStepFaults` keeps their faults, but replaces each `toFaultEntry`.
  */
 
 export interface ConnectedTraffic extends TracedTraffic {
@@ -40,7 +48,10 @@ export interface StepFault {
   toFaultEntry(): Readonly<Record<string, unknown>>;
 }
 
-/** A step with its name for the titles of faults. `toTrigger` returns the `when` that matches only this exchange. */
+/**
+ * A step with its name for the titles of faults, such as `COMMIT #2`. Its `time` is when it was sent or woken. `toTrigger` comes from the
+ * caller, and returns the `when` that matches only this step. In real time, that `when` names groups instead of members.
+ */
 type TitledExchange = CausedExchange & { title: string; toTrigger(): Readonly<Record<string, unknown>> };
 
 const downtimeOf = ({ isRealTime }: TracedTraffic) => formatScenarioDuration(serviceWaitsOf(isRealTime).downtime);
@@ -66,8 +77,8 @@ export function listStepFaults(
 }
 
 /**
- * Returns the entry of a fault for a run in real time. There, any member of a group may do the work, so the entry does not name a
- * member. Its target is the sender or the receiver of the message that matches.
+ * Returns the entry of a fault for a run in real time, in which any member of a group may do the work. The entry therefore names no
+ * member: `crash: 'sender'` crashes whichever member has sent the message that matches `when`.
  */
 export function createRealTimeFaultEntry(
   { exchange: { message, from }, wasWoken, toTrigger }: Omit<TitledExchange, 'title'>,
@@ -91,8 +102,9 @@ export function createRealTimeFaultEntry(
 }
 
 /**
- * Crashes or restarts the caller as its request leaves. A subscriber stops as a delivery arrives, and the caller of a
- * blocking read as the reply leaves the server, because only then does either have work to lose.
+ * Crashes or restarts the member that is the client on the step's connection. Usually that is the sender, such as the member that has
+ * sent a COMMIT. If a broker delivers a message, it is the subscriber, which stops as the delivery arrives. The caller of a blocking read
+ * stops as the reply leaves the server. Only then does either of these two have work to lose.
  */
 function stopCaller(
   { exchange, wasWoken, time, title }: TitledExchange,
@@ -141,8 +153,8 @@ function loseReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic)
   const { from, to: member, message, start, replied } = exchange;
   // An exchange that is not decoded is selected by the time of its request, so that request must not precede the workload.
   if (replied === undefined || exchange.protocol === 'udp' || (message === undefined && start < trace.start)) return [];
-  // The fault counts replies, which may come in another order than their requests. This returns the number of the step's reply, from
-  // 1.
+  // The entry `{at, 'lose-reply': 'db1', to: 'n1', only: {message: 'COMMIT'}, nth: 2}` drops db1's second reply to a COMMIT of n1 after
+  // the time `at`. Replies may come in another order than their requests, so this finds the step's `nth` among the sorted replies.
   const countReplies = () =>
     listAlike(exchange, trace)
       .filter((one) => one.replied !== undefined)

@@ -41,9 +41,17 @@ import {
  * - A race of a read with itself, if that read writes.
  * - The faults at the steps of one update, such as `compare book + fault`.
  *
- * Each is first planned, and then written. A plan lists trial scripts: the requests to send together, and the steps that prepare their
- * state. It also has a rank. Lower ranks run first, because they are likelier to find a bug or cheaper to run. `pilot` is the template
- * from which each scenario copies the system's settings.
+ * `scriptComparison` first plans each scenario, and then writes it. A plan lists trial scripts, and has a rank. Lower ranks run first,
+ * because they are likelier to find a bug or cheaper to run. If each name stands for one request, a trial script and its scenario are:
+ *
+ *     {preparing: [book], together: [book, cancel], reads: [list]}
+ *     {steps: [book, list], trials: {races: [[book, cancel]], reads: [list], wait: '100ms'}}
+ *
+ * `preparing` leads to the state, and `together` are the requests under test. `reads` has at most one read, which fills the caches before
+ * the trials. `pilot` is the template from which each scenario copies the system's settings.
+ *
+ * Before any tracing, the caller uses the other two exports: `chooseComparisonUse` says whether to compare at all, and
+ * `listNeededOperations` says which operations to trace.
  */
 
 /**
@@ -138,9 +146,13 @@ interface ScenarioPlan {
 }
 
 /**
- * Returns the scenarios, and what the report lists as not tested. `model` has the traced steps of the operations. Of `special`, this uses
- * `writers`, which are the reads that write, and `remembered`, which maps each update to the reads that show its effect from a cache
- * in memory. An operation is "observed" if it was traced, which is so unless the user has asked only for other scenarios.
+ * Returns the scenarios, and what the report lists as not tested.
+ * - Each of `pairs` has two operations (`subjects`), the `kind` of their conflict in the stores, and a `script()` that writes their requests.
+ * - `model.found` lists the traced steps of all operations: the statements, commands and messages that each has caused.
+ * - `special.writers` are the reads that write. `special.remembered` maps each update to the reads that show its effect from a cache in
+ *   memory.
+ *
+ * An operation is "observed" if it was traced, which is so unless the user has asked only for other scenarios.
  */
 export function scriptComparison(
   suite: SuiteInputs,
@@ -240,6 +252,7 @@ function writeScenario(
   const caused = model.found.filter(({ operation }) => subjects.includes(operation));
   const wait = toDuration(minWaitMs + estimateLagMs(caused, model.idle));
   const { preparing, reads } = trialScripts[0];
+  // The scripts of one plan differ in the requests under test, for example in their arguments. Each distinct `together` is kept once.
   const distinct = new Map(trialScripts.map(({ together }) => [canonicalJson(together), together]));
   const requests = [...distinct.values()];
   // `breaks` is the scenario key for the requests that get faults.
@@ -261,7 +274,7 @@ function writeScenario(
   };
 }
 
-/** A lasting step is one whose effect survives a crash, such as a commit. */
+/** Returns the rank of an update's faults. They run early if the update has several lasting steps, such as two commits. */
 function rankFaults({ found }: ServiceModel, name: string): number {
   const writes = found.filter(({ operation, effect }) => operation === name && effect === 'lasting');
   return new Set(writes.map(({ id }) => id)).size > 1 ? SEVERAL_COMMITS_RANK : FAULT_RANK;

@@ -21,7 +21,11 @@ import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteIn
  * - For the user's rules, such as "no seat is sold twice": races, a fault at each statement or message, and outages.
  * - For the comparison, which needs no rules: races and faults must leave the same state as some serial run.
  *
- * A suite has either kind or both. Its omissions are sentences for the report on what it does not test.
+ * A suite has either kind or both. Its `omissions` are sentences for the report on what it does not test. Its `whyUnknown` is set if
+ * the gap is so large that the suite must not pass.
+ *
+ * A script is a list of requests and waits, such as `book`, a wait of 2 s, and `cancel`. Scripts are traced to observe the service, and
+ * become the `steps` of scenarios. `ScriptInputs` are the settings from which they are written.
  */
 
 const NEEDS_RULES = 'Outages of groups, and more than two requests at once: that needs rules under "checks".';
@@ -32,8 +36,8 @@ const UNSEEN_OVERLAPS = 'Whether the adapter lets the requests of a race overlap
 const CONCURRENT_LOAD = { clientsPerMember: 3, gapMs: 3, maxOperations: 60 };
 
 /**
- * Observes the service, chooses the pairs of operations that race, and writes the scenarios. `trace` runs a script (a list of requests
- * and waits) and captures its traffic. The `pilot` is the system's default scenario, whose settings all others copy.
+ * Observes the service, chooses the pairs of operations that race, and writes the scenarios. `trace` runs a script and captures its
+ * traffic. The `pilot` is the system's default scenario, whose settings all others copy.
  */
 export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
   const { pilot, setup, profile } = inputs;
@@ -54,16 +58,22 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
       observed: listNeededOperations(allOperations, inputs.isWanted),
     }),
   };
+  // `obstacle` is the reason why no traffic can be recorded, if there is one. That happens only in real time.
   const obstacle = whyNoTraces(pilot, isCompared);
   const record: ScriptRecorder = (title, steps, settings) =>
     trace(createSuiteScenario(inputs, title, title, { steps }).scenario, settings);
   // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent despite the obstacle.
   if (obstacle !== undefined && inputs.isDryRun) await observeService(tracing, record);
+  // `model` has the steps of each operation. It is absent if there is an obstacle, or if even a run without requests did not finish.
+  // `gaps` are the `omissions` and the `whyUnknown` of the observation.
   const { model, ...gaps } =
     obstacle === undefined ? await observeService(tracing, record) : skipObservation(obstacle, isCompared);
+  // The scripts of the scenarios use what was observed: each update's preparation, such as `book` before `cancel`, and in real time the
+  // waits that the model has chosen.
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
   const scripts = { ...tracing, waits, preparations: model?.preparations };
   const pairs = choosePairs(scripts, model, inputs.maxPairs);
+  // `observeSpecialStates` looks for further races, such as one near a limit or one for data in a member's memory.
   const forComparison =
     isCompared && model
       ? scriptComparison(inputs, scripts, pairs, model, await observeSpecialStates(scripts, model))
@@ -130,6 +140,7 @@ async function scriptForRules(
 ): Promise<DerivedSuite> {
   const { pilot, profile } = inputs;
   const serial = [...scriptEachAlone(scripts), ...scriptAllInTurn({ ...scripts, preparations: undefined })];
+  // Each pair has one usual race, and `variants` of it with other arguments or in another state.
   const chosen = pairs.forRules.map(({ script }) => script());
   const races = [...chosen, ...chosen.flatMap(({ variants }) => variants)];
   const stepFaults = model && faultEachStep(inputs, model);

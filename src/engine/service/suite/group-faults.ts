@@ -7,8 +7,12 @@ import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInp
 
 /**
  * Writes the scenarios in which one member of each group gets a fault under a light load, such as a crash of `db1` or a
- * partition of `n1`. A group is a set of members of one kind, such as the database servers or the workers. Unlike the
- * faults of step-fault-scenarios.ts, these happen at a fixed time, whatever the service is doing then.
+ * partition of `n1`. A group is a set of members of one kind, such as the database servers or the workers. These faults happen
+ * at a fixed time, whatever the service is doing then.
+ *
+ * `faultEachGroup` chooses the members. For each, `listGroupFaults` goes through `FAULT_SETS`, and drops the faults that do not apply or
+ * that the system need not tolerate. Each set that is not empty becomes one scenario, with a `workload` of random requests and with
+ * `faults` such as `[{at: '1s', for: '2500ms', crash: 'db1'}]`.
  */
 
 /** The light load lasts this long, and has about this many requests. */
@@ -109,8 +113,11 @@ function listGroupFaults(
 /** Returns a scenario's `workload`, without its length. `gapMs` is the mean time between two requests of any clients. */
 export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: number, hasFaults: boolean, gapMs: number) {
   const clients = setup.clients ?? Math.max(2, setup.nodes) * clientsPerMember;
+  // A client pauses for `think` between its requests, and `mix` weights the operations. With `calm: 'all'`, the clients go on with all
+  // operations after the faults. `route` says whether a client may send each request to any member, or stays with its own.
   const load = { clients, think: thinkTimeFor(gapMs * clients), mix: pilot.workload!.mix, calm: 'all' };
   const route = setup.anyNode ? 'any' : 'own';
+  // Some operations are safe only if each sees all earlier ones. They are removed from a load that cannot guarantee that.
   return restrictSerialOperations({ ...load, route, ...(setup.amount && { amount: setup.amount }) }, setup, hasFaults);
 }
 
@@ -126,15 +133,17 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
     duration: toDuration(ms),
   });
   const groups = Object.entries(nameMembersByGroup(pilot.members!.members));
+  // `groups` has entries such as `['db', ['db1', 'db2']]`. A member in none of them serves clients, as all of `pilot.nodes` do.
   const placeOf = (member: string) => {
     const [group, peers = pilot.nodes.map(({ id }) => id)] = groups.find(([, all]) => all.includes(member)) ?? [];
     return { group, peers };
   };
+  // `profile.operator` says what an operator can do to the system: which groups can fail over, and which `actions` exist.
   const { failoverGroups = [] } = profile.operator ?? {};
   // A member may lose its data, by `replace` or `wipe`, only if its shard has another member.
   const hasSpare = (profile.operator?.shardSize ?? setup.nodes) > 1;
   const [shard] = Object.keys(pilot.definition.spec.members!.shards ?? {});
-  // This is no name of a member, but a target that stands for whichever member leads when the fault fires.
+  // If the members report the event `lead`, faults also get the target `leader`. It stands for whichever member leads when one fires.
   const leaders = 'lead' in profile.events && setup.nodes > 1 ? [shard ? `leader of ${shard}` : 'leader'] : [];
   const first = pilot.nodes[0].id;
   const appliesTo = (kind: FaultKind, member: string): boolean => {
