@@ -29,11 +29,13 @@ export function countCompensations(
   const candidates = listCalls(trial, (name) => stubOf(name) === stubOf(route) && !serialRoutes.has(name));
   const serialCells = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
   const idsInUse = findIdsInUse(trial, run, listValues(serialCells.filter(isReplyCell)));
-  const undone = listCalls(trial, (name) => name === route).filter((call) =>
-    candidates.some((later) => identifiesCall(later, call, idsInUse) && hasSameAmounts(later, call, serialCells)),
-  );
+  const undoes = (later: ChangedRow, call: ChangedRow) =>
+    identifiesCall(later, call, idsInUse) && hasSameAmounts(later, call, serialCells);
+  const calls = listCalls(trial, (name) => name === route);
+  const undone = calls.filter((call) => candidates.some((later) => undoes(later, call)));
+  const compensations = candidates.filter((later) => calls.some((call) => undoes(later, call)));
   // One refund may match several charges, but it undoes only one.
-  return Math.min(candidates.length, undone.length);
+  return Math.min(compensations.length, undone.length);
 }
 
 function stubOf(route: string): string {
@@ -46,7 +48,7 @@ function listCalls({ changes }: TrialEvent, isWanted: (route: string) => boolean
 
 /**
  * Returns the IDs from the stub that the trial has stored, such as the charge of the booking that succeeded. A small ID may equal
- * any stored number by chance, so only the columns count in which the serial run has stored a value of the stub's reply.
+ * any stored number by chance, so it must be in a column where the serial run has stored one too, such as `bookings.charge_id`.
  */
 function findIdsInUse(trial: TrialEvent, run: TrialEvent, serialReplyValues: readonly string[]): Set<string> {
   const serialIds = listStoredCells(run).filter(({ value }) => serialReplyValues.includes(value));

@@ -115,6 +115,25 @@ test('the loser of a race may take its charge back, but another call does not do
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
+test('one refund and an unrelated call do not take two charges back', () => {
+  const order = { order: 'order-12345678' };
+  const endingWith = (lastCall: () => FakeTask<unknown>): FakeService => ({
+    *pay() {
+      if (yield* get('paid')) return 409;
+      yield* post('/charges', order);
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* post('/charges', order);
+      yield* post('/refunds', order);
+      yield* lastCall();
+      return 409;
+    },
+  });
+  const refundingTwice = endingWith(() => post('/refunds', order));
+  const alerting = endingWith(() => post('/alerts', { level: 'low' }));
+  expect(compareFakeService(refundingTwice, RACE).text).toBe('pass');
+  expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
+});
+
 test('an idempotency key may be a field of the body', () => {
   const chargingWith = (field: string, key: string | null = 'order-1'): FakeService => ({
     *pay() {
