@@ -13,7 +13,7 @@ import { listChangedCells } from './states.js';
  * without a `column` is a whole row that only one side has. A value such as `<id>` is a mask.
  */
 
-/** Pairing rows takes quadratic time, and a report shows only a few. */
+/** Further rows of a table are not described. Pairing takes quadratic time, and a report shows only a few. */
 const MAX_PAIRED_ROWS = 100;
 const MAX_SHOWN_CELLS = 4;
 const MAX_VALUE_LENGTH = 40;
@@ -57,7 +57,7 @@ function describeTable(table: string, rows: readonly ChangedRow[]): StateDiffere
   return [...differences, ...missing.map((row) => ({ table, expected: formatRow(row) }))];
 }
 
-/** Returns the most similar of the missing rows that have the same key. */
+/** Returns the most similar of the missing rows that have the same key. Several do if the key is masked, or if the table has none. */
 function findCounterpart(row: ChangedRow, missing: readonly ChangedRow[]): ChangedRow | undefined {
   const distanceTo = (other: ChangedRow) => listChangedCells([row, other]).length;
   const withSameKey = missing.filter((other) => formatKey(other) === formatKey(row));

@@ -59,7 +59,8 @@ export function learnIdLinks(
     );
   }
 
-  // A reference whose link rows differ even between equal runs cannot be compared, so it is dropped. `listLinks` then skips it.
+  // This is a second pass. A reference whose link rows differ even between equal runs cannot be compared, so it is dropped, and
+  // `listLinks` then skips it. A net state counts the equal rows, by their text. The name of a link row's table ends with its column.
   for (const runs of repeated) {
     const [first, ...others] = runs.map((run) => toNetState(listLinks(run)));
     for (const other of others)
@@ -108,6 +109,7 @@ function toLinkRow(column: string, mentions: readonly Mention[]): ChangedRow {
   const distinct = [...groupByKey(mentions, textOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => (same[0].row.source.kind === 'stream' ? same[0] : same));
+  // The cells of several rows become one row, like the elements of an array. So `lines.item` gets the positions [0] and [1].
   const cells = [...groupByKey(distinct, ({ path }) => path).values()].flatMap((inColumn) =>
     inColumn.flatMap(({ row, unmasked }, i) =>
       unmasked.map((cell) => ({ ...cell, column: pathOfCell(row, cell), position: `[${i}]${cell.position}` })),

@@ -14,8 +14,8 @@ import { type CellValue, type ChangedRow, listNewKeys, pathOfCell } from './rows
  * still compared.
  *
  * A strong mask could also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. So
- * the second and third masks are used only for values that look generated. Any other column that differs is reported as
- * unsteady, which means that equal runs disagree on it. A path names a column with its table, as in `bookings.ticket`.
+ * the second and third masks are used only for values that look generated, and for the keys of new rows. Any other column that differs
+ * is reported as unsteady, which means that equal runs disagree on it. A path names a column with its table, as in `bookings.ticket`.
  */
 
 /** The rows of several runs of the same requests. */
@@ -35,7 +35,7 @@ export interface Variation {
 /** Matches a date with an optional time, a time of day, or a Unix timestamp. */
 const TIME =
   /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*(?:Z| ?[+-]\d\d:?\d*)?)?|\d\d:\d\d:\d\d[\d.]*|(?<![a-z\d])\d{10,}(?:[.-]\d+)?(?![a-z\d])/gi;
-/** Matches a UUID, or a number of eight or nine digits. The databases' ID counters are moved there before the trials. */
+/** Matches a UUID, or a number of eight or nine digits. Before the trials, the databases' ID counters are raised to eight digits. */
 const GENERATED_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\d.])\d{8,9}(?!\d)/gi;
 export const ID_MASK = '<id>';
 export const TIME_MASK = '<time>';
@@ -57,6 +57,7 @@ export function learnVariation(settled: readonly Repetitions[], late: readonly R
   for (const runs of [...settled, ...late].filter(({ length }) => length > 1)) {
     const areNewKeys = createNewKeyTest(runs);
     for (const [path, valuesByRun] of groupByColumn(runs)) {
+      // The level is `none` if the column needs no mask, and undefined if no mask makes it agree.
       const level = findWeakestLevel(valuesByRun, recurring);
       if (level === MASK_LEVEL.none) continue;
       if (level === MASK_LEVEL.timesAndIds || (level !== undefined && looksGenerated(valuesByRun)))

@@ -10,13 +10,13 @@ import { callStateHook, sendGiven, type TrialPorts } from './trial-ports.js';
  * Before the login's token can expire, the stores go back to the first mark instead, and `given` is sent again.
  *
  * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
- * the same.
+ * the same. The trials keep their own copy of that state, as `crossTrial.saved`. A "row" here is the index of an event in the history.
  */
 
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
 export class UnusableMembersError extends Error {}
 
-/** The adapter numbers the marks in the order in which they are set. */
+/** The adapter numbers the marks in the order in which they are set. A rewind discards the later ones, so the second is always 1. */
 const MARKS = { beforeGiven: 0, afterGiven: 1 };
 
 /** Requests that have been sent, and on which later scenarios may build. */

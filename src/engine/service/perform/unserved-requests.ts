@@ -9,12 +9,15 @@ import { sleep, type TrialTask } from './task.js';
 /**
  * How trials wait for a service that listens before it can serve, as a gateway does until its back end has connected. Its first
  * requests are then unserved: they get no reply, or a 502, 503 or 504. The trials send no probe, because any request may change the
- * members' memory. Instead they repeat the work whose first request was unserved. That request may have written something, so the
- * stores go back to their first mark, a copy that was made before all requests.
+ * members' memory. Instead they repeat the work that began with the unserved request.
  *
- * The preparation is what precedes the trials: `given`, such as a login, and the scenario's steps. `markBeforePreparation` sets the
- * mark, `repeatUntilServed` repeats the work, and `undoPreparation` goes back to the mark. All of this needs the revision flag
- * `awaitedAnswers`, because stored scenarios of older revisions must behave as they did: they make a single attempt.
+ * That work is a serial run, or the preparation: the requests that set up a scenario's state. An unserved request may still have written
+ * something. A serial run restores the stores anyway. For a preparation, the caller does this:
+ * 1. `markBeforePreparation` copies the stores before any request. That copy is mark 0.
+ * 2. The preparation is sent.
+ * 3. If its first request was unserved, `repeatUntilServed` runs attempts that each call `undoPreparation` and then send it again.
+ *
+ * Stored scenarios of older revisions lack the flag `awaitedAnswers`, and make a single attempt as they always did.
  */
 
 /** In real time, the user gets a note on the delay once this attempt has failed too. The first attempt has the number 0. */
@@ -23,10 +26,8 @@ const WAITING_NOTE =
   'Note: the first request still gets no reply, or 502, 503 or 504. It is repeated until members.timeout has passed.';
 
 /**
- * Returns the result of the first attempt that began with a served request, or of the last one within `members.timeout`.
- *
- * `runGiven` has a similar loop with the same pauses, but other rules. It repeats any of its requests that is unserved, and fails at
- * the deadline. This repeats a whole attempt, and only until the service's first answer, after which a 503 is a result like any other.
+ * Returns the result of the first attempt that began with a served request, or of the last one within `members.timeout`. Once the
+ * service has answered anything, nothing is repeated, and a 503 is a result like any other.
  */
 export function* repeatUntilServed<Result>(
   ports: MemberRunPorts,
@@ -49,14 +50,14 @@ export function* repeatUntilServed<Result>(
   }
 }
 
-/** Sets the first mark, if trials follow a preparation. A store that cannot be saved is reported when the trials begin. */
+/** Sets mark 0, if trials follow a preparation. A store that cannot be saved is reported when the trials begin. */
 export function markBeforePreparation(ports: MemberRunPorts, then: () => void): void {
   const { given, steps = [] } = ports.run.scenario;
   if (!canRestore(ports) || (given === undefined && steps.length === 0)) then();
   else callStores(ports, { hook: 'mark-state' }, () => then());
 }
 
-/** Goes back to the first mark, once the members' work has ended. `then` learns whether that has undone anything. */
+/** Goes back to mark 0, once the members' work has ended. `then` learns whether anything was undone. */
 export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolean) => void): void {
   if (!canRestore(ports)) return then(false);
   ports.members.settling.waitBetweenRequests(() =>
@@ -67,7 +68,7 @@ export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolea
   );
 }
 
-/** Whether this run uses the first mark: it has trials, and a store that can be saved. */
+/** Whether this run uses mark 0: it has trials, and a store that can be saved. */
 function canRestore({ run: { scenario } }: MemberRunPorts): boolean {
   return scenario.trials !== undefined && hasSavedStore(scenario) && revisionOf(scenario).awaitedAnswers;
 }

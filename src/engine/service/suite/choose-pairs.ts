@@ -17,7 +17,7 @@ import { DEFAULT_MAX_PAIRS } from '../plan/choose-steps.js';
  */
 
 /**
- * How two operations conflict in the stores, the likeliest to show a bug first.
+ * How two operations conflict in the stores, the likeliest to show a bug first. The comparison runs its scenarios in this order.
  * - `reads-and-writes`: both write some data, and at least one also reads it, as in a lost update.
  * - `writes`: both write some data.
  * - `shared`: one reads what the other writes, or a conflict cannot be ruled out.
@@ -35,7 +35,10 @@ export interface OperationPair {
 }
 
 export interface ChosenPairs {
-  /** The pairs of every kind, in the order of the system file. Only those that share data and are beyond the limit are left out. */
+  /**
+   * The pairs for the comparison, in the order of the system file. It races those that share data, which are cut at the limit, and lists
+   * the others as not tested.
+   */
   all: OperationPair[];
   omissions: string[];
   /**
@@ -48,7 +51,7 @@ export interface ChosenPairs {
 
 /**
  * Version 1 of the suite had only the first 20 pairs, and version 2 the first 100. A pair's position thus gives its `since`, the first
- * version that had it. A baseline (a saved list of accepted findings) of an earlier version cannot list its findings.
+ * version that had it. A baseline (a saved list of accepted findings) from before that version cannot list the pair's findings.
  */
 const FORMER_MAX_PAIRS = [20, 100];
 /** By default, a pair that shares no data is raced for the rules only if it is among this many first pairs. */
@@ -70,16 +73,16 @@ export function choosePairs(
   });
   const limit = maxPairs ?? DEFAULT_MAX_PAIRS;
   const sharing = pairs.filter(sharesData);
-  const beyond = sharing.slice(limit);
-  const all = pairs.filter((pair) => !beyond.includes(pair));
+  const droppedSharing = sharing.slice(limit);
+  const all = pairs.filter((pair) => !droppedSharing.includes(pair));
   const limitForRules = maxPairs ?? MAX_PAIRS_WITH_UNSHARED;
-  const surplus = pairs.slice(limitForRules).filter((pair) => !sharesData(pair));
+  const droppedUnshared = pairs.slice(limitForRules).filter((pair) => !sharesData(pair));
   return {
     all,
-    omissions: describeOmitted(beyond, `beyond the limit of ${limit} (--max-pairs ${pairs.length} tries all)`),
-    forRules: all.filter((pair) => !surplus.includes(pair)),
+    omissions: describeOmitted(droppedSharing, `beyond the limit of ${limit} (--max-pairs ${pairs.length} tries all)`),
+    forRules: all.filter((pair) => !droppedUnshared.includes(pair)),
     omissionsForRules: describeOmitted(
-      surplus,
+      droppedUnshared,
       `${model ? 'with no table or key in common, ' : ''}beyond the limit of ${limitForRules} (--max-pairs ${pairs.length} tries all)`,
     ),
   };

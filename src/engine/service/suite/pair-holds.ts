@@ -46,7 +46,8 @@ export async function holdEachRace(
 
   /**
    * Traces request `i` of a race alone, because it may take another path in the race's state than in its own script. `firstRace` has
-   * the two requests (`together`) and the steps before them (`preparing`). Returns an empty list if the trace fails.
+   * the two requests (`together`) and the steps before them (`preparing`). Returns a list with that one request, or an empty
+   * one if the trace fails, in which case `trace` returns the reason as a string.
    */
   async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
     // The latest of the operation's statements began this long after its request. The trace waits more than twice as long.
@@ -139,6 +140,7 @@ export function findHoldPoints(held: LoneRequest & { trace: ConnectedTraffic }, 
       const limit = toDuration(limitMs);
       const { from, to, message, start } = step.exchange;
       const sentAt = formatScenarioDuration(start - held.trace.start);
+      // `kind` is `hold`, which ends with the other request, or `delay`, which always lasts for `limit`.
       // An exchange that is not decoded has no `message`, so its first packet is selected by time.
       const fault =
         message === undefined

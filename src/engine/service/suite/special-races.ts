@@ -30,7 +30,10 @@ import { hasIdempotencyHeader } from '../perform/stub-calls.js';
  *
  * Each kind gets a scenario only where the recorded runs show that it can matter. Their number thus grows with the
  * operations, and not with the pairs. A trial script holds the requests to send `together`, and the steps `preparing`
- * their state.
+ * their state, as in `{preparing: [book, wait], together: [book, cancel]}`.
+ *
+ * The warming read is not in `preparing`. comparison.ts adds it when it writes the scenario, unless the kind is `cold` or `memory`.
+ * A `cold` race therefore has the usual scripts, and differs only in its kind.
  */
 
 /** How the title of each kind ends. */
@@ -50,8 +53,12 @@ export interface SpecialRace {
   readsAfter?: object[];
 }
 
-/** What further runs without faults have shown about the reads, and the limit of each update that has one. */
+/**
+ * What further runs without faults have shown. Of the inherited fields, `firstWrites` has what each read writes only the first time, and
+ * `remembered` has for each update the reads that show its effect from a cache in memory.
+ */
 export interface SpecialStates extends ReadEffects {
+  /** For each update that has a limit, the script that leaves room for just one more request. */
   limits: Map<string, LimitState>;
 }
 
@@ -63,8 +70,7 @@ export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceM
     const limit = await findLimit(inputs, model, name);
     if (limit !== undefined) limits.set(name, limit);
   }
-  // `remembered` maps each update to the reads that show its effect from memory. Without a store, every trial has fresh members and
-  // a final read anyway, so it is emptied, and there are no `memory` races.
+  // A service without a store needs no `memory` races, because its usual trials already have fresh members and end with a read.
   return { ...effects, limits, ...(!hasSavedStore(inputs.pilot) && { remembered: new Map() }) };
 }
 
@@ -190,8 +196,9 @@ function shareKey(
 }
 
 /**
- * Sends the pair and then the reads to one member. Each such trial needs fresh members, so only one or two sets of
- * arguments are tried. Different ones are preferred, because equal ones would hide which of the two values was kept.
+ * Returns a race whose requests all go to one member, followed by the `reads` that show that member's cache. Each such trial needs fresh
+ * members, so only one or two of the usual scripts are used. Those with different arguments are preferred, because equal ones would
+ * hide which of the two values the cache has kept.
  */
 function scriptMemoryRace(
   inputs: ScriptInputs,
@@ -204,8 +211,10 @@ function scriptMemoryRace(
     ({ together }) => !isDeepStrictEqual(Object(together[0]).do, Object(together[1]).do),
   );
   const chosen = pair[0] === pair[1] && differing.length > 0 ? differing.slice(0, 2) : inFirstState.slice(0, 1);
+  // The updates that must precede the first operation, as `book` precedes `cancel`.
   const needed = inputs.preparations?.needed.get(pair[0]) ?? { after: [] };
-  // The pair and the reads are scripted together, so that the preparation supplies the arguments of both.
+  // A read may take an argument from an earlier result, such as `{from: book.id}`, so a new preparation is written for the pair and
+  // the reads together. The chosen requests still work after it, because such an argument names only an operation.
   const names = [...pair, ...reads];
   const { preparing, together: requests } = scriptTrial(inputs, names, Array(names.length).fill(at), needed);
   return {

@@ -20,7 +20,14 @@ import {
 /**
  * Writes a scenario for each fault at each step, for a system that has rules of its own. A step is a statement, command
  * or message that a request causes. The scenario repeats the script in which the step was found, with one fault, such
- * as "book: crash of n1 after COMMIT and before PUBLISH". Such a script sends its request several times, and the fault hits one of them.
+ * as "book: crash of n1 after COMMIT and before PUBLISH".
+ *
+ * The script of `book` has these parts:
+ * - `steps`: `book` at n1, wait, `book` at n2, wait, a read. A step is found in one of the two bookings, and its fault hits that one.
+ *   If that is the first, the second shows whether the service does its work twice.
+ * - `unrepeated`: the same without the second booking, which might redo work that the fault has lost. A crash is tried with this too.
+ * - `probe`: two more bookings, which show whether the service works again. They are not needed if the system file has a final read,
+ *   which ends every run.
  *
  * Each scenario states as `since` the first version of the suite that certainly had it. A user's baseline of accepted findings is not
  * expected to list those of a scenario that is newer than the baseline.
@@ -32,13 +39,14 @@ const FORMER_MAX_STEPS = 40;
 type FoundStep = TracedSteps['found'][number];
 
 /** Keeps the faults that the system tolerates and the host can inject. For the others, it returns sentences for the report. */
-export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceModel) {
+export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTime } }: ServiceModel) {
   const omissions: string[] = [];
   // The profile lists the kinds of fault that a random search may use. In real time it lacks lost replies, because those need a known
   // step. Here the step is known, so they are added.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
-  const withLostReplies = idle.isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
+  const withLostReplies = isRealTime ? { ...inputs, profile: { ...inputs.profile, faultKinds } } : inputs;
   const isAllowed = ({ kind, member }: StepFault): boolean => {
+    // A graceful restart is an extra for systems that declare one, so its absence is not reported.
     if (kind === 'restart') return isToleratedAt(inputs, 'crash', member) && isToleratedAt(inputs, kind, member);
     if (isToleratedAt(withLostReplies, kind, member)) return true;
     const isSpared = listSparedMembers(inputs.pilot.definition, kind).includes(member);
@@ -48,7 +56,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle }: ServiceMo
     return false;
   };
   const isRecognizable = ({ exchange, route }: FoundStep): boolean => {
-    if (!idle.isRealTime || exchange.message !== undefined) return true;
+    if (!isRealTime || exchange.message !== undefined) return true;
     omissions.push(
       `Faults at the steps from ${route.replace(' ', ' to ')}, which are not decoded: that needs rules and --sim.`,
     );
@@ -74,7 +82,7 @@ export function faultEachStep(
     const { id, name, operation } = step;
     // A queue redelivers the job of a crashed worker when its lease expires. The script's own last wait counts toward that.
     const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
-    // The first version of the suite tested only the first of the steps that have the same name.
+    // The first version of the suite waited for no leases, had fewer steps, and tested only the first of those with the same name.
     const isFirstOfName = byName.get(name)?.[0].id === id;
     const mayBeNew = step.mayBeNew || leaseWaitMs > 0 || total > FORMER_MAX_STEPS || !isFirstOfName;
     return step.faults.map(({ kind, member, title, toFaultEntry }) => {
