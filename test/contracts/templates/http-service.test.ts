@@ -35,5 +35,5 @@ testService('finds the same bug with rules, and shrinks it', async () => {
 
 testService('passes its test after the fix', async () => {
   await shell("perl -pi -e 's/LOCK = true/LOCK = false/' src/bugs.ts", project);
-  expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('3 passed') });
+  expect(await shell('npm test', project)).toMatchObject({ code: 0, err: expect.stringContaining('4 passed') });
 });
