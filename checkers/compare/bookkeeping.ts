@@ -2,7 +2,7 @@ import type { TrialEvent } from '../../src/history/trials.js';
 import { sum } from '../../src/support/numbers.js';
 import { type ChangedRow, omitPaths, pathOfCell } from './rows.js';
 import type { RunIndex } from './run-index.js';
-import { listChangedCells, listChangedPaths, subtractStates, toNetState } from './states.js';
+import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from './states.js';
 
 /**
  * Bookkeeping is data that changes without any update request, such as a heartbeat or an access log. It is not compared. It is
@@ -114,7 +114,7 @@ function createAlwaysChangedTest(loneUpdates: readonly TrialEvent[][], rowsOf: R
 
 /** Drops the rows that were removed and added again unchanged. */
 function listNetRows(rows: readonly ChangedRow[]): ChangedRow[] {
-  return subtractStates(toNetState(rows));
+  return listRowsOfState(toNetState(rows));
 }
 
 function listPaths(rows: readonly ChangedRow[]): string[] {

@@ -3,7 +3,7 @@ import { sum } from '../../src/support/numbers.js';
 import { isResidue } from './residue.js';
 import type { ChangedRow } from './rows.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
-import { listChangedPaths, subtractStates } from './states.js';
+import { listChangedPaths, listRowsOfState, subtractStates } from './states.js';
 import { isSecondSuccessHarmful } from './two-successes.js';
 
 /**
@@ -43,7 +43,7 @@ export const ANOMALIES = {
   'refused-under-conflict': 'note',
   /** A fault has left the request half done, and sending it again has completed it. */
   'needs-retry': 'note',
-  /** A failed attempt has left residue. */
+  /** A failed attempt has left residue. In this public name and the next, "trace" means residue. */
   'attempt-trace': 'note',
   /** A request has succeeded although it could not write its residue. */
   'lost-trace': 'note',
@@ -91,6 +91,12 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
 /**
  * Names the anomaly of a trial whose state equals that of no allowed serial run. Three excuses are tried in turn: a retry has completed
  * the request, the trial only lacks residue, or it only has extra residue. Without an excuse, the anomaly is one that always fails.
+ *
+ * Suppose that `ship` sets `seen_at` and then inserts a parcel, and that the engine sends it again if it has failed:
+ * - A crash leaves a parcel without its label, and the second `ship` adds the label: `needs-retry`.
+ * - The write of `seen_at` is lost, and the service carries on and succeeds: `lost-trace`.
+ * - A crash leaves only `seen_at`, and the second `ship` inserts the parcel: `attempt-trace`.
+ * - A crash leaves only `seen_at`, and the second `ship` therefore does nothing: `not-atomic`.
  */
 function classifyWrongState(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly {
   const { requests, outlastsLock } = observations[0];
@@ -145,7 +151,7 @@ export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): Chang
 /** `strict: true` tolerates no residue. And if a request writes nothing but what looks like residue, that is its real work. */
 function isResidueTolerated({ requests }: TrialEvent, serial: SerialRuns): boolean {
   const statesAlone = requests.flatMap((request) => serial.find([request])).map(serial.stateOf);
-  const isRealWork = statesAlone.some((state) => state.size > 0 && isResidue(subtractStates(state), state));
+  const isRealWork = statesAlone.some((state) => state.size > 0 && isResidue(listRowsOfState(state), state));
   return serial.settings.strict !== true && !isRealWork;
 }
 
@@ -157,10 +163,12 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   const final = findFinalObservation(observations);
   const { requests } = final;
   if (findResidue(final, serial) === undefined) return false;
-  // If a request was acknowledged despite a fault, a retry has already done the work, so the residue is harmless. In a race with two
-  // successes, no attempt has failed, so nothing excuses the difference.
-  if (requests.every(isAcknowledged)) return requests.length === 1;
-  // After the retry, the state must be that of a serial run with all requests, apart from the residue of the failed attempt.
+  // A request that succeeded despite a fault was retried by the service itself. The work is then done, and the residue is harmless.
+  if (requests.length === 1 && isAcknowledged(requests[0])) return true;
+  // In a race with two successes, no attempt has failed, so nothing excuses the difference.
+  if (requests.every(isAcknowledged)) return false;
+  // Otherwise the engine has sent the failed request again. After that, the state must be that of a serial run with all requests, apart from
+  // the residue of the failed attempt.
   const resent = observations.find(isAfterResend);
   const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
   return resent !== undefined && findResidue(resent, serial, completeOrders) !== undefined;

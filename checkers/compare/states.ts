@@ -34,15 +34,17 @@ function textOfCell({ column, position, value }: Cell): string {
   return JSON.stringify([column, position, value]);
 }
 
-/**
- * Returns the rows that only the first state has with the sign 1, and those that only the second has with -1. Without a
- * second state, this lists the rows of the first.
- */
-export function subtractStates(state: NetState, other: NetState = new Map()): ChangedRow[] {
+/** Returns the rows that the first state has more of with the sign 1, and those that it has fewer of with -1. */
+export function subtractStates(state: NetState, other: NetState): ChangedRow[] {
   return [...new Map([...other, ...state])].flatMap(([text, { row }]) => {
     const count = (state.get(text)?.count ?? 0) - (other.get(text)?.count ?? 0);
     return Array.from({ length: Math.abs(count) }, () => ({ ...row, sign: Math.sign(count) }));
   });
+}
+
+/** Returns the added rows of a state with the sign 1, and the removed ones with -1. */
+export function listRowsOfState(state: NetState): ChangedRow[] {
+  return subtractStates(state, new Map());
 }
 
 /**

@@ -3,7 +3,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from './rows.js';
 import type { SerialRuns } from './serial-runs.js';
-import { listChangedCells, subtractStates } from './states.js';
+import { listChangedCells, listRowsOfState } from './states.js';
 import { ID_MASK, VALUE_MASK } from './variation.js';
 
 /**
@@ -41,7 +41,7 @@ const isGenerated = (value: CellValue) => value === VALUE_MASK || String(value).
 
 /** Returns the real values of the fields that a mask hides in a reply. */
 function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {
-  const masked = subtractStates(serial.replyOf(request)).flatMap(({ cells }) => cells);
+  const masked = listRowsOfState(serial.replyOf(request)).flatMap(({ cells }) => cells);
   const generated = masked.filter(({ value }) => isGenerated(value));
   const { cells } = flattenReply(request.operation, request.reply);
   return cells.flatMap(({ column, value }) => (generated.some((one) => one.column === column) ? value : []));
@@ -49,7 +49,7 @@ function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown
 
 /** Returns the changes of each table in which a run has replaced rows, and has neither added nor removed any. */
 function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
-  const tables = groupByKey(subtractStates(serial.stateOf(run)), ({ table }) => table);
+  const tables = groupByKey(listRowsOfState(serial.stateOf(run)), ({ table }) => table);
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
@@ -68,7 +68,7 @@ function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
 function storesOwnedValue(run: TrialEvent, serial: SerialRuns): boolean {
   // If a row is added only once, as by an upsert, the second request has overwritten nothing, so only updated rows count. But setting
   // a key of a store such as Redis overwrites it, so new keys count too.
-  const keys = subtractStates(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
+  const keys = listRowsOfState(serial.stateOf(run)).filter(({ source }) => source.kind === 'key');
   const tables = [...groupByKey(keys, ({ table }) => table).values(), ...listUpdatedTables(run, serial)];
   return tables.some((rows) => {
     const written = listChangedCells(rows).filter(({ count, column }) => count > 0 && column !== KEY_COLUMN);

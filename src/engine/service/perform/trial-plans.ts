@@ -35,7 +35,7 @@ import type { AimedFault } from './trial-faults.js';
  *   effect: 'lasting'                The others are `pending` (as for an uncommitted write), `none`, and `repeated` (inside a loop).
  *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
  *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
- *                                    What can go wrong here. The moment is the step's `request`, its `delivery`, or its `reply`.
+ *                                    What can go wrong here. `planAt` turns each entry into a test.
  *
  * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the later kinds of tests: held replies, holds
  * that outlast a lock, lost requests, and crashes before an unawaited write or within a MySQL transaction.
@@ -147,10 +147,11 @@ function planHoldsOf(
   omit: (text: string) => void,
 ): PlannedTest[] {
   const waits = serviceWaitsOf(held.idle.isRealTime);
-  // Plans a hold for each of `steps`, by default for those that conflict with the other request. A hold lasts at most `limitMs`. Its
-  // `kind` is `delay` if it must last all of that time, to cover the background work of the other request.
-  const planHoldsAt = (steps?: WireStep[]) =>
-    planHolds(held, other, waits, 2 * other.latencyMs + waits.backgroundHold / 1e6, steps);
+  // A hold never lasts longer than this, however late the other request's background work is.
+  const longestHoldMs = 2 * other.latencyMs + waits.backgroundHold / 1e6;
+  // Plans a hold for each of `steps`, by default for those that conflict with the other request.
+  const planHoldsAt = (steps?: WireStep[]) => planHolds(held, other, waits, longestHoldMs, steps);
+  // `place` ends the test's name. With `atReply`, the step's reply is held, and not the step. `offset` delays the other request.
   function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
     const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
     return {
@@ -158,13 +159,13 @@ function planHoldsOf(
       plans: [{ requests: [held.request, other.request], fault, offset }],
     };
   }
-  const planned = planHoldsAt();
-  const steps = limitSteps(
-    planned.map(({ step }) => step),
+  const possibleHolds = planHoldsAt();
+  const stepsWithinLimit = limitSteps(
+    possibleHolds.map(({ step }) => step),
     scenario,
     omit,
   );
-  const holds = planned.filter(({ step }) => steps.includes(step));
+  const holds = possibleHolds.filter(({ step }) => stepsWithinLimit.includes(step));
   if (holds.some(({ endsEarly }) => endsEarly))
     omit(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
@@ -187,7 +188,14 @@ function planHoldsOf(
 
 /**
  * Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits
- * at a lost reply ends the run.
+ * at a lost reply ends the run. For a step that n1 sends to a server, the tests are:
+ *
+ *   crash after COMMIT             The step arrives and takes effect, and n1 crashes before it hears of that (moment `request`).
+ *   crash at the reply to ...      The reply has just left, and the member that the entry names crashes (moment `reply`).
+ *   crash at ...                   The step is a message, and the worker that gets it crashes as it arrives (moment `delivery`).
+ *   lost reply to COMMIT           The step takes effect, and its reply never reaches n1.
+ *   lost request COMMIT            The step never arrives.
+ *   crash before ...               n1 has answered its client, and crashes before a write that it did not await has arrived.
  */
 export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
   // These say whether the service claims to tolerate crashes, and lost messages.
@@ -207,7 +215,7 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
         (one) => one.kind === listedKind && !listSparedMembers(scenario.definition, listedKind).includes(one.member),
       )
       .map(({ member, moment }) => {
-        // The fault is aimed at the step's sender, except for a crash of its receiver.
+        // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
         const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
         const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
         const { request, latencyMs } = studied;

@@ -36,8 +36,8 @@ export interface OperationPair {
 
 export interface ChosenPairs {
   /**
-   * The pairs for the comparison, in the order of the system file. It races those that share data, which are cut at the limit, and lists
-   * the others as not tested.
+   * The pairs for the comparison, in the order of the system file. Of the pairs that share data, only those within the limit are
+   * here, and they are raced. The pairs that share none are here too, so that the report can list them as not tested.
    */
   all: OperationPair[];
   omissions: string[];
@@ -134,6 +134,7 @@ function createPairClassifier(
     // to write.
     const isUnknown = [dataOfA, dataOfB].some((all) => all.every(({ resources }) => resources === undefined));
     const hasUnseenWrite = [a, b].some((name) => updates.includes(name) && !dataOf(name).some(mayWrite));
+    // An operation always races with itself.
     return a === b || isUnknown || hasUnseenWrite || anyConflict(dataOfA, dataOfB) ? 'shared' : 'unshared';
   };
 }

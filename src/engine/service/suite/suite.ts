@@ -35,7 +35,7 @@ export interface DerivedSuite {
   steps?: number;
   /** Sentences on what the suite leaves out. */
   omissions: string[];
-  /** Set if the steps of some operation are unknown, or cannot race, so that the suite cannot pass. It includes the remedy. */
+  /** Why the verdict can be unknown at best, with the remedy. For example, an operation's steps could not be traced. */
   whyUnknown?: string | undefined;
   comparison?: ComparisonUse;
   /** Whether runs have shown the members' traffic. */
