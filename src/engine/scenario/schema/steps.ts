@@ -175,7 +175,8 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
       },
       first: {
         type: 'string',
-        description: 'The name of the trial to run first. The run then ends at its first finding.',
+        description:
+          'The name of the trial to run first. Each pair or update is then tried only until its first finding.',
       },
       fresh: {
         type: 'boolean',
