@@ -8,9 +8,9 @@ import type { Repetitions } from './variation.js';
  * and then numbers 50 new rows from memory. Only the request that finds the block used up changes the counter, in
  * whichever trial that happens. So such a counter must not be compared.
  *
- * A balance is also a number that grows in a small table. Two signs distinguish the counter from it: equal serial runs
- * give their new rows different keys near the counter's value, and no order of requests changes the counter in every
- * one of its runs.
+ * A balance is also a number that grows in a small table. Two signs distinguish the counter from it. Equal serial runs give their
+ * new rows different keys near the counter's value, because a restore does not reset the position in memory. And a request changes
+ * the counter only in some of its serial runs, never in all.
  */
 
 const MIN_BLOCK_SIZE = 10;

@@ -28,11 +28,8 @@ import type { TrialTask } from './task.js';
  * UnsteadyError. The checker's analysis, `round.serial`, is renewed after each run, and its `unsteady` holds any unexplained difference,
  * as the differing `rows` of the stores and their `paths`, such as `bookings.price`.
  *
- * Before its trials, a round calls `ensureSerialRun` with the count 1 and then 2, for the idle run and for each single request. When a
- * trial differs from those runs, its investigation may call `watchTimers`, `addSlowedRuns` and `addPatientSerialRun`.
- *
- * `runSerially` only resets the stores and sends the requests. `observeTrial` then reads the state and renews `round.serial`, and
- * `addReference` renews it with an earlier scenario's observation. `tracesOf` has a trace for each run that `addSerialRun` has added.
+ * Every run is recorded in the round, which renews that analysis. The first runs of each order are also kept with the saved state
+ * (`crossTrial.saved`), and a later scenario that starts from the same state reuses them.
  *
  * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the slowed runs and the check of the ID
  * counters, and `watchedTimers` turns on the long idle run.
@@ -98,8 +95,8 @@ export function* addSerialRun(
 }
 
 /**
- * Performs a serial run, and records its observation. On a busy machine, a request may time out by chance. That would look like a
- * member that remembers earlier trials, so the run is retried.
+ * Performs a serial run, and records its observation. On a busy machine, a request may time out by chance. Equal runs would then
+ * differ, and the round would be given up, so the run is retried.
  */
 function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerialRun> {
   for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
@@ -121,7 +118,8 @@ function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRu
   if (serialRun !== undefined) addReference(round, serialRun.observation);
   else {
     serialRun = yield* performSerialRun(round, order);
-    // A request may fail only because saving the stores has advanced their ID counters. The first run of each order checks that.
+    // Saving the stores raises their ID counters to eight digits, which some services cannot handle. The first run of each order
+    // checks whether that has made a request fail.
     if (index === 0 && revisionOf(runner.ports.run.scenario).widerTrials)
       yield* checkMovedCounters(runner, order, { ...serialRun.observation, trace: serialRun.trace });
   }
@@ -155,6 +153,7 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
   const exchangeCount = exchanges.filter((exchange) => exchange.start >= start).length;
   if (!revisionOf(runner.ports.run.scenario).widerTrials || exchangeCount === 0) return;
   if (!addIfAbsent(round.slowedRequests, runner.crossTrial.idOf(request))) return;
+  // Each share is a fraction of the longest delay that the client's timeout allows.
   for (const share of [0.4, 1]) {
     const trial = yield* runSlowed(runner, request, exchangeCount, share);
     yield* observeTrial(round, trial, 'slowed');
@@ -163,10 +162,12 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
 }
 
 /**
- * Adds a long idle run, to see whether a timer changes the tables or columns in `paths`. Data that the requests do not always change may
- * be the work of a timer that is too slow for the usual idle run. Such a timer has just fired, so its period is at most the age of the
- * members, and a watch of that length shows it again. A caller that suspects a timer because of the traffic passes no `paths`.
+ * Adds a long idle run, to see whether a timer changes the tables or columns in `paths`. Suppose that a cleanup writes to `job_runs` once
+ * a minute. The usual idle run is too short to see it, and it fires during one serial run when the members are 70 s old. A timer that has
+ * fired has a period of at most that age, so the members are watched for twice as long, 140 s, which leaves a margin. `job_runs` changes
+ * in that run too. Recording it makes the table count as bookkeeping, and `crossTrial.timers` keeps the result for later scenarios.
  *
+ * A caller that suspects a timer because of the traffic passes no `paths`.
  * There is no watch with fresh members, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
  */
 export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask {

@@ -9,7 +9,8 @@ export type SessionTask<Result> = (shared: SharedMembers) => TrialTask<Result>;
 
 /**
  * Drives a run by tasks that arrive later, instead of by a scenario's steps. Once the members have started, the run is paused. It is
- * resumed for each task, such as the trials of one scenario, and pauses again when that task has ended.
+ * resumed for each task, such as the trials of one scenario, and pauses again when that task has ended. Many scenarios thus
+ * share one start of the members.
  *
  * The run gets `runDriver` and `whilePaused`. The other functions are for session.ts, which calls `scheduleTask` and then `resume`.
  */
