@@ -2,7 +2,7 @@ import { maskQuotedData, nameStoredField } from '../../src/history/output-maskin
 import { clipWireText } from '../../src/history/traffic/masking.js';
 import { groupByKey } from '../../src/support/collections.js';
 import type { StateDifference } from '../core/violation-details.js';
-import { type Cell, type ChangedRow, KEY_COLUMN } from './rows.js';
+import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from './rows.js';
 import { listChangedCells } from './states.js';
 
 /**
@@ -88,7 +88,7 @@ function formatColumns(row: ChangedRow, columns: readonly string[]): string {
 }
 
 function formatColumn({ table, cells }: ChangedRow, column: string): string {
-  const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
+  const values = listColumnValues(cells, column);
   const shown = maskQuotedData(values, nameStoredField(table, column, KEY_COLUMN));
   return values.length === 0 ? 'null' : clipWireText(shown.join(', '), MAX_VALUE_LENGTH) || '""';
 }

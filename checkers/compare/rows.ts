@@ -108,6 +108,11 @@ export function pathOfCell({ table }: ChangedRow, { column }: Cell): string {
   return `${table}.${column}`;
 }
 
+/** A column has several values if it is within a list. */
+export function listColumnValues(cells: readonly Cell[], column: string): CellValue[] {
+  return cells.flatMap((cell) => (cell.column === column ? cell.value : []));
+}
+
 /** For the row of a call to a stub, returns whether a cell is part of the stub's reply. */
 export function isReplyCell({ column }: Cell): boolean {
   return /^reply\b/.test(column);

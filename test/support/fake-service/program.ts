@@ -67,6 +67,8 @@ export interface FakeService {
   protocol?: 'postgresql' | 'mysql';
   /** The error with which each restore of its store fails. */
   restoreError?: string;
+  /** Is asked after each wait. Returns the name of any work that the wait was too short for. */
+  findUnfinishedWork?(): string | undefined;
   /** Runs in the background of each incarnation. */
   start?(member: FakeMember): FakeTask;
 }

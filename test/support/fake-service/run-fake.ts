@@ -225,11 +225,15 @@ function createClient(
   };
 }
 
-function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, { restoreError }: FakeService) {
+function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, service: FakeService) {
+  const { restoreError, findUnfinishedWork } = service;
   const { hooks } = machines.store;
-  function waitBetweenRequests(then: () => void): void {
+  function waitBetweenRequests(then: (pending?: object) => void): void {
     if (machines.isBusy()) schedule(now() + 1e6, () => waitBetweenRequests(then));
-    else then();
+    else {
+      const what = findUnfinishedWork?.();
+      then(what === undefined ? undefined : { what, isPremature: true });
+    }
   }
   return {
     wire: machines.wire,

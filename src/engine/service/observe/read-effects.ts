@@ -1,4 +1,4 @@
-import { flattenReply } from '../../../../checkers/compare/rows.js';
+import { flattenReply, listColumnValues } from '../../../../checkers/compare/rows.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
@@ -118,8 +118,7 @@ interface SentRequest {
 
 /** Returns all values of one field of a result as a text, regardless of their order. */
 function formatColumn({ cells }: SentRequest, column: string): string {
-  const values = cells.flatMap((cell) => (cell.column === column ? cell.value : []));
-  return values.sort().join();
+  return listColumnValues(cells, column).sort().join();
 }
 
 /**

@@ -78,7 +78,7 @@ export function* investigate(
     replaceBrokenConnections,
     measureDurations,
     sendBackToBack,
-    watchSerialRuns,
+    repeatSerialRunsPatiently,
   ];
   for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
 }
@@ -165,7 +165,10 @@ function* sendBackToBack(round: Round, { observations, plan: { requests } }: Inv
  * repeated with a long wait. A race has no restart and gets a short wait, because the login tokens from the setup requests (`given`)
  * could expire in a long one. A short wait also suffices if other members do the long watch meanwhile (`isWatchedElsewhere`).
  */
-function* watchSerialRuns(round: Round, { observations, plan, longWait, changedAfter }: Investigation): TrialTask {
+function* repeatSerialRunsPatiently(
+  round: Round,
+  { observations, plan, longWait, changedAfter }: Investigation,
+): TrialTask {
   const { ports, pace } = round.runner;
   const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
   const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;

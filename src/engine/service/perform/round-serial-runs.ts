@@ -52,6 +52,11 @@ export function* ensureSerialRun(round: Round, order: Order, count: number): Tri
     yield* addSerialRun(round, order, undefined, reuseOrPerform);
 }
 
+/** Gives each order two runs. The orders take turns, so that what one leaves in a member's memory shows in the second run of another. */
+export function* ensureTwoSerialRuns(round: Round, orders: readonly Order[]): TrialTask {
+  for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
+}
+
 /**
  * Adds a run of the order, and reads its state again `furtherWait` ns after it has settled, to catch late work such as the expiry of
  * a booking. The wait is skipped if an earlier run of the order has been watched as long.

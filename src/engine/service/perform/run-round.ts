@@ -8,8 +8,9 @@ import type { OperationStep } from '../../scenario/scenario.js';
 import { omitTimerWork, PROMPT_WORK_NS } from '../model/timer-work.js';
 import { canTestRecovery } from './follow-up.js';
 import { runSerially } from './reference-trials.js';
+import { checkMaskedNumbers } from './remembered-numbers.js';
 import { findSerialRuns, type Round, tracesOf } from './round.js';
-import { addSerialRun, ensureSerialRun, watchTimers } from './round-serial-runs.js';
+import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
 import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
 import { planFaults, planRace, type StudiedRequest, studyRequest } from './trial-plans.js';
@@ -43,6 +44,7 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
   const updates = [...races.flat(), ...faulted];
   yield* runEachAlone(round, reads, updates);
+  for (const request of updates) yield* checkMaskedNumbers(round, request);
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
   // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
@@ -68,8 +70,7 @@ function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: r
   const { scenario, header } = round.runner.ports.run;
   const requests = [...reads, ...updates];
   const orders = [[], ...requests.map((request) => [request])];
-  // The requests take turns, so that what one leaves in a member's memory shows in the second run of another.
-  for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
+  yield* ensureTwoSerialRuns(round, orders);
   if (!revisionOf(scenario).widerTrials) return;
 
   const isRead = ({ operation }: OperationStep) => !isUpdateIn(header.spec, { do: operation });

@@ -135,6 +135,19 @@ test('in real time, a serial run that times out once is repeated with the same m
   );
 });
 
+test('a run is not serial if the work of its first request is unfinished when the second is sent', () => {
+  let requests = 0;
+  const service: FakeService = {
+    *pay() {
+      requests++;
+      yield* add('total', 5);
+    },
+    // The first two requests run alone. The third is the first of the pair.
+    findUnfinishedWork: () => (requests === 3 ? 'a job is waiting' : undefined),
+  };
+  expect(describeFakeRun(runFakeService(service, RACE))).toMatch(/^unknown: .*did not settle: a job is waiting/);
+});
+
 test('a generated ID that a read returns only after the update causes no note', () => {
   const service: FakeService = {
     *pay(member) {

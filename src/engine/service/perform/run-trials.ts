@@ -9,7 +9,7 @@ import { chooseTrialPace, type TrialPace } from '../waits.js';
 import { type CrossTrialState, createCrossTrialState } from './cross-trial-state.js';
 import { MovedCountersError, UNMOVED_COUNTERS } from './moved-counters.js';
 import { beginRound } from './round.js';
-import { addSerialRun, ensureSerialRun, UnsteadyError } from './round-serial-runs.js';
+import { addSerialRun, ensureTwoSerialRuns, UnsteadyError } from './round-serial-runs.js';
 import { runRound } from './run-round.js';
 import { awaitCallback, startTask, type TrialTask } from './task.js';
 import { RestoreError, TrialError, type TrialPorts } from './trial-ports.js';
@@ -223,7 +223,7 @@ function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
   const orders = [[], ports.run.scenario.trials!.breaks.slice(0, 1)];
   const longWait = Math.max(pace.wait, Math.min(pace.patience, pace.long));
   try {
-    for (const count of [1, 2]) for (const order of orders) yield* ensureSerialRun(round, order, count);
+    yield* ensureTwoSerialRuns(round, orders);
     for (const order of orders) {
       const hasChangedLate = yield* addSerialRun(round, order, longWait);
       if (hasChangedLate) return false;

@@ -134,6 +134,21 @@ test('one refund and an unrelated call do not take two charges back', () => {
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
+test('one refund may take back both the authorization of a payment and its capture', () => {
+  const service: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return 409;
+      const payment = { order: 'order-12345678' };
+      yield* post('/authorizations', payment);
+      yield* post('/captures', payment);
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* post('/refunds', payment);
+      return 409;
+    },
+  };
+  expect(compareFakeService(service, RACE).text).toBe('pass');
+});
+
 test('an idempotency key may be a field of the body', () => {
   const chargingWith = (field: string, key: string | null = 'order-1'): FakeService => ({
     *pay() {

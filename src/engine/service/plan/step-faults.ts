@@ -70,7 +70,7 @@ export function listStepFaults(
 ): StepFault[] {
   const faults: StepFault[] = [];
   if (step.exchange.from !== ADAPTER_NAME) faults.push(...stopCaller(step, findNext, trace));
-  else if (isServing) faults.push(...crashAfterReply(step, trace));
+  else if (isServing) faults.push(...planCrashAfterReply(step, trace));
   faults.push(...loseReply(step, trace));
   if (!trace.isRealTime) return faults;
   return faults.map((fault) => ({ ...fault, toFaultEntry: () => createRealTimeFaultEntry(step, fault) }));
@@ -135,7 +135,7 @@ function stopCaller(
 }
 
 /** Crashes a member just after it has replied to a client. */
-function crashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepFault[] {
+function planCrashAfterReply({ exchange, title }: TitledExchange, trace: ConnectedTraffic): StepFault[] {
   const { to: member, replied } = exchange;
   if (replied === undefined) return [];
   const toFaultEntry = () => ({
