@@ -31,8 +31,8 @@ export interface CrossTrialState {
    * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
    */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
-  /** The masked columns whose numbers were found not to come from a member's memory. See remembered-numbers.ts. */
-  generatedColumns: Set<string>;
+  /** By the ID of a request, the masked columns whose numbers do not come from a member's memory. See remembered-numbers.ts. */
+  generatedColumns: Map<number, Set<string>>;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
   usedSerialRuns: RecordedSerialRun[];
 }
@@ -64,7 +64,7 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     faultCount: run.scenario.faults.length,
     idOf: ({ operation, arguments: args }) => getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1),
     traffic: watchTrialTraffic(members.wire),
-    generatedColumns: new Set(),
+    generatedColumns: new Map(),
     usedSerialRuns: [],
   };
 }

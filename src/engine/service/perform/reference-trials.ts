@@ -68,8 +68,9 @@ function* attemptSerialRun(
   for (const request of order) {
     requests.push(yield* runner.send(request));
     latencyMs = (context.now() - start) / 1e6;
+    problem = yield* runner.settle();
     // Unfinished work of the first request would overlap the second, so the run would not be serial.
-    problem = (yield* runner.settle()) ?? problem;
+    if (problem !== undefined && revisionOf(runner.ports.run.scenario).settledRequests) break;
   }
   if (problem !== undefined) throw new TrialError(`a serial run did not settle: ${problem}`);
 

@@ -3,6 +3,8 @@ import { compareFakeService, createFakeScenario } from '../../../../test/support
 
 const RACE = createFakeScenario(['pay', 'cancel']);
 
+const DURATIONS = [90, 31, 57, 24, 20, 16, 12, 33, 14, 41, 18];
+
 type Change = (balance: number) => number;
 
 /** Keeps the balance in memory, and writes each change to the store. Without a lock, two requests may read the same balance. */
@@ -21,7 +23,8 @@ function cachingService(pay: Change, cancel: Change, usesLock: boolean): FakeSer
 
 describe.each<[string, Change]>([
   ['a fixed amount', (balance) => balance + 10],
-  ['a rounded percentage', (balance) => Math.round(1.15 * balance)],
+  ['15%', (balance) => Math.round(1.15 * balance)],
+  ['1%, in steps that rounding makes uneven', (balance) => Math.round(1.01 * balance)],
 ])('a balance in memory that grows by %s, and shrinks in between', (_name, pay) => {
   const cancel: Change = (balance) => balance - 3;
 
@@ -35,8 +38,25 @@ describe.each<[string, Change]>([
   });
 });
 
+test('a lost update shows although the repeated requests use up the cached balance', () => {
+  const spending = (amount: number) =>
+    function* ({ memory }: FakeMember) {
+      const balance = (memory.balance ?? 55) - amount;
+      if (balance < 0) return 409;
+      yield* set('balance', balance);
+      memory.balance = balance;
+      return 200;
+    };
+  const found = compareFakeService({ pay: spending(10), cancel: spending(1) }, RACE);
+  expect(found).toMatchObject({ rule: 'no-serial-order' });
+});
+
 test.each<[string, (member: FakeMember) => number]>([
   ['a random code', ({ memory }) => (memory.code = ((memory.code ?? 7) * 1237 + 11) % 9973)],
+  [
+    'a duration that falls evenly for a while',
+    ({ memory }) => DURATIONS[(memory.count = (memory.count ?? -1) + 1) % DURATIONS.length],
+  ],
   ['the reading of a clock', ({ readClock }) => readClock() % 1e6],
 ])('%s needs no fresh members', (_name, generate) => {
   const service: FakeService = {

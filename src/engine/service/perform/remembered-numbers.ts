@@ -1,5 +1,6 @@
 import { isStoredRow } from '../../../../checkers/compare/compared-rows.js';
 import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../checkers/compare/rows.js';
+import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange } from '../../../history/store-changes.js';
 import { getOrCreate } from '../../../support/collections.js';
@@ -11,8 +12,8 @@ import type { TrialTask } from './task.js';
 
 /**
  * Checks that a masked number is really generated. Suppose that a member caches a balance, and writes it to the store after each request.
- * A restore does not reset the cache, so three serial runs of `deposit`, with a `withdraw` in between, store 1010, 1017 and 1027. The
- * checker takes that for a random code and masks it, which would also hide a lost update.
+ * A restore does not reset the cache, so three serial runs that deposit 10, with a withdrawal of 3 in between, store 1010, 1017
+ * and 1027. The checker takes that for a random code and masks it, which would also hide a lost update.
  *
  * So the request is sent four more times with nothing in between. A number that the member remembers then follows a pattern, such as
  * 1037, 1047, 1057, 1067, and the trials need fresh members. A random code or a duration follows none. These runs are not shown to the
@@ -21,44 +22,51 @@ import type { TrialTask } from './task.js';
  * Stored scenarios of older revisions must behave as they did, so `rememberedNumbers` turns this check on.
  */
 
-/** The numbers that one run has stored, in ascending order, by the path of their column. */
+/** The numbers that one run has stored, by the path of their column. A column has several if the run has changed several rows. */
 type StoredNumbers = Map<string, number[]>;
 
 /** A longer number is masked by its form, as an ID or a time. */
 const SHORT_NUMBER = /^-?\d{1,7}(\.\d+)?$/;
-/** By what fraction a step may deviate from the pattern, because amounts are rounded. */
-const STEP_TOLERANCE = 0.02;
+const RUNS_PER_SAMPLE = 4;
+/** Four durations or random numbers may follow a pattern by chance, so a second sample must confirm it. */
+const SAMPLES = 2;
 
-/** Throws UnsteadyError if a masked number that the request stores comes from a member's memory. Each column is checked only once. */
+/** Throws UnsteadyError if a masked number that the request stores comes from a member's memory. */
 export function* checkMaskedNumbers(round: Round, request: OperationStep): TrialTask {
   const { crossTrial, ports } = round.runner;
   if (round.usesFreshMembers || !revisionOf(ports.run.scenario).rememberedNumbers) return;
+  const checked = getOrCreate(crossTrial.generatedColumns, crossTrial.idOf(request), () => new Set<string>());
   const serialRuns = findSerialRuns(round, [request]).map(({ changes }) => readNumbers(changes));
   const differs = (path: string) => new Set(serialRuns.map((numbers) => numbers.get(path)?.join())).size > 1;
-  const suspects = round.serial.varying.filter((path) => differs(path) && !crossTrial.generatedColumns.has(path));
-  if (suspects.length === 0) return;
+  const masked = round.serial.varying.filter((path) => differs(path) && !checked.has(path));
 
-  const samples = yield* sampleNumbers(round, request);
-  const remembered = suspects.filter((path) => {
-    const lists = samples.map((numbers) => numbers.get(path) ?? []);
-    // A request may change several rows of one column, as a transfer does.
-    return lists[0].some((_, i) => followsPattern(lists.map((list) => list[i])));
-  });
-  if (remembered.length > 0) throw new UnsteadyError({ paths: remembered });
-  for (const path of suspects) crossTrial.generatedColumns.add(path);
+  let suspects = masked;
+  for (let count = 0; count < SAMPLES && suspects.length > 0; count++) {
+    const sample = yield* sampleNumbers(round, request);
+    suspects = suspects.filter((path) => hasPatternInSomeRow(sample.map((numbers) => numbers.get(path) ?? [])));
+  }
+  if (suspects.length > 0) throw new UnsteadyError({ paths: suspects });
+  for (const path of masked) checked.add(path);
 }
 
-/** Runs the request four times. A pause before the last run keeps the readings of a clock from following a pattern too. */
-function* sampleNumbers({ runner }: Round, request: OperationStep): TrialTask<StoredNumbers[]> {
-  const { now } = runner.ports.context;
-  const start = now();
-  const samples: StoredNumbers[] = [];
-  for (const isLast of [false, false, false, true]) {
-    if (isLast) yield* runner.settle(Math.round((now() - start) / samples.length));
-    yield* runSerially(runner, [request]);
-    samples.push(readNumbers(yield* runner.state.read()));
+/**
+ * Runs the request several times, and returns the numbers of each run. A pause before the last run keeps the readings of a clock from
+ * following a pattern too. Throws UnsteadyError if the request is now refused, as when it has used up a cached balance.
+ */
+function* sampleNumbers(round: Round, request: OperationStep): TrialTask<StoredNumbers[]> {
+  const { runner } = round;
+  const { context } = runner.ports;
+  const [usual] = findSerialRuns(round, [request])[0].requests;
+  const start = context.now();
+  const sample: StoredNumbers[] = [];
+  for (let count = 0; count < RUNS_PER_SAMPLE; count++) {
+    if (count === RUNS_PER_SAMPLE - 1) yield* runner.settle(Math.round((context.now() - start) / count));
+    const [sent] = (yield* runSerially(runner, [request])).requests;
+    if (isAcknowledged(usual) && sent.outcome === 'refused')
+      throw new UnsteadyError({ paths: [], requests: [usual, sent] });
+    sample.push(readNumbers(yield* runner.state.read()));
   }
-  return samples;
+  return sample;
 }
 
 /** The keys of new rows and the IDs from a stub are left out. They count up too, but their mask is right. */
@@ -73,13 +81,24 @@ function readNumbers(changes: readonly StoreChange[]): StoredNumbers {
       if (SHORT_NUMBER.test(text) && !ids.has(text))
         getOrCreate(numbers, pathOfCell(row, cell), () => []).push(Number(text));
     }
-  for (const list of numbers.values()) list.sort((a, b) => a - b);
   return numbers;
+}
+
+/**
+ * `runs` has the values of one column for each run. Their rows are matched by position, as suits a transfer between two accounts, and
+ * also by size, because new rows with random keys come in any order.
+ */
+function hasPatternInSomeRow(runs: readonly number[][]): boolean {
+  const sortedRuns = runs.map((values) => values.toSorted((a, b) => a - b));
+  return [runs, sortedRuns].some((all) => all[0].some((_, row) => followsPattern(all.map((values) => values[row]))));
 }
 
 /** Returns whether four values move in one direction, in steps that are equal or change by one factor, as they do with interest. */
 function followsPattern(values: readonly number[]): boolean {
   const [first, second, third] = values.slice(1).map((value, i) => value - values[i]);
   const factor = second / first;
-  return factor > 0 && Math.abs(third - factor * second) <= STEP_TOLERANCE * Math.abs(third);
+  const expected = factor * second;
+  // Amounts are rounded, so the step may be off by 2% and two whole units. But the doubled step of a clock must never fit.
+  const tolerance = Math.min(0.02 * Math.abs(expected) + 2, Math.abs(expected) / 3);
+  return factor > 0 && Number.isFinite(factor) && Math.abs(third - expected) <= tolerance;
 }
