@@ -1,4 +1,4 @@
-import type { FakeService } from '../../../test/support/fake-service/program.js';
+import { type FakeService, set } from '../../../test/support/fake-service/program.js';
 import { createFakeScenario, describeFakeRun, runFakeService } from '../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, createRepairingService, LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 import type { RunResult } from '../../engine/run/result.js';
@@ -35,6 +35,22 @@ test.each([
 test.each(['sim', 'nats'] as const)('a race that does not repeat is undecided on the host %s', async (host) => {
   const { verdict } = await confirm(runFakeService(LOST_UPDATE, RACE, host), ATOMIC);
   expect(verdict).toMatch(/^unknown: .*but not in a run of its own/);
+});
+
+test('a finding that needed fresh members gets them again, if the second run takes the cached value for a generated one', async () => {
+  const caching = (change: (value: number) => number): FakeService => ({
+    *pay({ memory }) {
+      const value = change(memory.value ?? 7);
+      yield* set('value', value);
+      memory.value = value;
+    },
+  });
+  const counting = caching((value) => value + 1);
+  const scrambling = caching((value) => (1237 * value + 11) % 9973);
+  expect(await confirm(runFakeService(counting, RACE), scrambling)).toMatchObject({
+    verdict: expect.stringMatching(/^fail: compare\/no-serial-order/),
+    reruns: [{ first: 'at once' }, { first: 'at once', fresh: true }],
+  });
 });
 
 describe('a hurried run in real time', () => {

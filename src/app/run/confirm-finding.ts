@@ -156,11 +156,14 @@ export function confirmByReruns(
     if (trials.first !== undefined && !isInLaterTrial) return undefined;
 
     const isHurriedFault = isHurriedRun(run.scenario, run.host) && test.list === 'breaks';
-    const second = await rerun(
+    const repeated =
       isHurriedFault && hasOtherOpenTrials(run, test)
         ? withFirstTrial(run.scenario, test.name)
-        : withOnlyTrial(run.scenario, test),
-    );
+        : withOnlyTrial(run.scenario, test);
+    let second = await rerun(repeated);
+    // A run that does not notice that the members remember a value masks it as generated, and then cannot see the finding.
+    if (second.verdict.verdict === 'pass' && hasNeededFreshMembers(run) && !hasNeededFreshMembers(second))
+      second = await rerun(withFirstTrial(repeated, test.name, true));
     if (second.broken !== undefined) return second;
     // The second run may have failed in another way, which needs its own confirmation.
     const last = (await confirm(second, isHurriedFault)) ?? second;
@@ -175,6 +178,10 @@ export function confirmByReruns(
   }
 
   return confirm(screened, false);
+}
+
+function hasNeededFreshMembers({ log }: RunResult): boolean {
+  return log !== undefined && trialResultsOf(log).neededFreshMembers === true;
 }
 
 /** Returns true if other trials have not run or are undecided. A rerun that passes with only this trial would hide that. */
