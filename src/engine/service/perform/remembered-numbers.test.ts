@@ -38,16 +38,16 @@ describe.each<[string, Change]>([
   });
 });
 
-test('a lost update shows although the repeated requests use up the cached balance', () => {
+test.each([55, 125])('a lost update shows although the repeated requests use up a cached balance of %d', (initial) => {
   const spending = (amount: number) =>
     function* ({ memory }: FakeMember) {
-      const balance = (memory.balance ?? 55) - amount;
+      const balance = (memory.balance ?? initial) - amount;
       if (balance < 0) return 409;
       yield* set('balance', balance);
       memory.balance = balance;
       return 200;
     };
-  const found = compareFakeService({ pay: spending(10), cancel: spending(1) }, RACE);
+  const found = compareFakeService({ pay: spending(10), cancel: spending(7) }, RACE);
   expect(found).toMatchObject({ rule: 'no-serial-order' });
 });
 
@@ -68,4 +68,18 @@ test.each<[string, (member: FakeMember) => number]>([
     },
   };
   expect(compareFakeService(service, RACE)).toMatchObject({ text: 'pass', varying: ['code.value'] });
+});
+
+test('many random numbers in one column need no fresh members', () => {
+  const service: FakeService = {
+    *pay({ memory }) {
+      for (let i = 0; i < 100; i++) {
+        memory.random = ((memory.random ?? 7) * 48271) % 2147483647;
+        yield* set(`score:${i}`, memory.random % 1e7);
+      }
+    },
+  };
+  const { text } = compareFakeService(service, createFakeScenario(['pay', 'pay'], { maxSteps: 0 }));
+  expect(text).toMatch(/^pass/);
+  expect(text).not.toContain('fresh members');
 });

@@ -25,13 +25,24 @@ import type { TrialTask } from './task.js';
 /** The numbers that one run has stored, by the path of their column. A column has several if the run has changed several rows. */
 type StoredNumbers = Map<string, number[]>;
 
+/**
+ * Selects one number of each run. The rows of a column are matched by their position, as suits a transfer between two accounts, and
+ * also by size, because new rows with random keys come in any order.
+ */
+interface Place {
+  path: string;
+  row: number;
+  isSorted: boolean;
+}
+
+/** Only fresh members can help. Another attempt on the same ones might find their cached balance used up. */
+export class RememberedError extends UnsteadyError {}
+
 /** A longer number is masked by its form, as an ID or a time. */
 const SHORT_NUMBER = /^-?\d{1,7}(\.\d+)?$/;
 const RUNS_PER_SAMPLE = 4;
-/** Four durations or random numbers may follow a pattern by chance, so a second sample must confirm it. */
-const SAMPLES = 2;
 
-/** Throws UnsteadyError if a masked number that the request stores comes from a member's memory. */
+/** Throws RememberedError if a masked number that the request stores comes from a member's memory. */
 export function* checkMaskedNumbers(round: Round, request: OperationStep): TrialTask {
   const { crossTrial, ports } = round.runner;
   if (round.usesFreshMembers || !revisionOf(ports.run.scenario).rememberedNumbers) return;
@@ -39,19 +50,22 @@ export function* checkMaskedNumbers(round: Round, request: OperationStep): Trial
   const serialRuns = findSerialRuns(round, [request]).map(({ changes }) => readNumbers(changes));
   const differs = (path: string) => new Set(serialRuns.map((numbers) => numbers.get(path)?.join())).size > 1;
   const masked = round.serial.varying.filter((path) => differs(path) && !checked.has(path));
+  if (masked.length === 0) return;
 
-  let suspects = masked;
-  for (let count = 0; count < SAMPLES && suspects.length > 0; count++) {
-    const sample = yield* sampleNumbers(round, request);
-    suspects = suspects.filter((path) => hasPatternInSomeRow(sample.map((numbers) => numbers.get(path) ?? [])));
+  const sample = yield* sampleNumbers(round, request);
+  const suspects = masked.flatMap((path) => listPlaces(sample, path)).filter((place) => hasPatternAt(sample, place));
+  if (suspects.length > 0) {
+    // Four durations or random numbers may follow a pattern by chance, so a second sample must confirm it.
+    const second = yield* sampleNumbers(round, request);
+    const paths = new Set(suspects.filter((place) => hasPatternAt(second, place)).map(({ path }) => path));
+    if (paths.size > 0) throw new RememberedError({ paths: [...paths] });
   }
-  if (suspects.length > 0) throw new UnsteadyError({ paths: suspects });
   for (const path of masked) checked.add(path);
 }
 
 /**
  * Runs the request several times, and returns the numbers of each run. A pause before the last run keeps the readings of a clock from
- * following a pattern too. Throws UnsteadyError if the request is now refused, as when it has used up a cached balance.
+ * following a pattern too. Throws RememberedError if the request no longer succeeds, as when it has used up a cached balance.
  */
 function* sampleNumbers(round: Round, request: OperationStep): TrialTask<StoredNumbers[]> {
   const { runner } = round;
@@ -62,8 +76,8 @@ function* sampleNumbers(round: Round, request: OperationStep): TrialTask<StoredN
   for (let count = 0; count < RUNS_PER_SAMPLE; count++) {
     if (count === RUNS_PER_SAMPLE - 1) yield* runner.settle(Math.round((context.now() - start) / count));
     const [sent] = (yield* runSerially(runner, [request])).requests;
-    if (isAcknowledged(usual) && sent.outcome === 'refused')
-      throw new UnsteadyError({ paths: [], requests: [usual, sent] });
+    if (isAcknowledged(usual) && !isAcknowledged(sent))
+      throw new RememberedError({ paths: [], requests: [usual, sent] });
     sample.push(readNumbers(yield* runner.state.read()));
   }
   return sample;
@@ -84,13 +98,13 @@ function readNumbers(changes: readonly StoreChange[]): StoredNumbers {
   return numbers;
 }
 
-/**
- * `runs` has the values of one column for each run. Their rows are matched by position, as suits a transfer between two accounts, and
- * also by size, because new rows with random keys come in any order.
- */
-function hasPatternInSomeRow(runs: readonly number[][]): boolean {
-  const sortedRuns = runs.map((values) => values.toSorted((a, b) => a - b));
-  return [runs, sortedRuns].some((all) => all[0].some((_, row) => followsPattern(all.map((values) => values[row]))));
+function listPlaces([firstRun]: readonly StoredNumbers[], path: string): Place[] {
+  return (firstRun.get(path) ?? []).flatMap((_, row) => [false, true].map((isSorted) => ({ path, row, isSorted })));
+}
+
+function hasPatternAt(sample: readonly StoredNumbers[], { path, row, isSorted }: Place): boolean {
+  const columns = sample.map((numbers) => numbers.get(path) ?? []);
+  return followsPattern(columns.map((values) => (isSorted ? values.toSorted((a, b) => a - b) : values)[row]));
 }
 
 /** Returns whether four values move in one direction, in steps that are equal or change by one factor, as they do with interest. */

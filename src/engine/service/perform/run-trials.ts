@@ -8,6 +8,7 @@ import { createScenarioDriver } from '../../run/drivers/scenario-driver.js';
 import { chooseTrialPace, type TrialPace } from '../waits.js';
 import { type CrossTrialState, createCrossTrialState } from './cross-trial-state.js';
 import { MovedCountersError, UNMOVED_COUNTERS } from './moved-counters.js';
+import { RememberedError } from './remembered-numbers.js';
 import { beginRound } from './round.js';
 import { addSerialRun, ensureTwoSerialRuns, UnsteadyError } from './round-serial-runs.js';
 import { runRound } from './run-round.js';
@@ -131,9 +132,12 @@ function* tryAttempts(
   let mayLongerWaitHelp = pace.slowWait > pace.wait;
   /** Why the latest attempt has failed, as a sentence for the user. */
   let cause: string | undefined;
+  let needsFreshMembers = false;
   for (const attempt of attempts) {
     const isUseless =
-      (attempt.name === 'slow' && !mayLongerWaitHelp) || (attempt.name === 'anew' && cause === undefined);
+      (attempt.name === 'slow' && !mayLongerWaitHelp) ||
+      (attempt.name === 'anew' && cause === undefined) ||
+      (needsFreshMembers && !attempt.usesFreshMembers);
     if (isUseless) {
       // A skipped attempt still uses up its number.
       progress.roundNumber++;
@@ -153,6 +157,7 @@ function* tryAttempts(
         // An equal request was acknowledged in one run and not in another. That points to a member's memory, so `slow` is skipped.
         const differsInReplies = error.unsteadiness.requests !== undefined;
         if (differsInReplies) mayLongerWaitHelp = false;
+        needsFreshMembers = error instanceof RememberedError;
         cause = describeUnsteadiness(error.unsteadiness);
         progress.restoreError = undefined;
       } else if (error instanceof RestoreError) {
