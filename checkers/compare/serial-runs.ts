@@ -11,6 +11,7 @@ import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { learnBookkeeping } from './bookkeeping.js';
 import { type ComparedRows, isStoredRow, learnComparedRows } from './compared-rows.js';
+import { learnCounterDuplicates } from './counter-duplicates.js';
 import { omitHarmlessRows } from './differences.js';
 import { learnFutureTimes } from './future-times.js';
 import { learnIdLinks } from './id-links.js';
@@ -18,7 +19,7 @@ import { createRowReader } from './row-reader.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './rows.js';
 import { indexRuns, keyOfOrder, type RunIndex } from './run-index.js';
 import { listChangedPaths, type NetState, subtractStates, toNetState } from './states.js';
-import { learnVariation } from './variation.js';
+import { learnVariation, type Mask } from './variation.js';
 
 /**
  * A serial run sends its requests one at a time and without faults. What a service does in such runs serves as its
@@ -165,6 +166,7 @@ function findCaches(
 /**
  * Builds `stateOf`. Masks alone would hide a line item that refers to the wrong invoice, or a subscription that ends a month early. So
  * `linksOf` adds made-up rows that record which rows share an ID, and `maskOf` replaces a future time by its offset, as in `<time +30d>`.
+ * An invoice number that was given out twice becomes `<duplicate INV-7>`, which no serial run has.
  */
 function createStateReader(
   { settled }: RunIndex,
@@ -176,8 +178,18 @@ function createStateReader(
     rowsOf(trial).filter((row) => isStoredRow(row) && !caches.has(row.table));
   const linksOf = learnIdLinks(settled, primaryRowsOf, mask);
   const maskOf = learnFutureTimes(settled, rowsOf, mask);
+  const duplicateTestOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask);
+
+  function readState(trial: TrialEvent): NetState {
+    const usualMask = maskOf(trial);
+    const isDuplicate = duplicateTestOf(trial);
+    const finalMask: Mask = (path, value) =>
+      isDuplicate(path, value) ? `<duplicate ${value}>` : usualMask(path, value);
+    return toNetState([...rowsOf(trial), ...linksOf(trial)], finalMask);
+  }
+
   const states = new Map<TrialEvent, NetState>();
-  return (trial) => getOrCreate(states, trial, () => toNetState([...rowsOf(trial), ...linksOf(trial)], maskOf(trial)));
+  return (trial) => getOrCreate(states, trial, () => readState(trial));
 }
 
 /** Replies have masks of their own. A field that differs between equal runs despite them is omitted. */

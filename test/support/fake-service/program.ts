@@ -82,6 +82,11 @@ export function* set(key: string, value: number, ttlMs?: number): FakeTask {
   yield { command: 'SET', key, value, ttlMs };
 }
 
+/** The store treats a value as opaque, so it can hold a text. A program must not read that key, because `get` promises a number. */
+export function setText(key: string, text: string): FakeTask {
+  return set(key, text as unknown as number);
+}
+
 /** Returns whether it has set the key. */
 export function* setIfAbsent(key: string, value: number, ttlMs?: number): FakeTask<boolean> {
   return (yield { command: 'SETNX', key, value, ttlMs }) === 1;

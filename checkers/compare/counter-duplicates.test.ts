@@ -1,0 +1,49 @@
+import { type FakeService, set, setIfAbsent, setText } from '../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
+import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+
+const RACE = createFakeScenario(['pay', 'pay']);
+
+test.each(['INV-#', '000#/2027'])('two requests must not get the same number of the form %s', (form) => {
+  const invoicing = (reservesFirst: boolean): FakeService => ({
+    *pay({ memory, generateId }) {
+      const number = (memory.last ?? 0) + 1;
+      if (reservesFirst) memory.last = number;
+      yield* setText(`invoice:${generateId()}`, form.replace('#', `${number}`));
+      if (!reservesFirst) memory.last = number;
+    },
+  });
+  const found = compareFakeService(invoicing(false), RACE);
+  expect(found).toMatchObject({ rule: 'no-serial-order', paths: ['invoice:*.value'] });
+  expect(found.text).toContain('<duplicate');
+  expect(compareFakeService(invoicing(true), RACE).text).toBe('pass');
+});
+
+test('the loser of a race may use up a number', () => {
+  const service: FakeService = {
+    *pay({ memory }) {
+      memory.last = (memory.last ?? 0) + 1;
+      const number = memory.last;
+      yield* set('open', 1);
+      if (!(yield* setIfAbsent('paid', 1))) return 409;
+      yield* setText('invoice', `INV-${number}`);
+      return 200;
+    },
+  };
+  expect(compareFakeService(service, RACE).verdict).toBe('pass');
+});
+
+test.each<[string, string, (run: number, request: number) => number]>([
+  ['a counter', 'fail', (run, request) => 2 * run + request],
+  ['a clock', 'pass', (run, request) => 500 * run + 100 * request],
+  ['a random code', 'pass', (run, request) => ((run * 1237) % 9973) + request],
+])('two equal values of %s give the verdict %s', (_name, verdict, numberOf) => {
+  const toChanges = (numbers: number[]) => [
+    { name: 'tickets', kind: 'table' as const, added: numbers.map((number) => ({ code: `T-${number}` })), removed: [] },
+  ];
+  const serially = (order: string[], run: number) => ({
+    changes: order.includes('buy') ? toChanges(order.map((_, request) => numberOf(run, request))) : [],
+  });
+  const trial = { order: ['buy', 'buy'], changes: toChanges([99_999, 99_999]) };
+  expect(checkModelTrial(serially, trial).verdict).toBe(verdict);
+});

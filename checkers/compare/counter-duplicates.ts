@@ -1,0 +1,94 @@
+import type { TrialEvent } from '../../src/history/trials.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
+import { type Mask, VALUE_MASK } from './variation.js';
+
+/**
+ * Finds a number that a counter has given out twice. Suppose that a member numbers its invoices in memory. A restore does not reset
+ * that counter, so equal serial runs store `INV-1`, `INV-2` and `INV-3`, and the column is masked. The mask is needed, because a
+ * refused request may use up a number. But it would also hide that two concurrent requests have both stored `INV-7`.
+ *
+ * A masked column is filled by a counter if the serial runs show all of this:
+ *
+ * - Its values differ only in one number, which rises from run to run.
+ * - The numbers within each run are consecutive, so none occurs twice.
+ * - Some run of two requests has several of them.
+ *
+ * A random code or the reading of a clock, which two requests may share by chance, does not behave like that.
+ */
+
+/** Fewer runs may have rising numbers by chance. */
+const MIN_RUNS = 3;
+
+type DuplicateTest = (path: string, value: CellValue) => boolean;
+
+/** What one serial run has stored in one column. */
+interface ColumnRun {
+  values: string[];
+  isPair: boolean;
+}
+
+/** Returns a function that gives the test for one trial: whether it has stored this value twice, in a column that a counter fills. */
+export function learnCounterDuplicates(
+  serialRuns: readonly TrialEvent[],
+  rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
+  mask: Mask,
+): (trial: TrialEvent) => DuplicateTest {
+  const columns = new Map<string, ColumnRun[]>();
+  for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
+    for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
+      getOrCreate(columns, path, () => []).push({ values, isPair: run.requests.length > 1 });
+  const counters = new Set([...columns].filter(([, runs]) => isCounter(runs)).map(([path]) => path));
+
+  return (trial) => {
+    // A trial with one request has a fault, and a crash may reset the counter.
+    if (counters.size === 0 || trial.requests.length < 2) return () => false;
+    const duplicates = new Map<string, Set<string>>();
+    for (const [path, values] of groupMaskedValues(rowsOf(trial), mask))
+      if (counters.has(path)) duplicates.set(path, findDuplicates(values));
+    return (path, value) => duplicates.get(path)?.has(String(value)) ?? false;
+  };
+}
+
+/** Returns the added values that are wholly masked, by the path of their column. A stream is left out, because it may repeat a message. */
+function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string, string[]> {
+  const columns = new Map<string, string[]>();
+  for (const row of rows.filter(({ sign, source }) => sign > 0 && source.kind !== 'stream'))
+    for (const cell of row.cells) {
+      const path = pathOfCell(row, cell);
+      if (mask(path, cell.value) === VALUE_MASK) getOrCreate(columns, path, () => []).push(String(cell.value));
+    }
+  return columns;
+}
+
+function isCounter(runs: readonly ColumnRun[]): boolean {
+  if (runs.length < MIN_RUNS || !runs.some(({ isPair, values }) => isPair && values.length > 1)) return false;
+  const position = findVaryingPart(runs.flatMap(({ values }) => values));
+  if (position === undefined) return false;
+  let previous = -1;
+  for (const { values } of runs) {
+    const numbers = values.map((value) => Number(splitAtNumbers(value)[position])).sort((a, b) => a - b);
+    const areConsecutive = numbers.every((number, i) => Number.isSafeInteger(number) && number === numbers[0] + i);
+    if (!areConsecutive || numbers[0] <= previous) return false;
+    previous = numbers.at(-1)!;
+  }
+  return true;
+}
+
+/** Returns the index of the only part in which the values differ, or undefined if there is not exactly one. */
+function findVaryingPart(values: readonly string[]): number | undefined {
+  const [first, ...others] = values.map(splitAtNumbers);
+  if (others.some(({ length }) => length !== first.length)) return undefined;
+  const varying = [...first.keys()].filter((i) => others.some((parts) => parts[i] !== first[i]));
+  return varying.length === 1 ? varying[0] : undefined;
+}
+
+/** The parts of `INV-7/27` are `INV-`, `7`, `/` and `27`. */
+function splitAtNumbers(value: string): string[] {
+  return value.match(/\d+|\D+/g) ?? [];
+}
+
+function findDuplicates(values: readonly string[]): Set<string> {
+  const sorted = values.toSorted();
+  return new Set(sorted.filter((value, i) => value === sorted[i + 1]));
+}
