@@ -1,5 +1,10 @@
 import { type FakeMember, type FakeService, get, set, sleep } from '../../../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../../../test/support/fake-service/run-fake.js';
+import {
+  compareFakeService,
+  createFakeScenario,
+  describeFakeRun,
+  runFakeService,
+} from '../../../../test/support/fake-service/run-fake.js';
 
 const RACE = createFakeScenario(['pay', 'cancel']);
 
@@ -79,7 +84,21 @@ test('many random numbers in one column need no fresh members', () => {
       }
     },
   };
-  const { text } = compareFakeService(service, createFakeScenario(['pay', 'pay'], { maxSteps: 0 }));
+  const { text, varying } = compareFakeService(service, createFakeScenario(['pay', 'pay'], { maxSteps: 0 }));
+  expect(varying).toEqual(['score:*.value']);
   expect(text).toMatch(/^pass/);
   expect(text).not.toContain('fresh members');
+});
+
+test('in real time, a sample that times out once is repeated with the same members', () => {
+  const service: FakeService = {
+    *pay({ memory }) {
+      memory.requests = (memory.requests ?? 0) + 1;
+      memory.code = ((memory.code ?? 7) * 1237 + 11) % 9973;
+      // The seventh request belongs to the sample, which follows the serial runs.
+      yield* memory.requests === 7 ? sleep(1e6) : set('code', memory.code);
+    },
+  };
+  const result = runFakeService(service, createFakeScenario(['pay', 'pay']), 'nats');
+  expect(describeFakeRun(result)).toBe('pass; serial runs that timed out, and were repeated');
 });

@@ -5,9 +5,8 @@ import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange } from '../../../history/store-changes.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
-import { runSerially } from './reference-trials.js';
 import { findSerialRuns, type Round } from './round.js';
-import { UnsteadyError } from './round-serial-runs.js';
+import { runSeriallyWithRetries, UnsteadyError } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
 
 /**
@@ -35,7 +34,7 @@ interface Place {
   isSorted: boolean;
 }
 
-/** Only fresh members can help. Another attempt on the same ones might find their cached balance used up. */
+/** Leads straight to fresh members, because another attempt on the same ones might find their cached balance used up. */
 export class RememberedError extends UnsteadyError {}
 
 /** A longer number is masked by its form, as an ID or a time. */
@@ -75,7 +74,7 @@ function* sampleNumbers(round: Round, request: OperationStep): TrialTask<StoredN
   const sample: StoredNumbers[] = [];
   for (let count = 0; count < RUNS_PER_SAMPLE; count++) {
     if (count === RUNS_PER_SAMPLE - 1) yield* runner.settle(Math.round((context.now() - start) / count));
-    const [sent] = (yield* runSerially(runner, [request])).requests;
+    const [sent] = (yield* runSeriallyWithRetries(round, [request])).requests;
     if (isAcknowledged(usual) && !isAcknowledged(sent))
       throw new RememberedError({ paths: [], requests: [usual, sent] });
     sample.push(readNumbers(yield* runner.state.read()));

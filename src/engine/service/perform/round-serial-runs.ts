@@ -99,18 +99,19 @@ export function* addSerialRun(
   return haveDifferentStates(round, settled, late);
 }
 
-/**
- * Performs a serial run, and records its observation. On a busy machine, a request may time out by chance. Equal runs would then
- * differ, and the round would be given up, so the run is retried.
- */
+/** Performs a serial run, and records its observation. */
 function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerialRun> {
+  const { trace, ...trial } = yield* runSeriallyWithRetries(round, order);
+  const observation = yield* observeTrial(round, trial, 'settled');
+  // These `rows` are not stored data. They are the range of the run's events in the history.
+  return { observation, trace, rows: [trial.since, round.lastRow + 1] };
+}
+
+/** On a busy machine, a request may time out by chance. Equal runs would then differ and end the round, so the run is retried. */
+export function* runSeriallyWithRetries(round: Round, order: Order): ReturnType<typeof runSerially> {
   for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
-    const { trace, ...trial } = yield* runSerially(round.runner, order, idleTimeOf(round));
-    if (retriesLeft === 0 || !hasTimeout(trial)) {
-      const observation = yield* observeTrial(round, trial, 'settled');
-      // These `rows` are not stored data. They are the range of the run's events in the history.
-      return { observation, trace, rows: [trial.since, round.lastRow + 1] };
-    }
+    const run = yield* runSerially(round.runner, order, idleTimeOf(round));
+    if (retriesLeft === 0 || !hasTimeout(run)) return run;
     round.runner.state.omissions.add('serial runs that timed out, and were repeated');
   }
 }
