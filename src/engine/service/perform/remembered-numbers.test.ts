@@ -1,4 +1,11 @@
-import { type FakeMember, type FakeService, get, set, sleep } from '../../../../test/support/fake-service/program.js';
+import {
+  type FakeMember,
+  type FakeService,
+  get,
+  set,
+  setText,
+  sleep,
+} from '../../../../test/support/fake-service/program.js';
 import {
   compareFakeService,
   createFakeScenario,
@@ -13,13 +20,18 @@ const DURATIONS = [90, 31, 57, 24, 20, 16, 12, 33, 14, 41, 18];
 type Change = (balance: number) => number;
 
 /** Keeps the balance in memory, and writes each change to the store. Without a lock, two requests may read the same balance. */
-function cachingService(pay: Change, cancel: Change, usesLock: boolean): FakeService {
+function cachingService(
+  pay: Change,
+  cancel: Change,
+  usesLock: boolean,
+  format?: (balance: number) => string,
+): FakeService {
   const applying = (change: Change) =>
     function* ({ memory }: FakeMember) {
       while (usesLock && memory.lock) yield* sleep(1);
       memory.lock = 1;
       const balance = change(memory.balance ?? 1000);
-      yield* set('balance', balance);
+      yield* format ? setText('balance', format(balance)) : set('balance', balance);
       memory.balance = balance;
       memory.lock = 0;
     };
@@ -41,6 +53,14 @@ describe.each<[string, Change]>([
     const { text } = compareFakeService(cachingService(pay, cancel, true), RACE);
     expect(text).toMatch(/^pass; .*each trial got fresh members/);
   });
+});
+
+test.each(['$#.00', '# EUR'])('a balance in memory is recognized in the form %s', (form) => {
+  const pay: Change = (balance) => balance + 10;
+  const cancel: Change = (balance) => balance - 3;
+  const format = (balance: number) => form.replace('#', balance.toLocaleString('en-US'));
+  expect(compareFakeService(cachingService(pay, cancel, false, format), RACE).rule).toBe('no-serial-order');
+  expect(compareFakeService(cachingService(pay, cancel, true, format), RACE).verdict).toBe('pass');
 });
 
 test.each([55, 125])('a lost update shows although the repeated requests use up a cached balance of %d', (initial) => {

@@ -39,6 +39,8 @@ export class RememberedError extends UnsteadyError {}
 
 /** A longer number is masked by its form, as an ID or a time. */
 const SHORT_NUMBER = /^-?\d{1,7}(\.\d+)?$/;
+/** What an amount such as `$1,010.00` or `1010 EUR` has besides its number. PostgreSQL's type `money` has the first form. */
+const AMOUNT_FORMATTING = / ?\p{Sc} ?| [A-Z]{3}$|,(?=\d{3})/gu;
 const RUNS_PER_SAMPLE = 4;
 
 /** Throws RememberedError if a masked number that the request stores comes from a member's memory. */
@@ -90,7 +92,7 @@ function readNumbers(changes: readonly StoreChange[]): StoredNumbers {
   const numbers: StoredNumbers = new Map();
   for (const row of rows.filter((one) => one.sign > 0 && isStoredRow(one)))
     for (const cell of row.cells) {
-      const text = String(cell.value);
+      const text = String(cell.value).replace(AMOUNT_FORMATTING, '');
       if (SHORT_NUMBER.test(text) && !ids.has(text))
         getOrCreate(numbers, pathOfCell(row, cell), () => []).push(Number(text));
     }
