@@ -9,6 +9,7 @@ import {
   findResidue,
   isFailingAnomaly,
   listDifferingTables,
+  listNeededCompensations,
 } from './compare-trial.js';
 import { explainFinding } from './explain-finding.js';
 import type { ChangedRow } from './rows.js';
@@ -113,6 +114,8 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
   'error-in-serial-run':
     'a request ended with a server error without a fault and without a concurrent one, which may hide a bug',
   replies: 'the state was right, but no serial order gives the replies (compare.strict: true fails that)',
+  compensated:
+    'that call was assumed to undo a surplus call, as a refund does (if it does not, add its route to compare.ignore)',
   'needs-retry': 'a fault left a request half done, and only sending it again completed it',
   'attempt-trace':
     'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
@@ -164,7 +167,10 @@ function listNotes(
   for (const result of tests) {
     const { anomaly, subject } = result;
     if (neededFreshMembers && restoreError === undefined) add('fresh-members', subject);
-    if (anomaly === undefined || failingSubjects.includes(subject)) continue;
+    if (failingSubjects.includes(subject)) continue;
+    for (const route of listNeededCompensations(result.observations, serial))
+      add('compensated', `${subject} with ${route}`);
+    if (anomaly === undefined) continue;
     const residue = findResidueOfAnomaly(result, serial);
     if (residue === undefined) add(anomaly, subject);
     else for (const { path } of listChangedPaths(residue)) add(anomaly, `${subject} in ${path}`);

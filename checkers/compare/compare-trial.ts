@@ -75,6 +75,14 @@ function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowed
   return orders.flatMap((order) => serial.find(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])));
 }
 
+/** Returns the routes of the compensations, such as refunds, without which the trial would match no serial run. */
+export function listNeededCompensations(observations: readonly TrialEvent[], serial: SerialRuns): string[] {
+  const routesByMatch = observations.flatMap((trial) =>
+    findMatches(trial, serial).map(({ run }) => serial.listCompensatingRoutes(trial, run)),
+  );
+  return routesByMatch.some(({ length }) => length === 0) ? [] : routesByMatch.flat();
+}
+
 /** Returns what is wrong with the trial that has these observations, if anything is. */
 export function findAnomaly(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly | undefined {
   const { requests, outlastsLock } = observations[0];

@@ -7,7 +7,7 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.
  * charge more than the serial run, but the refund compensates for it.
  *
  * A compensation is a call to the same stub, on a route that no serial run uses. It must identify the surplus call, and its amounts
- * must be the same.
+ * must be the same. An alert about the charge may look just like that, so the report names the route, and `compare.ignore` rules it out.
  *
  * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
  * the service has sent and those of the stub's reply.
@@ -17,16 +17,16 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.
 const MIN_IDENTIFIER_LENGTH = 8;
 
 /**
- * Returns how many of a trial's calls on `route` were undone. `run` is the serial run with which the trial is compared, and
- * `serialRoutes` are the routes that any serial run calls.
+ * Returns one compensation for each of a trial's calls on `route` that was undone. `run` is the serial run with which the trial is
+ * compared, and `mayCompensate` tells whether the calls on a route may be compensations.
  */
-export function countCompensations(
+export function listCompensations(
   trial: TrialEvent,
   run: TrialEvent,
   route: string,
-  serialRoutes: ReadonlySet<string>,
-): number {
-  const candidates = listCalls(trial, (name) => stubOf(name) === stubOf(route) && !serialRoutes.has(name));
+  mayCompensate: (route: string) => boolean,
+): ChangedRow[] {
+  const candidates = listCalls(trial, (name) => stubOf(name) === stubOf(route) && mayCompensate(name));
   const serialCells = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
   const idsInUse = findIdsInUse(trial, run, listValues(serialCells.filter(isReplyCell)));
   const undoes = (later: ChangedRow, call: ChangedRow) =>
@@ -35,7 +35,7 @@ export function countCompensations(
   const undone = calls.filter((call) => candidates.some((later) => undoes(later, call)));
   const compensations = candidates.filter((later) => calls.some((call) => undoes(later, call)));
   // One refund may match several charges, but it undoes only one.
-  return Math.min(compensations.length, undone.length);
+  return compensations.slice(0, undone.length);
 }
 
 function stubOf(route: string): string {

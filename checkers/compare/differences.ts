@@ -1,6 +1,6 @@
 import { matchesIgnored, type TrialEvent } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { countCompensations } from './compensations.js';
+import { listCompensations } from './compensations.js';
 import { LINK_TABLE } from './id-links.js';
 import type { ChangedRow } from './rows.js';
 import { listChangedCells } from './states.js';
@@ -21,8 +21,8 @@ import { listChangedCells } from './states.js';
 export interface Tolerances {
   /** The keys that only reads add. */
   caches: ReadonlySet<string>;
-  /** The routes of stubs that serial runs call, even if `compare.ignore` names them. */
-  routes: ReadonlySet<string>;
+  /** Returns whether a call on this route may undo another call. */
+  mayCompensate(route: string): boolean;
   /** The entries of `compare.repeatable`. */
   repeatable: readonly string[];
 }
@@ -35,7 +35,7 @@ export function omitHarmlessRows(
   difference: readonly ChangedRow[],
   trial: TrialEvent,
   run: TrialEvent,
-  { caches, routes, repeatable }: Tolerances,
+  { caches, mayCompensate, repeatable }: Tolerances,
 ): ChangedRow[] {
   // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race. The serial run must
   // have called the route too, because the trial's call would otherwise be no repetition.
@@ -51,8 +51,8 @@ export function omitHarmlessRows(
     if (skipsLockedRows && listChangedCells(tableRows).length === 0) return [];
     const areSurplusCalls = tableRows[0].source.kind === 'call' && !tableRows.some(({ sign }) => sign < 0);
     if (!areSurplusCalls) return tableRows;
-    // `countCompensations` returns how many of the trial's calls on this route were undone. Each excuses one surplus call.
-    return mayRepeat(table) ? [] : tableRows.slice(countCompensations(trial, run, table, routes));
+    // Each compensation excuses one surplus call.
+    return mayRepeat(table) ? [] : tableRows.slice(listCompensations(trial, run, table, mayCompensate).length);
   });
   // Link rows are made up by id-links.ts, to record which rows share a generated ID. They repeat the cells of real rows, so they are
   // returned only if no real row differs.

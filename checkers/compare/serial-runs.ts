@@ -11,6 +11,7 @@ import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { learnBookkeeping } from './bookkeeping.js';
 import { type ComparedRows, isStoredRow, learnComparedRows } from './compared-rows.js';
+import { listCompensations } from './compensations.js';
 import { learnCounterDuplicates } from './counter-duplicates.js';
 import { omitHarmlessRows } from './differences.js';
 import { learnFutureTimes } from './future-times.js';
@@ -47,6 +48,8 @@ export interface SerialRuns {
   stateOf(trial: TrialEvent): NetState;
   /** Returns the rows that only the trial has with the sign 1, and those that only the run has with -1, except harmless ones. */
   differenceOf(trial: TrialEvent, run: TrialEvent): ChangedRow[];
+  /** Returns the routes of the calls that count as undoing a surplus call of the trial, such as `pay POST /refunds`. */
+  listCompensatingRoutes(trial: TrialEvent, run: TrialEvent): string[];
   /** Returns a reply as a state of one masked row, so that replies are compared in the same way. */
   replyOf(request: TrialRequest): NetState;
   /** Returns whether all requests were acknowledged and have changed more than bookkeeping, even if that is ignored or masked. */
@@ -115,6 +118,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const backToBack = events.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const succeededOrders = new Set(backToBack.map(({ requests }) => keyOfOrder(requests)));
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
+  const mayCompensate = (route: string) =>
+    !routes.has(route) && !settings.ignore?.some((pattern) => matchesIgnored(pattern, route));
 
   return {
     find: index.find,
@@ -123,7 +128,15 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     stateOf,
     differenceOf(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
-      return omitHarmlessRows(difference, trial, run, { caches, routes, repeatable });
+      return omitHarmlessRows(difference, trial, run, { caches, mayCompensate, repeatable });
+    },
+    listCompensatingRoutes(trial, run) {
+      const difference = subtractStates(stateOf(trial), stateOf(run));
+      const surplus = difference.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
+      const surplusRoutes = [...new Set(surplus.map(({ table }) => table))];
+      return surplusRoutes
+        .flatMap((route) => listCompensations(trial, run, route, mayCompensate))
+        .map(({ table }) => table);
     },
     replyOf: createReplyReader(index),
     hasEffect({ requests, changes }) {

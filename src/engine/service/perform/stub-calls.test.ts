@@ -14,6 +14,7 @@ import { compareFakeService, createFakeScenario } from '../../../../test/support
 const RACE = createFakeScenario(['pay', 'pay']);
 const FAULTS = createFakeScenario(['pay']);
 const CHARGES = 'provider POST /charges';
+const REFUNDED = { verdict: 'pass', notes: { compensated: ['pay + pay with provider POST /refunds'] } };
 const REPEATABLE = { compare: { repeatable: [CHARGES] } };
 
 const charge = (key?: string) => post('/charges', { amount: 5 }, key);
@@ -98,7 +99,7 @@ test('the loser of a race may take its charge back, but another call does not do
   });
   const refunding = losingWith((id) => post('/refunds', { charge: id }));
   const alerting = losingWith(() => post('/alerts', { amount: 5 }));
-  expect(compareFakeService(refunding, RACE).text).toBe('pass');
+  expect(compareFakeService(refunding, RACE)).toMatchObject(REFUNDED);
   let nonce = 0;
   const stamped: FakeService = {
     *pay() {
@@ -130,7 +131,7 @@ test('one refund and an unrelated call do not take two charges back', () => {
   });
   const refundingTwice = endingWith(() => post('/refunds', order));
   const alerting = endingWith(() => post('/alerts', { level: 'low' }));
-  expect(compareFakeService(refundingTwice, RACE).text).toBe('pass');
+  expect(compareFakeService(refundingTwice, RACE)).toMatchObject(REFUNDED);
   expect(compareFakeService(alerting, RACE)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
@@ -146,7 +147,22 @@ test('one refund may take back both the authorization of a payment and its captu
       return 409;
     },
   };
-  expect(compareFakeService(service, RACE).text).toBe('pass');
+  expect(compareFakeService(service, RACE)).toMatchObject(REFUNDED);
+});
+
+test('an alert that looks like a refund is named, and "ignore" rules it out', () => {
+  const service: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return 409;
+      const id = yield* charge();
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* post('/alerts', { charge: id });
+      return 409;
+    },
+  };
+  expect(compareFakeService(service, RACE).text).toMatch(/assumed to undo a surplus call.*provider POST \/alerts/);
+  const race = createFakeScenario(['pay', 'pay'], { compare: { ignore: ['provider POST /alerts'] } });
+  expect(compareFakeService(service, race)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
 test('an idempotency key may be a field of the body', () => {
