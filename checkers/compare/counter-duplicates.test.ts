@@ -1,15 +1,19 @@
-import { type FakeService, set, setIfAbsent, setText } from '../../test/support/fake-service/program.js';
+import { type FakeService, set, setIfAbsent, setText, sleep } from '../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
 
-test.each(['INV-#', '000#/2027'])('two requests must not get the same number of the form %s', (form) => {
+test.each([
+  ['INV-#', 1],
+  ['#/2027', 4],
+  ['INV-#', 8],
+])('two requests must not get the same number of the form %s, padded to %d digits', (form, digits) => {
   const invoicing = (reservesFirst: boolean): FakeService => ({
     *pay({ memory, generateId }) {
       const number = (memory.last ?? 0) + 1;
       if (reservesFirst) memory.last = number;
-      yield* setText(`invoice:${generateId()}`, form.replace('#', `${number}`));
+      yield* setText(`invoice:${generateId()}`, form.replace('#', `${number}`.padStart(digits, '0')));
       if (!reservesFirst) memory.last = number;
     },
   });
@@ -32,6 +36,18 @@ test('the loser of a race may use up a number', () => {
   };
   expect(compareFakeService(service, RACE).verdict).toBe('pass');
 });
+
+test.each(['pay', 'cancel'] as const)(
+  'pay and %s may share the reading of a clock that ticks once for each request',
+  (other) => {
+    const stamping: FakeService['pay'] = function* ({ generateId, readClock }) {
+      yield* setText(`receipt:${generateId()}`, `t${Math.floor(readClock() / 1000)}`);
+      yield* sleep(900);
+    };
+    const race = createFakeScenario(['pay', other]);
+    expect(compareFakeService({ pay: stamping, cancel: stamping }, race).verdict).toBe('pass');
+  },
+);
 
 test.each<[string, string, (run: number, request: number) => number]>([
   ['a counter', 'fail', (run, request) => 2 * run + request],

@@ -1,7 +1,7 @@
 import type { TrialEvent } from '../../src/history/trials.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
-import { type Mask, VALUE_MASK } from './variation.js';
+import { ID_MASK, type Mask, VALUE_MASK } from './variation.js';
 
 /**
  * Finds a number that a counter has given out twice. Suppose that a member numbers its invoices in memory. A restore does not reset
@@ -13,31 +13,33 @@ import { type Mask, VALUE_MASK } from './variation.js';
  * - Its values differ only in one number, which rises from run to run.
  * - The numbers within each run are consecutive, so none occurs twice.
  * - Some run of two requests has several of them.
+ * - The number does not jump between one run and the very next.
  *
- * A random code or the reading of a clock, which two requests may share by chance, does not behave like that.
+ * Two requests may rightly share a random code or the reading of a clock. A clock that ticks once for each request looks like a counter
+ * at first. But a trial fails only after a serial run has waited for long, and the clock jumps during that wait.
  */
 
 /** Fewer runs may have rising numbers by chance. */
 const MIN_RUNS = 3;
 
-type DuplicateTest = (path: string, value: CellValue) => boolean;
+type IsDuplicate = (path: string, value: CellValue) => boolean;
 
 /** What one serial run has stored in one column. */
 interface ColumnRun {
+  run: TrialEvent;
   values: string[];
-  isPair: boolean;
 }
 
-/** Returns a function that gives the test for one trial: whether it has stored this value twice, in a column that a counter fills. */
+/** Learns which columns a counter fills. The result tells for each trial which values it has stored twice in such a column. */
 export function learnCounterDuplicates(
   serialRuns: readonly TrialEvent[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
   mask: Mask,
-): (trial: TrialEvent) => DuplicateTest {
+): (trial: TrialEvent) => IsDuplicate {
   const columns = new Map<string, ColumnRun[]>();
   for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
     for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
-      getOrCreate(columns, path, () => []).push({ values, isPair: run.requests.length > 1 });
+      getOrCreate(columns, path, () => []).push({ run, values });
   const counters = new Set([...columns].filter(([, runs]) => isCounter(runs)).map(([path]) => path));
 
   return (trial) => {
@@ -50,29 +52,43 @@ export function learnCounterDuplicates(
   };
 }
 
-/** Returns the added values that are wholly masked, by the path of their column. A stream is left out, because it may repeat a message. */
+/** Returns the added values that are masked as generated, by the path of their column. A stream is left out, because it may repeat a message. */
 function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string, string[]> {
   const columns = new Map<string, string[]>();
   for (const row of rows.filter(({ sign, source }) => sign > 0 && source.kind !== 'stream'))
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
-      if (mask(path, cell.value) === VALUE_MASK) getOrCreate(columns, path, () => []).push(String(cell.value));
+      const masked = String(mask(path, cell.value));
+      // `INV-00000007` is masked as `INV-<id>`. A bare ID is left to id-links.ts.
+      const hasIdInText = masked !== ID_MASK && masked.includes(ID_MASK);
+      if (masked === VALUE_MASK || hasIdInText) getOrCreate(columns, path, () => []).push(String(cell.value));
     }
   return columns;
 }
 
 function isCounter(runs: readonly ColumnRun[]): boolean {
-  if (runs.length < MIN_RUNS || !runs.some(({ isPair, values }) => isPair && values.length > 1)) return false;
+  if (runs.length < MIN_RUNS || !runs.some(({ run, values }) => run.requests.length > 1 && values.length > 1))
+    return false;
   const position = findVaryingPart(runs.flatMap(({ values }) => values));
   if (position === undefined) return false;
-  let previous = -1;
-  for (const { values } of runs) {
-    const numbers = values.map((value) => Number(splitAtNumbers(value)[position])).sort((a, b) => a - b);
-    const areConsecutive = numbers.every((number, i) => Number.isSafeInteger(number) && number === numbers[0] + i);
-    if (!areConsecutive || numbers[0] <= previous) return false;
-    previous = numbers.at(-1)!;
+  const numbersByRun = runs.map(({ values }) =>
+    values.map((value) => Number(splitAtNumbers(value)[position])).sort((a, b) => a - b),
+  );
+  // A refused request may use up numbers without storing them, so a step of this size is not a jump.
+  const maxStep = Math.max(...runs.map(({ values }) => values.length));
+
+  function continuesPreviousRun(numbers: readonly number[], i: number): boolean {
+    if (i === 0) return true;
+    const step = numbers[0] - numbersByRun[i - 1].at(-1)!;
+    const isVeryNext = runs[i].run.number === runs[i - 1].run.number + 1;
+    return step > 0 && (!isVeryNext || step <= maxStep);
   }
-  return true;
+
+  return numbersByRun.every(areConsecutive) && numbersByRun.every(continuesPreviousRun);
+}
+
+function areConsecutive(numbers: readonly number[]): boolean {
+  return numbers.every((number, i) => Number.isSafeInteger(number) && number === numbers[0] + i);
 }
 
 /** Returns the index of the only part in which the values differ, or undefined if there is not exactly one. */

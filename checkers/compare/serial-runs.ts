@@ -191,11 +191,11 @@ function createStateReader(
     rowsOf(trial).filter((row) => isStoredRow(row) && !caches.has(row.table));
   const linksOf = learnIdLinks(settled, primaryRowsOf, mask);
   const maskOf = learnFutureTimes(settled, rowsOf, mask);
-  const duplicateTestOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask);
+  const duplicatesOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask);
 
   function readState(trial: TrialEvent): NetState {
     const usualMask = maskOf(trial);
-    const isDuplicate = duplicateTestOf(trial);
+    const isDuplicate = duplicatesOf(trial);
     const finalMask: Mask = (path, value) =>
       isDuplicate(path, value) ? `<duplicate ${value}>` : usualMask(path, value);
     return toNetState([...rowsOf(trial), ...linksOf(trial)], finalMask);
