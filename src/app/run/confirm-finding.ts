@@ -8,7 +8,7 @@
  * Suppose that the trial "book + cancel" has a finding. A scenario that begins with this trial then runs on fresh members:
  *
  * - If it fails too, the finding is confirmed, and that run is reported in place of the first.
- * - If it passes, and only the first run needed fresh members for each trial, it is repeated with those.
+ * - If it passes, and only the first run needed fresh members for each trial, it is repeated with fresh members too.
  * - If it passes, and the hurried run of a fault may just have read the state too early, the finding is cleared. To allow for that,
  *   this second run is patient, and includes the trials that the first did not reach.
  * - If it passes, and other scenarios had used the members, one of those may be the cause, as with a timer that it has set. The whole

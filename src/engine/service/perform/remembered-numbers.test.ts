@@ -122,3 +122,16 @@ test('in real time, a sample that times out once is repeated with the same membe
   const result = runFakeService(service, createFakeScenario(['pay', 'pay']), 'nats');
   expect(describeFakeRun(result)).toBe('pass; serial runs that timed out, and were repeated');
 });
+
+test('a request that times out after it has changed a cached balance does not hide a lost update', () => {
+  let requests = 0;
+  const service: FakeService = {
+    *pay({ memory }) {
+      const balance = (memory.balance ?? 1000) + 10;
+      yield* setText('balance', `$${balance}.00`);
+      memory.balance = balance;
+      if (++requests === 5) yield* sleep(1e6);
+    },
+  };
+  expect(runFakeService(service, createFakeScenario(['pay', 'pay']), 'nats').verdict.verdict).toBe('fail');
+});

@@ -5,9 +5,11 @@ import { revisionOf } from '../../../history/revisions.js';
 import type { StoreChange } from '../../../history/store-changes.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { OperationStep } from '../../scenario/scenario.js';
+import { runSerially } from './reference-trials.js';
 import { findSerialRuns, type Round } from './round.js';
-import { runSeriallyWithRetries, UnsteadyError } from './round-serial-runs.js';
+import { retryAfterTimeout, UnsteadyError } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
+import type { PerformedTrial } from './trial-runner.js';
 
 /**
  * Checks that a masked number is really generated. Suppose that a member caches a balance, and writes it to the store after each request.
@@ -72,16 +74,26 @@ function* sampleNumbers(round: Round, request: OperationStep): TrialTask<StoredN
   const { runner } = round;
   const { context } = runner.ports;
   const [usual] = findSerialRuns(round, [request])[0].requests;
-  const start = context.now();
-  const sample: StoredNumbers[] = [];
-  for (let count = 0; count < RUNS_PER_SAMPLE; count++) {
-    if (count === RUNS_PER_SAMPLE - 1) yield* runner.settle(Math.round((context.now() - start) / count));
-    const [sent] = (yield* runSeriallyWithRetries(round, [request])).requests;
-    if (isAcknowledged(usual) && !isAcknowledged(sent))
-      throw new RememberedError({ paths: [], requests: [usual, sent] });
-    sample.push(readNumbers(yield* runner.state.read()));
+  const hasFailed = ({ requests }: PerformedTrial) => isAcknowledged(usual) && !isAcknowledged(requests[0]);
+
+  /** Returns the last run, with the numbers up to it. */
+  function* attempt(): TrialTask<PerformedTrial & { sample: StoredNumbers[] }> {
+    const start = context.now();
+    const sample: StoredNumbers[] = [];
+    for (;;) {
+      const isLast = sample.length === RUNS_PER_SAMPLE - 1;
+      if (isLast) yield* runner.settle(Math.round((context.now() - start) / sample.length));
+      const run = yield* runSerially(runner, [request]);
+      if (hasFailed(run)) return { ...run, sample };
+      sample.push(readNumbers(yield* runner.state.read()));
+      if (isLast) return { ...run, sample };
+    }
   }
-  return sample;
+
+  // A request that times out may still have changed the number. That would break the pattern, so the whole sample is repeated.
+  const last = yield* retryAfterTimeout(round, attempt);
+  if (hasFailed(last)) throw new RememberedError({ paths: [], requests: [usual, last.requests[0]] });
+  return last.sample;
 }
 
 /** The keys of new rows and the IDs from a stub are left out. They count up too, but their mask is right. */

@@ -18,6 +18,7 @@ import {
   tracesOf,
 } from './round.js';
 import type { TrialTask } from './task.js';
+import type { PerformedTrial } from './trial-runner.js';
 
 /**
  * Adds serial runs to a round, and makes sure that they repeat. An order is the list of requests of a serial run, and the empty order
@@ -101,16 +102,20 @@ export function* addSerialRun(
 
 /** Performs a serial run, and records its observation. */
 function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerialRun> {
-  const { trace, ...trial } = yield* runSeriallyWithRetries(round, order);
+  const attempt = () => runSerially(round.runner, order, idleTimeOf(round));
+  const { trace, ...trial } = yield* retryAfterTimeout(round, attempt);
   const observation = yield* observeTrial(round, trial, 'settled');
   // These `rows` are not stored data. They are the range of the run's events in the history.
   return { observation, trace, rows: [trial.since, round.lastRow + 1] };
 }
 
-/** On a busy machine, a request may time out by chance. Equal runs would then differ and end the round, so the run is retried. */
-export function* runSeriallyWithRetries(round: Round, order: Order): ReturnType<typeof runSerially> {
+/** On a busy machine, a request may time out by chance. Equal runs would then differ and end the round, so the attempt is repeated. */
+export function* retryAfterTimeout<Run extends PerformedTrial>(
+  round: Round,
+  attempt: () => TrialTask<Run>,
+): TrialTask<Run> {
   for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
-    const run = yield* runSerially(round.runner, order, idleTimeOf(round));
+    const run = yield* attempt();
     if (retriesLeft === 0 || !hasTimeout(run)) return run;
     round.runner.state.omissions.add('serial runs that timed out, and were repeated');
   }

@@ -24,7 +24,7 @@ import { repeatUntilServed, undoPreparation } from './unserved-requests.js';
  *
  * - `anew`: with the state prepared again, if the members are shared. A token may have expired since an earlier scenario got it.
  * - `slow`: with a long wait, in case the work of a request had not ended.
- * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones. After a RememberedError, this comes next.
+ * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones. A RememberedError skips the ways above.
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  *
