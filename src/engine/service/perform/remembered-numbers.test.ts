@@ -55,7 +55,7 @@ describe.each<[string, Change]>([
   });
 });
 
-test.each(['$#.00', '# EUR'])('a balance in memory is recognized in the form %s', (form) => {
+test.each(['$#.00', 'EUR #', '#,00 €', '# usd'])('a balance in memory is recognized in the form %s', (form) => {
   const pay: Change = (balance) => balance + 10;
   const cancel: Change = (balance) => balance - 3;
   const format = (balance: number) => form.replace('#', balance.toLocaleString('en-US'));

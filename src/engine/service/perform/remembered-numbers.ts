@@ -41,8 +41,9 @@ export class RememberedError extends UnsteadyError {}
 
 /** A longer number is masked by its form, as an ID or a time. */
 const SHORT_NUMBER = /^-?\d{1,7}(\.\d+)?$/;
-/** What an amount such as `$1,010.00` or `1010 EUR` has besides its number. PostgreSQL's type `money` has the first form. */
-const AMOUNT_FORMATTING = / ?\p{Sc} ?| [A-Z]{3}$|,(?=\d{3})/gu;
+const CURRENCY_CODE = Intl.supportedValuesOf('currency').join('|');
+const CURRENCY = new RegExp(String.raw`\p{Sc}|^(${CURRENCY_CODE})\s|\s(${CURRENCY_CODE})$`, 'iu');
+const THOUSANDS_SEPARATOR = /[.,\s](?=\d{3}\b)/g;
 const RUNS_PER_SAMPLE = 4;
 
 /** Throws RememberedError if a masked number that the request stores comes from a member's memory. */
@@ -104,11 +105,17 @@ function readNumbers(changes: readonly StoreChange[]): StoredNumbers {
   const numbers: StoredNumbers = new Map();
   for (const row of rows.filter((one) => one.sign > 0 && isStoredRow(one)))
     for (const cell of row.cells) {
-      const text = String(cell.value).replace(AMOUNT_FORMATTING, '');
+      const text = normalizeAmount(String(cell.value));
       if (SHORT_NUMBER.test(text) && !ids.has(text))
         getOrCreate(numbers, pathOfCell(row, cell), () => []).push(Number(text));
     }
   return numbers;
+}
+
+/** Turns `$1,010.00`, as PostgreSQL prints the type `money`, or `1.010,00 EUR` into `1010.00`. A text without a currency stays as it is. */
+function normalizeAmount(text: string): string {
+  if (!CURRENCY.test(text)) return text;
+  return text.replace(CURRENCY, '').trim().replace(THOUSANDS_SEPARATOR, '').replace(',', '.');
 }
 
 function listPlaces([firstRun]: readonly StoredNumbers[], path: string): Place[] {
