@@ -7,7 +7,7 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.
  * charge more than the serial run, but the refund compensates for it.
  *
  * A compensation is a call to the same stub, on a route that no serial run uses. It must identify the surplus call, and its amounts
- * must be the same. An alert about the charge may look just like that, so the report names the route, and `compare.ignore` rules it out.
+ * must be the same. An alert about the charge may look just like that, so the report has a note that names the route.
  *
  * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
  * the service has sent and those of the stub's reply.

@@ -118,8 +118,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const backToBack = events.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const succeededOrders = new Set(backToBack.map(({ requests }) => keyOfOrder(requests)));
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
-  const mayCompensate = (route: string) =>
-    !routes.has(route) && !settings.ignore?.some((pattern) => matchesIgnored(pattern, route));
+  const mayCompensate = (route: string) => !routes.has(route);
 
   return {
     find: index.find,
@@ -132,7 +131,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     },
     listCompensatingRoutes(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
-      const surplus = difference.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
+      const unexcused = omitHarmlessRows(difference, trial, run, { caches, mayCompensate: () => false, repeatable });
+      const surplus = unexcused.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
       const surplusRoutes = [...new Set(surplus.map(({ table }) => table))];
       return surplusRoutes
         .flatMap((route) => listCompensations(trial, run, route, mayCompensate))

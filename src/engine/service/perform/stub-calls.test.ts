@@ -150,7 +150,7 @@ test('one refund may take back both the authorization of a payment and its captu
   expect(compareFakeService(service, RACE)).toMatchObject(REFUNDED);
 });
 
-test('an alert that looks like a refund is named, and "ignore" rules it out', () => {
+test('an alert that looks like a refund is named in a note', () => {
   const service: FakeService = {
     *pay() {
       if (yield* get('paid')) return 409;
@@ -161,8 +161,6 @@ test('an alert that looks like a refund is named, and "ignore" rules it out', ()
     },
   };
   expect(compareFakeService(service, RACE).text).toMatch(/assumed to undo a surplus call.*provider POST \/alerts/);
-  const race = createFakeScenario(['pay', 'pay'], { compare: { ignore: ['provider POST /alerts'] } });
-  expect(compareFakeService(service, race)).toMatchObject({ rule: 'no-serial-order', paths: [CHARGES] });
 });
 
 test('an idempotency key may be a field of the body', () => {
