@@ -13,10 +13,10 @@ import { ID_MASK, type Mask, VALUE_MASK } from './variation.js';
  * - Its values differ only in one number, which rises from run to run.
  * - The numbers within each run are consecutive, so none occurs twice.
  * - Some run of two requests has several of them.
- * - The number does not jump between one run and the very next.
+ * - During the races, the number rises no further than their requests explain.
  *
  * Two requests may rightly share a random code or the reading of a clock. A clock that ticks once for each request looks like a counter
- * at first. But a trial fails only after a serial run has waited for long, and the clock jumps during that wait.
+ * at first. But a race that differs is followed by a long wait and another serial run, which shows that the clock has jumped.
  */
 
 /** Fewer runs may have rising numbers by chance. */
@@ -74,14 +74,15 @@ function isCounter(runs: readonly ColumnRun[]): boolean {
   const numbersByRun = runs.map(({ values }) =>
     values.map((value) => Number(splitAtNumbers(value)[position])).sort((a, b) => a - b),
   );
-  // A refused request may use up numbers without storing them, so a step of this size is not a jump.
-  const maxStep = Math.max(...runs.map(({ values }) => values.length));
+  const maxPerRun = Math.max(...runs.map(({ values }) => values.length));
 
   function continuesPreviousRun(numbers: readonly number[], i: number): boolean {
     if (i === 0) return true;
     const step = numbers[0] - numbersByRun[i - 1].at(-1)!;
-    const isVeryNext = runs[i].run.number === runs[i - 1].run.number + 1;
-    return step > 0 && (!isVeryNext || step <= maxStep);
+    const previous = runs[i - 1].run;
+    // Races follow the serial runs of their pair. After any other run, other scenarios may have used the members.
+    const maxStep = previous.requests.length > 1 ? maxPerRun * (runs[i].run.number - previous.number) : Infinity;
+    return step > 0 && step <= maxStep;
   }
 
   return numbersByRun.every(areConsecutive) && numbersByRun.every(continuesPreviousRun);
