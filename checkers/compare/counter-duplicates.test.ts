@@ -8,6 +8,7 @@ test.each([
   ['INV-#', 1],
   ['#/2027', 4],
   ['INV-#', 8],
+  ['INV-#', 10],
 ])('two requests must not get the same number of the form %s, padded to %d digits', (form, digits) => {
   const invoicing = (reservesFirst: boolean): FakeService => ({
     *pay({ memory, generateId }) {

@@ -1,7 +1,7 @@
 import type { TrialEvent } from '../../src/history/trials.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
-import { ID_MASK, type Mask, VALUE_MASK } from './variation.js';
+import { type Mask, TIME_MASK } from './variation.js';
 
 /**
  * Finds a number that a counter has given out twice. Suppose that a member numbers its invoices in memory. A restore does not reset
@@ -13,7 +13,7 @@ import { ID_MASK, type Mask, VALUE_MASK } from './variation.js';
  * - Its values differ only in one number, which rises from run to run.
  * - The numbers within each run are consecutive, so none occurs twice.
  * - Some run of two requests has several of them.
- * - During the races, the number rises no further than their requests explain.
+ * - During the races, the number rises no faster for each trial than it does for a serial run.
  *
  * Two requests may rightly share a random code or the reading of a clock. A clock that ticks once for each request looks like a counter
  * at first. But a race that differs is followed by a long wait and another serial run, which shows that the clock has jumped.
@@ -52,16 +52,17 @@ export function learnCounterDuplicates(
   };
 }
 
-/** Returns the added values that are masked as generated, by the path of their column. A stream is left out, because it may repeat a message. */
+/** Returns the added texts that are masked, by the path of their column. A stream is left out, because it may repeat a message. */
 function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string, string[]> {
   const columns = new Map<string, string[]>();
   for (const row of rows.filter(({ sign, source }) => sign > 0 && source.kind !== 'stream'))
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
-      const masked = String(mask(path, cell.value));
-      // `INV-00000007` is masked as `INV-<id>`. A bare ID is left to id-links.ts.
-      const hasIdInText = masked !== ID_MASK && masked.includes(ID_MASK);
-      if (masked === VALUE_MASK || hasIdInText) getOrCreate(columns, path, () => []).push(String(cell.value));
+      const masked = mask(path, cell.value);
+      // A counter without a text is not masked, unless it is an ID.
+      const isText = Number.isNaN(Number(cell.value));
+      if (isText && masked !== cell.value && masked !== TIME_MASK)
+        getOrCreate(columns, path, () => []).push(String(cell.value));
     }
   return columns;
 }
