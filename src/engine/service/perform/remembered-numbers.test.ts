@@ -55,13 +55,16 @@ describe.each<[string, Change]>([
   });
 });
 
-test.each(['$#.00', 'EUR #', '#,00 €', '# usd'])('a balance in memory is recognized in the form %s', (form) => {
-  const pay: Change = (balance) => balance + 10;
-  const cancel: Change = (balance) => balance - 3;
-  const format = (balance: number) => form.replace('#', balance.toLocaleString('en-US'));
-  expect(compareFakeService(cachingService(pay, cancel, false, format), RACE).rule).toBe('no-serial-order');
-  expect(compareFakeService(cachingService(pay, cancel, true, format), RACE).verdict).toBe('pass');
-});
+test.each(['$#.00', 'EUR #', '#,00 €', '# usd', 'US$#', 'KWD 2#.005'])(
+  'a balance in memory is recognized in the form %s',
+  (form) => {
+    const pay: Change = (balance) => balance + 10;
+    const cancel: Change = (balance) => balance - 3;
+    const format = (balance: number) => form.replace('#', balance.toLocaleString('en-US'));
+    expect(compareFakeService(cachingService(pay, cancel, false, format), RACE).rule).toBe('no-serial-order');
+    expect(compareFakeService(cachingService(pay, cancel, true, format), RACE).verdict).toBe('pass');
+  },
+);
 
 test.each([55, 125])('a lost update shows although the repeated requests use up a cached balance of %d', (initial) => {
   const spending = (amount: number) =>
