@@ -115,7 +115,7 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
     'a request ended with a server error without a fault and without a concurrent one, which may hide a bug',
   replies: 'the state was right, but no serial order gives the replies (compare.strict: true fails that)',
   compensated:
-    'a call on this route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',
+    'a call on the named route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',
   'needs-retry': 'a fault left a request half done, and only sending it again completed it',
   'attempt-trace':
     'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',

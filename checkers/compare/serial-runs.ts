@@ -118,6 +118,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const backToBack = events.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const succeededOrders = new Set(backToBack.map(({ requests }) => keyOfOrder(requests)));
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
+  // A route that serial runs call is part of the normal work, even if `compare.ignore` names it.
   const mayCompensate = (route: string) => !routes.has(route);
 
   return {
