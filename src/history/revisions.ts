@@ -124,6 +124,7 @@ export const REVISION_CHANGES = {
     'Trials watch the idle members for longer if a table differs that the requests do not always change.',
   ],
   rememberedNumbers: [7, "Trials repeat a request to see whether a masked number comes from a member's memory."],
+  checkedRefusals: [7, 'Trials repeat a pair if a race has refused one of its requests, to recognize a rate limit.'],
   settledRequests: [7, 'In a serial run, the work of every request must end, not only that of the last.'],
   widerTrials: [
     7,

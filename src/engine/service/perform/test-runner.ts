@@ -2,10 +2,12 @@ import { findAnomaly, hasLeasedJob, listDifferingPaths } from '../../../../check
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { findWaiver, hasOverlap, nameTrialSubject, type TrialEvent, type TrialTest } from '../../../history/trials.js';
+import { addIfAbsent } from '../../../support/collections.js';
 import { maskSecrets } from '../../../support/redact.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './follow-up.js';
 import { runPlan } from './planned-trials.js';
+import { mayBeRateLimited, ruleOutRateLimit } from './rate-limits.js';
 import { observeTrial, type Round } from './round.js';
 import { addSerialRun, ensureSerialRun } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
@@ -44,6 +46,8 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const knownSymptoms = new Map<string, Set<string>>();
   /** The subjects whose two requests have overlapped in some trial. */
   const overlapped = new Set<string>();
+  /** The subjects that have been checked for a rate limit. */
+  const checkedForLimit = new Set<string>();
   /** The requests that fail whenever they are repeated. Repeating one therefore cannot show whether the service has recovered. */
   const unrepeatable = new Set<OperationStep>();
 
@@ -72,6 +76,8 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       if (isFailingTrial(round, observations) && !isUndecided)
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
     }
+    if (mayBeRateLimited(round, observations, plan.requests) && addIfAbsent(checkedForLimit, subject))
+      yield* ruleOutRateLimit(round, plan.requests);
     if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
     return trial.problem === undefined;
   }

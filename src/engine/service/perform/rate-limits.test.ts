@@ -1,0 +1,49 @@
+import {
+  add,
+  type FakeService,
+  get,
+  remove,
+  set,
+  setIfAbsent,
+  sleep,
+} from '../../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../../test/support/fake-service/run-fake.js';
+
+const RACE = createFakeScenario(['pay', 'pay']);
+
+test.each([
+  [2, 300],
+  [3, 360],
+  [3, 420],
+  [4, 560],
+])('a limit of %d requests in %d ms does not hide a lost update', (limit, windowMs) => {
+  const limited = (isAtomic: boolean): FakeService => ({
+    *pay({ memory, readClock }) {
+      const admittedAt = Object.values(memory);
+      if (admittedAt.filter((time) => time > readClock() - windowMs).length >= limit) return 403;
+      memory[admittedAt.length] = readClock();
+      yield* isAtomic ? add('total', 1) : set('total', 1 + (yield* get('total')));
+      return 200;
+    },
+  });
+  expect(compareFakeService(limited(false), RACE).rule).toBe('no-serial-order');
+  expect(compareFakeService(limited(true), RACE).verdict).toBe('pass');
+});
+
+test('a lock that refuses a request needs no fresh members, even if it outlasts the reply', () => {
+  function* finish() {
+    yield* sleep(30);
+    yield* add('total', 1);
+    yield* remove('lock');
+  }
+  const service: FakeService = {
+    *pay({ spawn }) {
+      if (!(yield* setIfAbsent('lock', 1))) return 409;
+      spawn(finish());
+      return 202;
+    },
+  };
+  const { verdict, notes } = compareFakeService(service, RACE);
+  expect(verdict).toBe('pass');
+  expect(notes).toEqual({ 'refused-under-conflict': ['pay + pay'] });
+});

@@ -1,0 +1,58 @@
+import { findAnomaly } from '../../../../checkers/compare/compare-trial.js';
+import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
+import { ADAPTER_NAME } from '../../../history/event.js';
+import { revisionOf } from '../../../history/revisions.js';
+import type { TrialEvent } from '../../../history/trials.js';
+import type { OperationStep } from '../../scenario/scenario.js';
+import { runBackToBack } from './reference-trials.js';
+import { findSerialRuns, hasTimeout, type Round, tracesOf } from './round.js';
+import { UnsteadyError } from './round-serial-runs.js';
+import type { TrialTask } from './task.js';
+
+/**
+ * Distinguishes a conflict from a rate limit. A correct service may refuse one of two concurrent requests, as an optimistic lock does.
+ * But a rate limit in a member's memory refuses it because of earlier trials, which a restore does not undo. Suppose that a member admits
+ * three requests a second. Each race may then lose a request, and pass without having happened.
+ *
+ * So the pair is sent several more times, each request as soon as the other has its reply. That is as fast as the races, but has no
+ * conflict. A pause before the last run lets a limit expire. If the outcomes of these equal runs differ, the member remembers.
+ *
+ * Stored scenarios of older revisions must behave as they did, so `checkedRefusals` turns this check on.
+ */
+
+const REPETITIONS = 5;
+
+/** Returns whether a race has refused a request, and the stored data may not explain that. */
+export function mayBeRateLimited(
+  round: Round,
+  observations: readonly TrialEvent[],
+  requests: readonly OperationStep[],
+): boolean {
+  if (round.usesFreshMembers || !revisionOf(round.runner.ports.run.scenario).checkedRefusals) return false;
+  const hasRefusal = observations[0].requests.some(({ outcome }) => outcome === 'refused');
+  if (requests.length < 2 || !hasRefusal) return false;
+  if (findAnomaly(observations, round.serial) === 'refused-under-conflict') return true;
+  // The limit may have hit the serial run of the pair too. Its second request was then answered without asking any store.
+  return [requests, requests.toReversed()].some(
+    (order) => tracesOf(round, order)[0]?.exchanges.at(-1)?.from === ADAPTER_NAME,
+  );
+}
+
+/** Throws UnsteadyError if the outcomes of the pair depend on the requests of earlier runs. */
+export function* ruleOutRateLimit(round: Round, pair: readonly OperationStep[]): TrialTask {
+  const { runner } = round;
+  const { context } = runner.ports;
+  const start = context.now();
+  // The first request must end as it does alone. The second may meet the first one's background work, so it only has to be consistent.
+  const expected = [...findSerialRuns(round, pair.slice(0, 1))[0].requests];
+  for (let count = 1; count <= REPETITIONS; count++) {
+    if (count === REPETITIONS) yield* runner.settle(context.now() - start);
+    const run = yield* runBackToBack(runner, pair);
+    if (hasTimeout(run)) continue;
+    for (const [i, sent] of run.requests.entries()) {
+      expected[i] ??= sent;
+      if (isAcknowledged(sent) !== isAcknowledged(expected[i]))
+        throw new UnsteadyError({ paths: [], requests: [expected[i], sent] });
+    }
+  }
+}
