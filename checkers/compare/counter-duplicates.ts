@@ -59,8 +59,8 @@ function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string,
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       const masked = mask(path, cell.value);
-      // A counter without a text is not masked, unless it is an ID.
-      const isText = Number.isNaN(Number(cell.value));
+      // A bare counter in memory leads to fresh members instead, where its values are compared.
+      const isText = /[^\d.]/.test(String(cell.value));
       if (isText && masked !== cell.value && masked !== TIME_MASK)
         getOrCreate(columns, path, () => []).push(String(cell.value));
     }

@@ -66,6 +66,17 @@ test.each(['$#.00', 'EUR #', '#,00 €', '# usd', 'US$#', 'KWD 2#.005'])(
   },
 );
 
+test('a balance in memory is recognized with points between its thousands', () => {
+  const format = (balance: number) => `${(2e6 + balance).toLocaleString('de-DE')} ₫`;
+  const service = cachingService(
+    (balance) => balance + 10,
+    (balance) => balance - 3,
+    false,
+    format,
+  );
+  expect(compareFakeService(service, RACE).rule).toBe('no-serial-order');
+});
+
 test.each([55, 125])('a lost update shows although the repeated requests use up a cached balance of %d', (initial) => {
   const spending = (amount: number) =>
     function* ({ memory }: FakeMember) {
