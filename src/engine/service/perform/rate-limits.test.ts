@@ -12,15 +12,16 @@ import { compareFakeService, createFakeScenario } from '../../../../test/support
 const RACE = createFakeScenario(['pay', 'pay']);
 
 test.each([
-  [2, 300],
-  [3, 360],
-  [3, 420],
-  [4, 560],
-])('a limit of %d requests in %d ms does not hide a lost update', (limit, windowMs) => {
+  [2, 300, 403],
+  [3, 360, 403],
+  [3, 420, 503],
+  [3, 420, { status: 200, body: { errors: ['throttled'] } }],
+  [4, 560, 429],
+])('a limit of %d requests in %d ms that replies %j does not hide a lost update', (limit, windowMs, refusal) => {
   const limited = (isAtomic: boolean): FakeService => ({
     *pay({ memory, readClock }) {
       const admittedAt = Object.values(memory);
-      if (admittedAt.filter((time) => time > readClock() - windowMs).length >= limit) return 403;
+      if (admittedAt.filter((time) => time > readClock() - windowMs).length >= limit) return refusal;
       memory[admittedAt.length] = readClock();
       yield* isAtomic ? add('total', 1) : set('total', 1 + (yield* get('total')));
       return 200;

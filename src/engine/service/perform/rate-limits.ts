@@ -5,7 +5,7 @@ import { revisionOf } from '../../../history/revisions.js';
 import type { TrialEvent } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { runBackToBack } from './reference-trials.js';
-import { findSerialRuns, hasTimeout, type Round, tracesOf } from './round.js';
+import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, tracesOf } from './round.js';
 import { UnsteadyError } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
 
@@ -15,7 +15,8 @@ import type { TrialTask } from './task.js';
  * three requests a second. Each race may then lose a request, and pass without having happened.
  *
  * So the pair is sent several more times, each request as soon as the other has its reply. That is as fast as the races, but has no
- * conflict. A pause before the last run lets a limit expire. If the outcomes of these equal runs differ, the member remembers.
+ * conflict. A pause before the last run lets a short limit expire. If the outcomes of these equal runs differ, the member may
+ * remember, and the round ends.
  *
  * Stored scenarios of older revisions must behave as they did, so `checkedRefusals` turns this check on.
  */
@@ -29,9 +30,13 @@ export function mayBeRateLimited(
   requests: readonly OperationStep[],
 ): boolean {
   if (round.usesFreshMembers || !revisionOf(round.runner.ports.run.scenario).checkedRefusals) return false;
-  const hasRefusal = observations[0].requests.some(({ outcome }) => outcome === 'refused');
+  // Some limiters, such as that of nginx, refuse with 503.
+  const hasRefusal = observations[0].requests.some(
+    ({ outcome, reply }) => outcome === 'refused' || Object(reply).status === 503,
+  );
   if (requests.length < 2 || !hasRefusal) return false;
-  if (findAnomaly(observations, round.serial) === 'refused-under-conflict') return true;
+  const anomaly = findAnomaly(observations, round.serial);
+  if (anomaly === 'refused-under-conflict' || anomaly === 'error-under-conflict') return true;
   // The limit may have hit the serial run of the pair too. Its second request was then answered without asking any store.
   return [requests, requests.toReversed()].some(
     (order) => tracesOf(round, order)[0]?.exchanges.at(-1)?.from === ADAPTER_NAME,
@@ -49,7 +54,7 @@ export function* ruleOutRateLimit(round: Round, pair: readonly OperationStep[]):
     if (count === REPETITIONS) yield* runner.settle(context.now() - start);
     const run = yield* runBackToBack(runner, pair);
     if (hasTimeout(run)) continue;
-    for (const [i, sent] of run.requests.entries()) {
+    for (const [i, sent] of markRefusalsInBody(round, run.requests).entries()) {
       expected[i] ??= sent;
       if (isAcknowledged(sent) !== isAcknowledged(expected[i]))
         throw new UnsteadyError({ paths: [], requests: [expected[i], sent] });

@@ -96,9 +96,7 @@ export function* observeTrial(
   // Stored scenarios of older revisions must behave as they did. They lack `widerTrials`, and record none of the details below.
   if (!revisionOf(run.scenario).widerTrials) return record(round, { ...trial, clock: undefined, ...observed });
 
-  const requests = trial.requests.map((request) =>
-    isRefusalInBody(round, request) ? { ...request, outcome: 'refused' as const } : request,
-  );
+  const requests = markRefusalsInBody(round, trial.requests);
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(context.results!.given, changes) : [];
   // The trial's start stays, and its end becomes the time of this read.
@@ -117,6 +115,10 @@ function record(round: Round, observation: TrialEvent): TrialEvent {
 export function addReference(round: Round, observation: TrialEvent): void {
   round.references.push(observation);
   round.serial = studySerialRuns(round.references, round.runner.ports.run.header);
+}
+
+export function markRefusalsInBody(round: Round, requests: readonly TrialRequest[]): TrialRequest[] {
+  return requests.map((request) => (isRefusalInBody(round, request) ? { ...request, outcome: 'refused' } : request));
 }
 
 /**
