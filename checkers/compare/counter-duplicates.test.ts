@@ -7,6 +7,8 @@ const RACE = createFakeScenario(['pay', 'pay']);
 test.each([
   ['INV-#', 1],
   ['#/2027', 4],
+  ['2027.01.#', 4],
+  ['27E#', 1],
   ['INV-#', 8],
   ['INV-#', 10],
 ])('two requests must not get the same number of the form %s, padded to %d digits', (form, digits) => {

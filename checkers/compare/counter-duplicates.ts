@@ -60,7 +60,7 @@ function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string,
       const path = pathOfCell(row, cell);
       const masked = mask(path, cell.value);
       // A bare counter in memory leads to fresh members instead, where its values are compared.
-      const isText = /[^\d.]/.test(String(cell.value));
+      const isText = !/^-?\d+(\.\d+)?$/.test(String(cell.value));
       if (isText && masked !== cell.value && masked !== TIME_MASK)
         getOrCreate(columns, path, () => []).push(String(cell.value));
     }
