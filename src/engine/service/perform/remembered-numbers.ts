@@ -44,7 +44,7 @@ const SHORT_NUMBER = /^-?\d{1,7}(\.\d+)?$/;
 const CURRENCY_CODE = Intl.supportedValuesOf('currency').join('|');
 const CURRENCY = new RegExp(String.raw`[A-Z]{0,2}\p{Sc}|^(${CURRENCY_CODE})\s|\s(${CURRENCY_CODE})$`, 'iu');
 /** A single point separates thousands only if a comma follows, because an amount may have three decimals. */
-const THOUSANDS_SEPARATOR = /[,\s](?=\d{3}\b)|\.(?=.*[.,])|(?<=\..*)\./g;
+const THOUSANDS_SEPARATOR = /[,\s](?=\d{3}\b)|\.(?=\d{3}[.,])|\.(?<=\.\d{3}\.)/g;
 const RUNS_PER_SAMPLE = 4;
 
 /** Throws RememberedError if a masked number that the request stores comes from a member's memory. */
