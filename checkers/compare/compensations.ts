@@ -18,7 +18,7 @@ const MIN_IDENTIFIER_LENGTH = 8;
 
 /**
  * Returns one compensation for each of a trial's calls on `route` that was undone. `run` is the serial run with which the trial is
- * compared, and `mayCompensate` tells whether the calls on a route may be compensations.
+ * compared, and `mayCompensate` returns whether the calls on a route may be compensations.
  */
 export function listCompensations(
   trial: TrialEvent,

@@ -30,7 +30,7 @@ interface ColumnRun {
   values: string[];
 }
 
-/** Learns which columns a counter fills. The result tells for each trial which values it has stored twice in such a column. */
+/** Learns which columns a counter fills. The returned function finds the values that a trial has stored twice in such a column. */
 export function learnCounterDuplicates(
   serialRuns: readonly TrialEvent[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
