@@ -31,6 +31,20 @@ test.each([
   expect(compareFakeService(limited(true), RACE).verdict).toBe('pass');
 });
 
+test('a limit that follows the lookup of a session does not hide a lost update', () => {
+  const service: FakeService = {
+    *pay({ memory, readClock }) {
+      yield* get('session');
+      const admittedAt = Object.values(memory);
+      if (admittedAt.filter((time) => time > readClock() - 370).length >= 3) return 403;
+      memory[admittedAt.length] = readClock();
+      yield* set('total', 1 + (yield* get('total')));
+      return 200;
+    },
+  };
+  expect(compareFakeService(service, RACE).rule).toBe('no-serial-order');
+});
+
 test('a lock that refuses a request needs no fresh members, even if it outlasts the reply', () => {
   function* finish() {
     yield* sleep(30);

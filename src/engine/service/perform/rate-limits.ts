@@ -1,11 +1,9 @@
-import { findAnomaly } from '../../../../checkers/compare/compare-trial.js';
 import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
-import { ADAPTER_NAME } from '../../../history/event.js';
 import { revisionOf } from '../../../history/revisions.js';
-import type { TrialEvent } from '../../../history/trials.js';
+import type { TrialEvent, TrialRequest } from '../../../history/trials.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { runBackToBack } from './reference-trials.js';
-import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, tracesOf } from './round.js';
+import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round } from './round.js';
 import { UnsteadyError } from './round-serial-runs.js';
 import type { TrialTask } from './task.js';
 
@@ -23,24 +21,17 @@ import type { TrialTask } from './task.js';
 
 const REPETITIONS = 5;
 
-/** Returns whether a race has refused a request, and the stored data may not explain that. */
-export function mayBeRateLimited(
-  round: Round,
-  observations: readonly TrialEvent[],
-  requests: readonly OperationStep[],
-): boolean {
+/**
+ * Returns whether a race has refused a request that succeeds alone. The same refusal in the serial run of the pair proves nothing,
+ * because the limit may have hit that run too.
+ */
+export function mayBeRateLimited(round: Round, { requests }: TrialEvent): boolean {
   if (round.usesFreshMembers || !revisionOf(round.runner.ports.run.scenario).checkedRefusals) return false;
   // Some limiters, such as that of nginx, refuse with 503.
-  const hasRefusal = observations[0].requests.some(
-    ({ outcome, reply }) => outcome === 'refused' || Object(reply).status === 503,
-  );
-  if (requests.length < 2 || !hasRefusal) return false;
-  const anomaly = findAnomaly(observations, round.serial);
-  if (anomaly === 'refused-under-conflict' || anomaly === 'error-under-conflict') return true;
-  // The limit may have hit the serial run of the pair too. Its second request was then answered without asking any store.
-  return [requests, requests.toReversed()].some(
-    (order) => tracesOf(round, order)[0]?.exchanges.at(-1)?.from === ADAPTER_NAME,
-  );
+  const isRefused = ({ outcome, reply }: TrialRequest) => outcome === 'refused' || Object(reply).status === 503;
+  const succeedsAlone = (request: TrialRequest) =>
+    round.serial.find([request]).some((run) => isAcknowledged(run.requests[0]));
+  return requests.length > 1 && requests.filter(isRefused).some(succeedsAlone);
 }
 
 /** Throws UnsteadyError if the outcomes of the pair depend on the requests of earlier runs. */

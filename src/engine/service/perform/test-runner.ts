@@ -76,7 +76,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       if (isFailingTrial(round, observations) && !isUndecided)
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
     }
-    if (mayBeRateLimited(round, observations, plan.requests) && addIfAbsent(checkedForLimit, subject))
+    if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
       yield* ruleOutRateLimit(round, plan.requests);
     if (!unrepeatable.has(plan.requests[0])) yield* requireRecovery(round, test, plan);
     return trial.problem === undefined;
