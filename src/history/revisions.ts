@@ -7,7 +7,7 @@ import { getOrCreate } from '../support/collections.js';
  */
 
 /** The latest revision. All changes between two releases share one. */
-export const WORKLOAD_REVISION = 7;
+export const WORKLOAD_REVISION = 8;
 
 export const REVISION_CHANGES = {
   randomPace: [2, 'The gaps between paced operations are random, not even.'],
@@ -130,6 +130,8 @@ export const REVISION_CHANGES = {
     7,
     'Trials also lose requests, hold replies and outlast locks. They record the calls to stubs, and put ID counters back if a serial run fails.',
   ],
+
+  movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move between branches."],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

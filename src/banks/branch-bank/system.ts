@@ -26,6 +26,7 @@ export const branchBank: Bank<BranchConfig> = {
   program,
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
+  defaultRoute: 'any',
   searchSetups: [
     { nodes: 3, config: { initialBalance: 100 } },
     { nodes: 3, config: { initialBalance: 10 } },
