@@ -12,6 +12,8 @@ export interface Campaign {
   minSeeds?: number;
   /** If cases are slow, the most that `--percent` runs. The first seed chooses them. */
   sampleSize?: number;
+  /** The number of worker processes unless `--jobs` is given. By default there is one per core. */
+  defaultJobs?: number;
   /** Returns the names of the cases. */
   cases(): string[];
   /** Returns the scenario that a case simulates for each seed. */

@@ -52,14 +52,15 @@ async function run(given: string, options: Options): Promise<void> {
   );
   const commit = currentCommit();
   const startedAt = performance.now();
-  const tallies = await runCampaignSeeds(name, cases, firstSeed, seeds, options.jobs, (runs) => {
+  const jobs = options.jobs ?? campaign.defaultJobs;
+  const tallies = await runCampaignSeeds(name, cases, firstSeed, seeds, jobs, (runs) => {
     if (process.stderr.isTTY) process.stderr.write(`\r${runs} of ${planned} runs `);
   });
   const seconds = (performance.now() - startedAt) / 1000;
   const analyses =
     campaign.analyze === undefined
       ? new Map<string, CampaignAnalysis>()
-      : await analyzeCampaignCases(name, tallies, options.jobs);
+      : await analyzeCampaignCases(name, tallies, jobs);
   const summary = campaign.summarize?.(tallies);
   const problems = [...tallies].flatMap(([name, tally]) => [
     ...problemsOf(campaign, name, tally),

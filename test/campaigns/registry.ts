@@ -2,6 +2,7 @@ import { banksAndQueuesCampaign } from './banks-and-queues.js';
 import { brokerCampaign } from './broker.js';
 import { bugWitnessesCampaign } from './bug-witnesses.js';
 import type { Campaign } from './campaign.js';
+import { checkerMutantsCampaign } from './checker-mutants/campaign.js';
 import { corruptedHistoriesCampaign } from './corrupted-histories.js';
 import { crashPointsCampaign } from './crash-points.js';
 import { diskCampaign } from './disk.js';
@@ -37,6 +38,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   broker: brokerCampaign,
   'bug-witnesses': bugWitnessesCampaign,
   'changed-mutants': changedMutantsCampaign,
+  'checker-mutants': checkerMutantsCampaign,
   'corrupted-histories': corruptedHistoriesCampaign,
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,

@@ -3,6 +3,7 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { readRepositoryFile, repositoryFiles } from '../lint/source-files.js';
 import { FIXED_PARTS, listSlices, listTestFiles, readJobTable } from './job-table.js';
 import { listJobs } from './list-jobs.js';
+import { listPropertyTests, PROPERTY_FOLDERS, SHARED_CHECKER_TESTS } from './named-properties.js';
 import { MAX_JOB_SECONDS, MAX_SLICE_SECONDS } from './pack-slices.js';
 
 // "npm run slices -- update" corrects the table after a job was added, renamed or deleted.
@@ -31,6 +32,11 @@ test('the slices are numbered from 1, and .ci/slice names one', () => {
 test('the core tests run on every commit', () => {
   const files = listTestFiles(PACKAGE_ROOT, slices);
   expect(files.filter((file) => file.startsWith('test/contracts/core/'))).toEqual([]);
+});
+
+test.each(Object.keys(PROPERTY_FOLDERS))('the tests of %s run on every commit', (property) => {
+  expect(listPropertyTests(PACKAGE_ROOT, property, slices)).toEqual([]);
+  expect(listPropertyTests(PACKAGE_ROOT, property).length).toBeGreaterThan(SHARED_CHECKER_TESTS.length);
 });
 
 test('no slice and no job exceeds its limit', () => {

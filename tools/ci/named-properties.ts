@@ -1,0 +1,40 @@
+import { listTestFiles } from './job-table.js';
+
+/** The folders below checkers/ that decide each property in the README's table. Their tests run on every commit. */
+export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  'causal-delivery': ['causal-delivery'],
+  'read-your-writes': [
+    'read-your-writes',
+    'monotonic-reads',
+    'monotonic-writes',
+    'writes-follow-reads',
+    'analysis/sessions',
+  ],
+  'snapshot-consistency': ['snapshot-consistency'],
+  'mutual-exclusion': ['mutual-exclusion'],
+  serializability: ['serializability'],
+  'money-conservation': ['money-conservation'],
+};
+
+/** These files test the named histories of all checkers. The title of each test names its checker. */
+export const SHARED_CHECKER_TESTS = ['contract', 'explanations', 'golden'].map(
+  (name) => `test/contracts/checkers/${name}.test.ts`,
+);
+
+const MEMBER_TESTS = 'checkers/core/member-evidence.test.ts';
+const OTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
+  'read-your-writes': ['test/contracts/checkers/session-guarantees.test.ts'],
+  'causal-delivery': [MEMBER_TESTS],
+  'snapshot-consistency': [MEMBER_TESTS],
+  'mutual-exclusion': [MEMBER_TESTS],
+  serializability: ['test/contracts/checkers/imported-logs.test.ts'],
+  'money-conservation': ['test/contracts/checkers/imported-logs.test.ts'],
+};
+
+/** Returns the test files of a property that belong to these parts of CI, or else all. */
+export function listPropertyTests(root: string, property: string, parts?: readonly string[]): string[] {
+  const outside = [...SHARED_CHECKER_TESTS, ...(OTHER_TESTS[property] ?? [])];
+  const isInside = (file: string) =>
+    PROPERTY_FOLDERS[property].some((folder) => file.startsWith(`checkers/${folder}/`));
+  return listTestFiles(root, parts).filter((file) => isInside(file) || outside.includes(file));
+}
