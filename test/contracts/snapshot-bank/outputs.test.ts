@@ -217,3 +217,29 @@ test.each(outputsCampaign.cases())('random scripts: %s', (name) => {
   for (let seed = 1; seed <= 4; seed++)
     expect({ seed, ...outputsCampaign.runSeed!(name)(seed) }).toMatchObject({ seed, asExpected: 1 });
 });
+
+describe('a debug line', () => {
+  const lines = PRINTED.trimEnd().split('\n');
+  const insertAt = (position: number) => lines.toSpliced(position, 0, 'observer has all states').join('\n');
+
+  test.each([...lines.keys()])('before line %i leaves a right output passing, and a wrong one failing', (position) => {
+    expect(checkOutput(insertAt(position))).toEqual({ verdict: 'pass', violations: [] });
+    const { violations } = checkOutput(insertAt(position).replace('node 3 = 100', 'node 3 = 101'));
+    expect(violations).toEqual(
+      violationsAfter((output) => output.replace('node 3 = 100', 'node 3 = 101')).map(() =>
+        expect.stringMatching(/^snapshot-consistency/),
+      ),
+    );
+  });
+
+  test('is quoted in a note', () => {
+    const notes: string[] = [];
+    const output = { file: 'output.txt', text: insertAt(5) };
+    snapshotBank.readOutput!({ file: 'script.txt', text: SCRIPT }, [output], (note) => notes.push(note));
+    expect(notes).toEqual(['ignored 1 line that no command prints, from line 6: "observer has all states"']);
+  });
+
+  test('does not stand in for a missing result', () => {
+    expect(checkOutput(PRINTED.replace('Started by Node 2', 'observer has all states')).verdict).toBe('fail');
+  });
+});

@@ -1,6 +1,8 @@
 import type { Header, SystemSpec } from '../../../history/header.js';
 import type { PrintedTotal } from '../../../history/printed-damage.js';
+import { truncateText } from '../../../support/format-text.js';
 import { sum } from '../../../support/numbers.js';
+import { pluralize } from '../../../support/pluralize.js';
 import { type AssignmentFile, AssignmentInputError } from '../../../systems/api/assignment.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
 import { createOutputHeader } from '../../common/assignment/output-header.js';
@@ -59,10 +61,29 @@ export function readSnapshotOutput(
       1,
       "the output is empty: expected the results of the script's commands",
     );
-  return buildHistory(commands, lines);
+  const strays = lines.filter(isUnrecognizedLine);
+  if (strays.length > 0) {
+    // If the other lines have every result that the script requires, none of these can be a result in other words.
+    const { history, isWellFormed } = buildHistory(
+      commands,
+      lines.filter((line) => !isUnrecognizedLine(line)),
+    );
+    if (isWellFormed) {
+      const [{ text, line }] = strays;
+      const first = `line ${line}: "${truncateText(text, MAX_QUOTE_LENGTH, '...')}"`;
+      warn(`ignored ${pluralize(strays.length, 'line')} that no command prints, from ${first}`);
+      return history;
+    }
+  }
+  return buildHistory(commands, lines).history;
 }
 
-function buildHistory(commands: readonly SnapshotCommand[], output: readonly SnapshotOutputLine[]): string[] {
+const MAX_QUOTE_LENGTH = 60;
+
+function buildHistory(
+  commands: readonly SnapshotCommand[],
+  output: readonly SnapshotOutputLine[],
+): { history: string[]; isWellFormed: boolean } {
   const lines = [...output];
   const spec = readSystemSpec('snapshot-bank');
   const events: string[] = [];
@@ -78,8 +99,12 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
   /** Whether the snapshot was complete when it was collected. If not, its printed form is unspecified. */
   let wasComplete = true;
   const completePrints = new Set<SnapshotCommand>();
-  const reportError = (why: string, line?: number) =>
-    void events.push(JSON.stringify({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) }));
+  let isWellFormed = true;
+
+  function reportError(why: string, line?: number): void {
+    isWellFormed = false;
+    events.push(JSON.stringify({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) }));
+  }
 
   function emitOperation(request: Record<string, unknown>, reply: Record<string, unknown>, line?: number): void {
     events.push(...formatOperation(request, reply, line));
@@ -95,11 +120,13 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
     else pendingSilent.push({ command, mustFail: applySilentCommand(command, model) });
   }
   flushSilent();
-  if (unread.length > 0)
-    return historyOfWrongTotal(commands, output) ?? historyOfUnreadLines('snapshot-bank', unread.slice(0, 1), true);
+  if (unread.length > 0) {
+    const history = historyOfWrongTotal(commands, output) ?? historyOfUnreadLines('snapshot-bank', [unread[0]], true);
+    return { history, isWellFormed: false };
+  }
   for (const { text, line } of lines) reportError(`unexpected line "${text}": no command prints it`, line);
   const wrongTotal = findUnbalancedSnapshot(commands, output, completePrints)?.wrongTotal;
-  return [JSON.stringify(headerOf(spec, commands, wrongTotal)), ...events];
+  return { history: [JSON.stringify(headerOf(spec, commands, wrongTotal)), ...events], isWellFormed };
 
   /** Receive prints nothing if no message can be waiting. */
   function printsOutput(command: SnapshotCommand): boolean {
@@ -121,6 +148,7 @@ function buildHistory(commands: readonly SnapshotCommand[], output: readonly Sna
     while (errorLines.length < sends.length && lines[0] !== undefined && isSendErrorLine(lines[0]))
       errorLines.push(lines.shift()!);
     const mustBeRefused = sends.filter(({ mustFail }) => mustFail);
+    if (errorLines.length < mustBeRefused.length) isWellFormed = false;
     const others = sends.filter(({ mustFail }) => !mustFail);
     const refused = new Set([...mustBeRefused, ...others].slice(0, errorLines.length));
     for (const entry of silent) emitSilent(entry.command, refused.has(entry) ? errorLines.shift()! : undefined);
