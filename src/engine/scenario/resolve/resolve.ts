@@ -15,6 +15,7 @@ import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
+import { withDefaultRoute } from './default-route.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
 import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
@@ -130,7 +131,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
 
   // The title is recorded with the source, because a history does not keep the file's name.
   const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
-  return {
+  return withDefaultRoute({
     name,
     file: document.file,
     system: system?.name ?? String(value.system),
@@ -160,7 +161,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(workloadRevision !== undefined && { workloadRevision }),
     ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
     source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
-  };
+  });
 }
 
 const MAX_TITLE_LENGTH = 200;

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import { areNodeAccounts, type KeyDistribution } from '../../../runtime/clients/account-sampler.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import { transferShareOf } from '../../../runtime/clients/operation.js';
@@ -84,6 +83,7 @@ export function resolveWorkload(
     const path = ['workload', 'amount'];
     document.report({ path, message: 'the range of amounts is reversed', expected: `[${amount[1]}, ${amount[0]}]` });
   }
+  const isBenchmark = BENCHMARK_KEYS.some((key) => raw[key] !== undefined);
   const { defaultClients = nodes.length } = system ?? {};
   const workload: ScenarioWorkload = {
     clients: raw.clients ?? (typeof defaultClients === 'function' ? defaultClients(nodes.length) : defaultClients),
@@ -91,7 +91,7 @@ export function resolveWorkload(
     mix: system === undefined ? {} : resolveMix(document, raw, system),
     amount,
     think: resolveSpan(document, ['workload', 'think'], raw.think),
-    route: raw.route ?? chooseDefaultRoute(document, raw, system),
+    route: raw.route ?? (isBenchmark && system?.groups !== undefined ? 'sticky' : 'own'),
     ...(raw.periods && { periods: resolvePeriods(document, raw.periods) }),
     ...(raw.redirect && { redirect: true }),
     ...(raw.adaptive && { adaptive: true }),
@@ -118,17 +118,6 @@ export function resolveWorkload(
       expected: 'more clusters',
     });
   return workload;
-}
-
-function chooseDefaultRoute(
-  document: ScenarioDocument,
-  raw: WorkloadFields,
-  system: AnySystem | undefined,
-): ScenarioWorkload['route'] {
-  const isBenchmark = BENCHMARK_KEYS.some((key) => raw[key] !== undefined);
-  if (isBenchmark && system?.groups !== undefined) return 'sticky';
-  const { movingCustomers } = revisionOf({ workloadRevision: document.value.revision as number | undefined });
-  return (movingCustomers && system?.defaultRoute) || 'own';
 }
 
 function resolvePeriods(document: ScenarioDocument, periods: NonNullable<WorkloadFields['periods']>): WorkloadPeriod[] {
