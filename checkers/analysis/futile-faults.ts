@@ -7,6 +7,7 @@ import { readTrafficRoutes } from '../../src/history/traffic-events.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
+import { clientOperationsOf } from './operations.js';
 
 type Fields = Record<string, unknown>;
 
@@ -112,4 +113,24 @@ function arePeers({ header }: History, ...machines: [unknown, unknown]): boolean
 
 function listOf(value: unknown): unknown[] {
   return Array.isArray(value) ? value : [];
+}
+
+/** A fault with a time comes too late if the clients finish first, which they do far sooner in simulation than in real time. */
+export function adviseOnUnfiredFaults(history: History, faults: readonly { entry: Fields }[]): string {
+  const general = 'each fault a time or a trigger that the run reaches';
+  const { count, invoke, end, isHarness, isGiven } = clientOperationsOf(history);
+  const operations = Array.from({ length: count }, (_, i) => i).filter((i) => !isHarness(i) && !isGiven(i));
+  const isTimed = faults.some(({ entry }) => (entry.at ?? Object(entry.when).since) !== undefined);
+  if (!isTimed || operations.length === 0) return `Give ${general}`;
+  const last = operations.reduce((row, i) => Math.max(row, invoke[i], end[i]), 0);
+  const ms = Math.ceil((history.time[last] - history.time[invoke[operations[0]]]) / 1e6);
+  const { workload } = Object(history.header.scenario);
+  const what = workload === undefined ? 'steps' : 'workload';
+  return `The ${what} ended after ${ms}ms. ${adviseLongerRun(workload)}, give ${general}`;
+}
+
+function adviseLongerRun(workload: Fields | undefined): string {
+  if (workload === undefined) return 'Add a "wait" step';
+  const key = ['duration', 'episodes'].find((one) => workload[one] !== undefined);
+  return key === undefined ? 'Give it a longer "duration" in place of "operations"' : `Lengthen its "${key}"`;
 }

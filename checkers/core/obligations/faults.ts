@@ -10,7 +10,7 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
-import { explainFutileFault, explainUnmatchedRequest } from '../../analysis/futile-faults.js';
+import { adviseOnUnfiredFaults, explainFutileFault, explainUnmatchedRequest } from '../../analysis/futile-faults.js';
 import { hasOccurred } from '../../analysis/observed-conditions.js';
 import { describeExitCause } from '../../protocol/exit-summary.js';
 import { hasMessageBetweenNodes } from '../exercise/fault-touch.js';
@@ -37,7 +37,7 @@ export function listFaultObligations(facts: RunFacts): Obligation[] {
   );
   const hints = [...warnMisspelledTriggers(history, faults), ...unmatched];
   return [
-    ...requireFiring(faults),
+    ...requireFiring(history, faults),
     ...hints.map((text) => note('the triggers name what occurs', text)),
     ...requireHits(history, faults),
     ...requireKeptHits(facts, faults),
@@ -120,12 +120,12 @@ export function findIneffectiveFaults(history: History): { never: string[]; idle
 
 const WAIVER = 'or add "optional: true" to it';
 
-function requireFiring(faults: readonly RequestedFault[]): Obligation[] {
+function requireFiring(history: History, faults: readonly RequestedFault[]): Obligation[] {
   return faults.map(({ label, name, source, hasFired, isRequired }) => {
     const obligation = obligate('fault', `${label} fires`, source, isRequired);
     if (hasFired) return obligation.met();
-    const advice = isRequired ? `. Give each fault a time or a trigger that the run reaches, ${WAIVER}` : '';
     const unfired = faults.filter((one) => !one.hasFired && one.isRequired === isRequired);
+    const advice = isRequired ? `. ${adviseOnUnfiredFaults(history, unfired)}, ${WAIVER}` : '';
     const why = `${nameFaults(unfired)} never fired${advice}`;
     return obligation.open(why, { group: `${name} never fired`, cause: 'chance' });
   });
