@@ -67,3 +67,15 @@ export function findHandledDelivery(history: History, row: number): number | 'ti
 const selfReportingProcessesOf = oncePerHistory(
   (history) => new Set(rowsOfKind(history, 'node', NODE_KINDS.recv).map((row) => history.process[row])),
 );
+
+/**
+ * For each `deliver` event: the event by which the receiver had the message. That is when it consumed the message, if it
+ * reports that exactly, and otherwise the delivery itself.
+ */
+export const receiptRowsOf = oncePerHistory((history) => {
+  const { count, at, delivery, exact } = consumptionOf(history);
+  const receipts = new Int32Array(history.length);
+  for (const row of rowsOfKind(history, 'relay', 'deliver')) receipts[row] = row;
+  for (let k = 0; k < count; k++) if (exact[history.process[at[k]]] === 1) receipts[delivery[k]] = at[k];
+  return receipts;
+});

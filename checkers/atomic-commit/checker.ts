@@ -82,7 +82,7 @@ function check(history: History): Findings {
 }
 
 /** The rules on effects cannot pass if decisions were sent to prepared nodes, but no node ever reports executing one. */
-function noteUnreportedEffects({ history, unjudged }: FindingsBuilder): void {
+function noteUnreportedEffects({ history, lacksEvent }: FindingsBuilder): void {
   const transactions = [...crossClusterTransactionsOf(history).values()];
   for (const [decision, effect] of [
     ['commit', 'post'],
@@ -92,7 +92,7 @@ function noteUnreportedEffects({ history, unjudged }: FindingsBuilder): void {
     const isDue = (one: CrossClusterTransaction) => firstCommitAction(one, decision) && firstCommitAction(one, 'hold');
     if (kind === undefined || history.kindOf('node', kind) >= 0 || !transactions.some(isDue)) continue;
     if (whyNoFinalState(history) ?? whyNoQuorum(history)) continue;
-    unjudged(['reversal', 'split', 'unilateral'], 'unsupported', `no node reports "${kind}" events`);
+    lacksEvent(['reversal', 'split', 'unilateral'], kind, `no node reports "${kind}" events`);
   }
 }
 

@@ -14,6 +14,7 @@ import {
 import { type ApplicationDeliveries, readApplicationDeliveries } from './deliveries.js';
 import { duplicationWaiver, formatSentMessage, reportLateDelivery, sendStep } from './explain.js';
 import { checkSkippedMessages, findRequestedSends } from './members.js';
+import { createOvertakingTracker } from './overtaking.js';
 import { noteSilentSubscribers, whySubjectsAreUnread } from './subjects.js';
 import { checkTotalOrder } from './total-order.js';
 
@@ -140,6 +141,7 @@ function checkCausalOrder(
   const joined = new Int32Array(width * width);
   const raisedBy = new Int32Array(width * width).fill(-1);
   const hasDelivered = new Uint8Array(width);
+  const overtaking = createOvertakingTracker(deliveries, history, order);
   let compared = 0;
   let next = 0;
 
@@ -164,6 +166,11 @@ function checkCausalOrder(
     hasDelivered[p] = 1;
     const isLate = joined[cell] >= number[sent];
     if (isLate) reportLateDelivery(deliveries, k, raisedBy[cell], findings);
+    overtaking.onDelivery(k, (earlier) => {
+      const sender = incarnationAt(earlier);
+      if (sender === incarnationAt(sent)) return number[earlier] < number[sent];
+      return isCausal && store.data[vectorSlots[sent] * width + sender] >= number[earlier];
+    });
     if (isCausal) join(k, p, vectorSlots[sent]);
     else if (!isLate) {
       joined[cell] = number[sent];
@@ -193,6 +200,7 @@ function checkCausalOrder(
     return joined[cell] >= number[sent] ? raisedBy[cell] : -1;
   };
   if (isCausal) checkSkippedMessages(deliveries, dependentOf, findings);
+  findings.miss(overtaking.findMissedHazard());
   return compared;
 }
 

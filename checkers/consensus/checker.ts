@@ -68,7 +68,7 @@ function checkExecutionsReported(state: PaxosState, { events: { execute } }: Con
     const hasChosen = (tally: VoteTally) =>
       tally.group === state.groupOf(node) && isChosen(tally) && tally.value.tx !== null;
     if (state.slots.some((tallies) => tallies.some(hasChosen)))
-      return state.unjudged('order', 'unsupported', `${node} does not report the slots that it executes`);
+      return state.lacksEvent('order', execute, `${node} does not report the slots that it executes`);
   }
 }
 
@@ -79,7 +79,7 @@ function checkLeadersReported(state: PaxosState, { events: { lead } }: Consensus
   const omitting = nodesOmittingEvent(history, lead);
   const silent = [...state.ballots.values()].find(({ leader }) => leader !== undefined && omitting.has(leader.node));
   if (silent !== undefined)
-    state.unjudged('leader', 'unsupported', `${silent.leader!.node} never reported the local event "${lead}"`);
+    state.lacksEvent('leader', lead, `${silent.leader!.node} never reported the local event "${lead}"`);
 }
 
 /** Reads all ballots and votes before the event `upTo`, checking the per-event rules on the way. */

@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
+import type { MissedHazard } from './exercise/hazards.js';
 import type { RecordedOperation } from './rules/operations.js';
 import type { Coverage, CoverageFacts, UncheckedRule, Violation } from './verdict.js';
 
@@ -80,6 +81,8 @@ export interface Findings {
   counts: Coverage['counts'];
   /** Replaces `Checker.needs`, for a history that by its nature exercises the checker in another way. */
   needs?: Checker['needs'];
+  /** What the run lacked besides `needs`, so that a wrong implementation could not have shown. */
+  missedHazard?: MissedHazard;
   warnings?: string[];
   facts?: CoverageFacts;
   /** Rules that could not be checked on this history. */

@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { whyOrderIsUncertain } from '../analysis/member-order.js';
 import type { Checker, Findings } from './checker.js';
+import type { MissedHazard } from './exercise/hazards.js';
 import { formatFindingId, type NamedRule } from './finding-id.js';
 import type {
   Coverage,
@@ -106,6 +107,7 @@ export function createFindings(history: History, orderRules: readonly string[] =
   const unjudged: UncheckedRule[] = [];
   const warnings: string[] = [];
   const facts: CoverageFacts = {};
+  let missedHazard: MissedHazard | undefined;
 
   function markUnjudged(
     rules: string | readonly string[],
@@ -164,10 +166,20 @@ export function createFindings(history: History, orderRules: readonly string[] =
     lazyViolation,
     /** Marks rules as not checked. If called again with the same rule and reason, the first `why` is kept. */
     unjudged: markUnjudged,
+    /** Marks rules as not checked, because some node never reported a kind of local event. The advice names that kind. */
+    lacksEvent(rules: string | readonly string[], missingEvent: string | undefined, why: string): void {
+      const first = unjudged.length;
+      markUnjudged(rules, 'unsupported', why);
+      if (missingEvent !== undefined) for (const added of unjudged.slice(first)) added.missingEvent = missingEvent;
+    },
     /** Adds a warning, which does not affect the verdict. Duplicates are ignored. `stated` is its content as data. */
     warn(warning: string, stated?: CoverageFacts): void {
       Object.assign(facts, stated);
       if (!warnings.includes(warning)) warnings.push(warning);
+    },
+    /** Records that the run could not have broken the property. Undefined means that it could. */
+    miss(hazard: MissedHazard | undefined): void {
+      missedHazard = hazard;
     },
     /** Adds a warning that qualifies a pass, so that every report shows it as a note. */
     qualify(warning: string): void {
@@ -191,6 +203,7 @@ export function createFindings(history: History, orderRules: readonly string[] =
       const findings = { violations, counts: { ...counts, violations: total }, warnings, unjudged };
       return {
         ...findings,
+        ...(missedHazard && { missedHazard }),
         ...(Object.keys(facts).length > 0 && { facts }),
         ...(certificate !== undefined && { certificate }),
       };

@@ -2,6 +2,7 @@ import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { joinWithAnd } from '../../src/support/format-text.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
@@ -10,6 +11,7 @@ import { adviseOnReportedErrors } from '../diagnosis/error-rows.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
+import { withoutHazard } from './exercise/hazards.js';
 import { checkWithMemberEvents } from './member-evidence.js';
 import { quotePrintedException } from './member-output.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
@@ -29,7 +31,7 @@ export function runChecker(
       checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
     ),
   );
-  const { counts, warnings = [], unjudged = [], facts, certificate } = findings;
+  const { counts, warnings = [], unjudged = [], facts, certificate, missedHazard } = findings;
   // Lost state is no reason for a malformed message.
   const attributed =
     checker.name === 'protocol' ? findings.violations : attributeToUntoleratedCrash(history, findings.violations);
@@ -39,12 +41,11 @@ export function runChecker(
     : adviseOnReportedErrors(history, attributed);
   const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged, ...facts } };
   const undecided = violations.length > 0 ? undefined : whyUnknown(checker, history, findings);
-  if (undecided === undefined)
-    return {
-      ...base,
-      verdict: violations.length > 0 ? 'fail' : 'pass',
-      ...(certificate !== undefined && { certificate }),
-    };
+  if (undecided === undefined) {
+    const decided = { ...base, verdict: 'pass' as const, ...(certificate !== undefined && { certificate }) };
+    if (violations.length > 0) return { ...decided, verdict: 'fail' };
+    return missedHazard ? withoutHazard(decided, history, missedHazard) : decided;
+  }
   const { reason, cause } = undecided;
   const remedy = remedyFor(cause, checker, history, findings);
   return {
@@ -131,7 +132,7 @@ function remedyFor(
   { reason, code }: Undecided['cause'],
   { name, evidence }: Checker,
   history: History,
-  { misplaced }: Findings,
+  { misplaced, unjudged = [] }: Findings,
 ): string | undefined {
   const { header } = history;
   const { system, host, spec } = header;
@@ -156,9 +157,16 @@ function remedyFor(
     return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;
   const kinds = Object.keys(spec.events).join(', ');
   const events = `every node reports its local events${kinds === '' ? '' : ` (${kinds})`}`;
-  const missing =
-    reason === 'unsupported'
-      ? events
-      : 'every node reports the messages it has consumed in the Ts-Seen header, or in seen on stdio';
-  return `this could be checked if ${evidence ?? missing}`;
+  if (reason !== 'unsupported') return `this could be checked if ${evidence ?? ORDER_EVIDENCE}`;
+  return `this could be checked if ${requestMissingEvents(unjudged) ?? evidence ?? events}`;
+}
+
+export const ORDER_EVIDENCE =
+  'every node reports the messages it has consumed in the Ts-Seen header, or in seen on stdio';
+
+/** Returns a clause that asks for exactly the local events that these rules lack, if they name any. */
+export function requestMissingEvents(unjudged: readonly UncheckedRule[]): string | undefined {
+  const kinds = [...new Set(unjudged.flatMap(({ missingEvent }) => missingEvent ?? []))];
+  if (kinds.length === 0) return undefined;
+  return `every node reports the local ${kinds.length === 1 ? 'event' : 'events'} ${joinWithAnd(kinds)}`;
 }

@@ -6,6 +6,7 @@ import { invariants } from '../invariants/checker.js';
 import { hasInvariantEvents } from '../invariants/events.js';
 import { CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type TimeBudget } from './checker.js';
+import { hasHeld } from './exercise/hazards.js';
 import { findProxyBypass } from './member-output.js';
 import { runChecker } from './run-checker.js';
 import type { Verdict } from './verdict.js';
@@ -51,8 +52,8 @@ export function runCheckers(
   const verdicts = requests.map(({ name, options }, i): Verdict => {
     onProgress?.(`check ${i + 1} of ${requests.length}, ${name}`);
     const verdict = runChecker(checkers[i]!, history, options, budget);
-    if (!isBypassed || verdict.verdict === 'unknown') return verdict;
-    const { certificate: _, ...rest } = verdict;
+    if (!isBypassed || (verdict.verdict === 'unknown' && !hasHeld(verdict))) return verdict;
+    const { certificate: _, exerciseWith: _lines, remedy: _remedy, ...rest } = verdict;
     return { ...rest, verdict: 'unknown', reason: 'precondition', why: 'a member bypassed its proxy', violations: [] };
   });
   return nameDamageFirst(history, verdicts);

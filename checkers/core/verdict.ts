@@ -12,6 +12,8 @@ export interface Verdict {
   why?: string;
   /** If the verdict is unknown: how to get a verdict, as a clause. */
   remedy?: string;
+  /** If the check held, but the run could not have broken it: the lines of a scenario that would exercise it. */
+  exerciseWith?: string[];
   /** If the verdict is unknown: true if the checker does not apply to this system at all. */
   misplaced?: true;
   violations: Violation[];
@@ -128,6 +130,8 @@ export interface UncheckedRule {
   reason: UnknownReason;
   why: string;
   code?: UncheckedCode;
+  /** The kind of local event that the rule needs, and that some node never reported. */
+  missingEvent?: string;
 }
 
 export type UncheckedCode = (typeof UNCHECKED_CODES)[number];

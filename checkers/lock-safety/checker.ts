@@ -77,15 +77,15 @@ function checkLockEvent(
 ): void {
   const { history } = findings;
   const { action, tx, account, row } = holding;
-  const { hold } = history.header.spec.postings!;
+  const { hold, release } = history.header.spec.postings!;
   const node = formatIncarnation(history, holding.process);
   let owner = owners.get(account);
   if (owner !== undefined && owner.tx !== tx && mayHaveReleased(history, owner, row)) {
-    findings.unjudged('exclusive', 'unsupported', `${holding.node} does not report when it releases a lock`);
+    findings.lacksEvent('exclusive', release, `${holding.node} does not report when it releases a lock`);
     owner = undefined;
   }
   if (action === 'release' && owner === undefined && nodesOmittingEvent(history, hold).has(holding.node))
-    return findings.unjudged('owner', 'unsupported', `${holding.node} does not report its locks`);
+    return findings.lacksEvent('owner', hold, `${holding.node} does not report its locks`);
   if (action === 'release' && owner?.tx !== tx)
     return findings.lazyViolation('owner', () => [
       owner === undefined
@@ -146,7 +146,11 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
   for (const [process, { owners }] of locksByProcess) {
     for (const owner of isAlive(history, process) ? owners.values() : [])
       if (mayHaveReleased(history, owner, settled))
-        findings.unjudged('left', 'unsupported', `${owner.node} does not report when it releases a lock`);
+        findings.lacksEvent(
+          'left',
+          history.header.spec.postings!.release,
+          `${owner.node} does not report when it releases a lock`,
+        );
       else report(owner.node, formatIncarnation(history, process), owner, owner.row);
   }
   for (const { node, held, rows } of finalReadsOf(history).dumps)

@@ -1,7 +1,10 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { isOpenBank } from '../analysis/open-bank/calls.js';
+import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
+import type { MissedHazard } from '../core/exercise/hazards.js';
 import { unsupportedFindings } from '../core/findings.js';
 import { checkBalanceOnlyBank } from './balance-only.js';
 import { createMoneyContext, type MoneyContext } from './context.js';
@@ -83,5 +86,21 @@ function check(history: History, { strict }: Record<string, unknown>): Findings 
   const bank = createMoneyContext(history, counters);
   checkBank(bank, strict === true);
   checkUnsettledBalances(bank);
+  bank.miss(findMissedShortage(history));
   return bank.done(bank.counts);
+}
+
+/**
+ * A bank that ignores the funds, or takes the money of a refused transfer, shows only if an account runs short. That is left to
+ * chance only in a workload, and only a bank with a prescribed protocol must refuse in a way that the history shows.
+ */
+function findMissedShortage(history: History): MissedHazard | undefined {
+  const { spec, scenario, accounts } = history.header;
+  const isLeftToChance = traitsOf(spec).prescribesProtocol && 'workload' in Object(scenario);
+  if (!isLeftToChance || operationEffectsOf(history).includes(DECLINED)) return undefined;
+  const richest = Object.values(accounts).reduce((max, balance) => Math.max(max, balance), 1);
+  return {
+    why: 'the balances add up, but no request exceeded the funds of its account',
+    settings: { workload: { amount: [1, 2 * richest] } },
+  };
 }

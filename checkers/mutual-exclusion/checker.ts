@@ -12,6 +12,7 @@ import { type Checker, type Findings, livenessRules, safetyRules } from '../core
 import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { findMissedContention } from './contention.js';
 import {
   formatPrintHint,
   mayHaveEntered,
@@ -89,13 +90,14 @@ function check(history: History): Findings {
   const unordered = whySectionsAreUnordered(history, reader.sections);
   if (unordered !== undefined) state.unjudged('physical-overlap', 'ambiguous', unordered);
   const why = whySectionsAreHidden(history, spec.mutualExclusion, state.reporting, silent);
-  if (why !== undefined) state.unjudged(Object.keys(mutualExclusion.rules), 'unsupported', why);
+  if (why !== undefined) state.lacksEvent(Object.keys(mutualExclusion.rules), spec.mutualExclusion.enter, why);
   if (traitsOf(spec).allowsUndeclaredNames) noteUnusedSettings(state, spec.mutualExclusion);
   const outstanding = checkStuck(state);
   const { contended } = state;
   const entered = reader.sections.filter((section) => section.entered !== undefined).length;
   if (contended === 0 && entered > 0 && unreported.request.size === 0)
     state.warn('no contention: no node entered while another one was waiting');
+  state.miss(findMissedContention(history, reader.sections));
   return state.done({ requested: reader.sections.length, entered, contended, outstanding });
 }
 

@@ -41,7 +41,7 @@ export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: Mut
     if (sent === undefined) return event === 'enter' ? nodesLeavingWithoutEnter() : nodesEnteringWithout(event);
     const nodes = nodesOmittingEvent(history, spec[event], { sent: [sent] });
     const why = `${[...nodes].join(', ')} sent ${sent} but never reported the local event "${spec[event]}"`;
-    if (nodes.size > 0) findings.unjudged(RULES_NEEDING[event], 'unsupported', why);
+    if (nodes.size > 0) findings.lacksEvent(RULES_NEEDING[event], spec[event], why);
     return nodes;
   };
   const nodesLeavingWithoutEnter = () => {
@@ -56,7 +56,7 @@ export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: Mut
     const neverReporting = nodesNeverReporting(history, spec[event]);
     const nodes = new Set(entering.map(({ participant }) => participant).filter((node) => neverReporting.has(node)));
     const why = `${[...nodes].join(', ')} reported "${spec.enter}" but never the local event "${spec[event]}"`;
-    if (nodes.size > 0) findings.unjudged(RULES_NEEDING[event], 'unsupported', why);
+    if (nodes.size > 0) findings.lacksEvent(RULES_NEEDING[event], spec[event], why);
     return nodes;
   };
   return { enter: nodesOmitting('enter'), request: nodesOmitting('request'), leave: nodesOmitting('leave') };

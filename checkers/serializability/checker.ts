@@ -9,6 +9,7 @@ import { createFindings, uncheckedFindings, unsupportedFindings } from '../core/
 import { createSearchBudget, type SearchBudget } from '../core/search-budget.js';
 import type { CoverageFacts } from '../core/verdict.js';
 import { ANOMALY_DESCRIPTIONS } from './anomalies.js';
+import { describeMissedConflict, hasConcurrentConflict } from './conflicts.js';
 import { checkKnownOrder } from './known-order/check.js';
 import {
   ISOLATION_LEVELS,
@@ -106,6 +107,8 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
   const observations = countObservations(transactions);
   if (observations === 0)
     findings.unjudged(mainRule, 'vacuous', 'no transaction observed a key that another transaction wrote');
+  if (history.header.host !== 'import' && !hasConcurrentConflict(transactions))
+    findings.miss(describeMissedConflict(history));
   const certificate = isUndecided
     ? noCertificate(level, describeAmbiguousInitialValue(transactions.assumedInitialValue!))
     : result.certificate;

@@ -16,6 +16,7 @@ import { explainBankAnomaly } from '../diagnosis/bank-anomaly.js';
 import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../linearizability/bank/open-bank.js';
 import { createBankPartition } from '../linearizability/bank/partitions.js';
 import { DEFAULT_SEARCH_LIMITS, searchInTurns } from '../linearizability/take-turns.js';
+import { describeMissedConflict, hasConcurrentBankConflict } from './conflicts.js';
 import { levelImplies, type SelectableLevel } from './levels.js';
 
 const RULE = 'no-order';
@@ -34,10 +35,17 @@ export function checkOpenBankIsolation(
     transactions: bankEvidenceOf(history).completed.length,
     observations: listReadsOfTransfers(openBankOf(history)).length,
   };
+  const missedHazard = hasConcurrentBankConflict(openBankOf(history)) ? undefined : describeMissedConflict(history);
+  findings.miss(missedHazard);
   if (levelImplies(level, 'strict-snapshot-isolation')) {
     const { violations, unjudged = [] } = checkOpenBankOrder(history, timeLimit);
     const own = violations.filter(({ rule }) => rule === RULE);
-    return { violations: own, unjudged, counts: { ...counts, violations: own.length } };
+    return {
+      violations: own,
+      unjudged,
+      counts: { ...counts, violations: own.length },
+      ...(missedHazard && { missedHazard }),
+    };
   }
   const refutation = findImpossibleResult(history);
   if (refutation === undefined && isLinearizableBank(history, timeLimit)) return findings.done(counts);

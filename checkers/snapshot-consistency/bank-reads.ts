@@ -43,7 +43,13 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
     if (result === 'none') findings.lazyViolation(RULE, () => explainTornRead(bank, read));
     if (result === 'undecided') findings.unjudged(RULE, 'budget', TOO_MANY_DOUBTS);
   }
-  const snapshots = listReadsOfTransfers(bank).filter(({ isFull }) => isFull).length;
+  const fullReads = listReadsOfTransfers(bank).filter(({ isFull }) => isFull);
+  if (!fullReads.some((read) => listConcurrentTransfers(bank, read).length > 0))
+    findings.miss({
+      why: 'no read of all accounts overlapped a transfer',
+      settings: { workload: { clients: 5, think: '0ms' } },
+    });
+  const snapshots = fullReads.length;
   return { ...findings.done({ snapshots }), needs: { snapshots: 'a read of all accounts after an applied transfer' } };
 }
 
@@ -65,8 +71,12 @@ function createCutMatcher(
   };
 }
 
+function listConcurrentTransfers({ transfers }: OpenBank, read: ReadCall): OpenBank['transfers'] {
+  return transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
+}
+
 function explainTornRead(bank: OpenBank, read: ReadCall): Diagnosis {
-  const concurrent = bank.transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
+  const concurrent = listConcurrentTransfers(bank, read);
   // If the balances stay wrong, the read may have shown them faithfully.
   const isConsequence = finalBankStateOf(bank.history).errors.length > 0;
   return [

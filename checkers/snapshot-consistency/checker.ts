@@ -22,7 +22,7 @@ import { checkMemberSnapshots, setAsideUncertainProblems } from './members.js';
 import { readSnapshots } from './read-snapshots.js';
 import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
-import { NO_TRANSFER_IN_FLIGHT } from './shown-totals.js';
+import { noteEmptyChannels } from './shown-totals.js';
 
 /**
  * Checks snapshots taken with the algorithm of Chandy and Lamport, "Distributed Snapshots: Determining Global States of
@@ -97,8 +97,8 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
     [RULES_NEEDING_CHANNELS, spec.channel, namesOf(({ omitsChannels }) => omitsChannels)],
     [RULES_NEEDING_JOINS, spec.join, spec.join === undefined ? '' : namesOf(({ omitsJoin }) => omitsJoin)],
   ] as const)
-    if (names !== '') findings.unjudged(rules, 'unsupported', `${names} never reported the local event "${event}"`);
-  if (counts.snapshots > 0 && counts.crossed === 0) findings.warn(NO_TRANSFER_IN_FLIGHT);
+    if (names !== '') findings.lacksEvent(rules, event, `${names} never reported the local event "${event}"`);
+  if (counts.snapshots > 0 && counts.crossed === 0) noteEmptyChannels(findings);
   return findings.done({ ...counts });
 }
 
@@ -129,9 +129,9 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
   // A node that does not report joining counts as a member, so a snapshot from before it joined never looks complete.
   const unplaced = members.find(({ node, record }) => node.omitsJoin && record === undefined)?.node;
   if (unplaced !== undefined && analysis.spec.join !== undefined)
-    findings.unjudged(
+    findings.lacksEvent(
       'total',
-      'unsupported',
+      analysis.spec.join,
       `${unplaced.name} never reported the local event "${analysis.spec.join}"`,
     );
   checkSnapshotTotal(context);

@@ -4,7 +4,7 @@ import { sum } from '../../src/support/numbers.js';
 import { warnStillActive } from '../analysis/member-order.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import type { Findings } from '../core/checker.js';
-import { createFindings, step } from '../core/findings.js';
+import { createFindings, type FindingsBuilder, step } from '../core/findings.js';
 import { findNearMiss } from '../core/member-output.js';
 import { findUntoleratedFault } from '../core/preconditions.js';
 import type { ShownPart, ShownSnapshot } from './shown-snapshots.js';
@@ -73,13 +73,18 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
       'every snapshot shows the initial balances, although money had moved before',
     );
   const crossed = whole.flatMap(({ channels }) => channels).filter(({ amount }) => amount > 0).length;
-  if (checked > 0 && crossed === 0) findings.warn(NO_TRANSFER_IN_FLIGHT);
+  if (checked > 0 && crossed === 0) noteEmptyChannels(findings);
   if (checked > 0)
     findings.qualify('the snapshots were checked by their totals, and not by the order of their markers');
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 
-export const NO_TRANSFER_IN_FLIGHT = 'no transfer was in flight across any cut, so channel recording was not exercised';
+/** A snapshot of a system at rest is consistent however it is taken. */
+export function noteEmptyChannels({ warn, miss }: FindingsBuilder): void {
+  const why = 'no transfer was in flight across any cut, so channel recording was not exercised';
+  warn(why);
+  miss({ why, settings: { nodes: 2, workload: { clients: 3, think: '0ms' }, network: { delay: '100ms' } } });
+}
 
 function spanOf({ states, channels }: ShownSnapshot) {
   const rows = rowsOf([...states, ...channels]);

@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../checkers/core/custom-checker.js';
+import { hasHeld } from '../../checkers/core/exercise/hazards.js';
 import { isBlocking } from '../../checkers/core/obligations/obligation.js';
 import { looksLikeRules } from '../../checkers/core/rules/parse-rules.js';
 import type { AnyRules } from '../../checkers/core/rules/types.js';
@@ -78,8 +79,8 @@ export function check(log: Log, property: Property = {}): Result {
     const file = sourceFileOf(history);
     const checks = runSelectedChecks(history, selection);
     // A history does not record a checker that was added to its run, so only the run's result has that verdict.
-    const isLost = ({ checker, verdict }: Verdict) =>
-      verdict !== 'pass' && checks.every((one) => one.checker !== checker);
+    const isLost = (earlier: Verdict) =>
+      !hasHeld(earlier) && checks.every(({ checker }) => checker !== earlier.checker);
     // The same holds for what other runs showed, such as the nearby schedules of a kept failure.
     const isOpenElsewhere = existingReport?.obligations?.some((one) => one.kind === 'search' && isBlocking(one));
     if (

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { concludeRun } from '../../checkers/core/obligations/conclude.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { openScenario } from '../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../src/engine/run/simulate.js';
@@ -74,3 +75,24 @@ function withOwnProgram({ header }: History, node: string): History['header'] {
   scenario.nodes = { ...scenario.nodes, [node]: { ...scenario.nodes?.[node], run: { command: ['./its-own'] } } };
   return { ...header, scenario };
 }
+
+test.each([
+  ['snapshot-bank/reference-late-nodes', 'join'],
+  ['snapshot-bank/reference-late-nodes', 'record'],
+  ['snapshot-bank/reference-late-nodes', 'channel'],
+  ['mutex-ledger/reference-slow-replies', 'enter'],
+  ['mutex-ledger/reference-slow-replies', 'leave'],
+])('if the nodes of %s omit %s, all advice asks for that event alone', (name, kind) => {
+  const log = runInSimulation(openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`))).log!;
+  const events = editableEventsOf(log);
+  const copy = createHistoryEditor(log, events, false);
+  for (const event of events) if (event.v === 'node' && event.k === kind) copy.drop(event.id);
+  const history = parseHistory(copy.bytes(), name);
+  const { checks: requests, spec } = history.header;
+  const checks = runCheckers(history, requests);
+  const advice = `could be checked if every node reports the local event ${kind}`;
+  expect(checks.find(({ checker }) => checker === DEPENDENT_CHECKERS[kind])!.remedy).toBe(`this ${advice}`);
+  const { obligations } = concludeRun(checks, requests, history, { promises: spec.promises });
+  const given = obligations.flatMap(({ why }) => why?.match(/could be checked if [^;]*/) ?? []);
+  expect(new Set([advice, ...given])).toEqual(new Set([advice]));
+});

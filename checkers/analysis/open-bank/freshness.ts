@@ -3,6 +3,7 @@ import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
+import { describeMissedLag } from '../sessions/lag.js';
 import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBalance } from './account-sums.js';
 import { type BankCall, changeBy, limitsOf, openBankOf, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
@@ -54,6 +55,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   const starts = new Map<number, number>();
   let next = 0;
   let compared = 0;
+  let hasMoved = false;
   for (const call of observations) {
     for (; next < completed.length && completed[next].end < call.invoke; next++) {
       const earlier = completed[next];
@@ -65,6 +67,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     const isRequired = (transfer: TransferCall) =>
       guarantee.after.includes('applied') && scopeOf(transfer) === scopeOf(call) && transfer.end < call.invoke;
     if (past.latest !== undefined) compared++;
+    hasMoved ||= past.latest !== undefined && past.latest.node !== call.node;
     const isConfirmed = areStampsConfirmed(history);
     const proof =
       findStaleStamp(past, call) ?? (isConfirmed ? undefined : findMissingAmount(history, past, call, isRequired));
@@ -83,6 +86,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     readCuts.set(call, match.cut);
     starts.set(scopeOf(call), match.cut);
   }
+  if (guarantee.scope === 'session' && !hasMoved) findings.miss(describeMissedLag(history, false));
   return findings.done({ [guarantee.counter]: compared });
 }
 

@@ -5,6 +5,7 @@ import { createFindings } from '../../core/findings.js';
 import { askedMembersOf } from '../asked-members.js';
 import { formatIncarnation } from '../incarnations.js';
 import { operationNoun } from '../transfer-requests.js';
+import { describeMissedLag, NO_SESSION_MOVED } from './lag.js';
 import { type SessionAnalysis, writerOf } from './log.js';
 import type { SessionCoverage } from './required-writes.js';
 import type { SessionStep, WriteId } from './steps.js';
@@ -34,9 +35,9 @@ export function createSessionFindings({ history, model }: SessionAnalysis) {
         findings.unjudged(rules, 'ambiguous', why);
       } else findings.unjudged(rules, 'unsupported', `${what} did not return a list of the observed writes`);
     },
-    done({ pairs, moved, sessions }: SessionCoverage, counts: Record<string, number> = {}): Findings {
-      if (pairs > 0 && moved === 0)
-        findings.warn('no session switched nodes between the operations that were compared');
+    done({ pairs, moved, sessions, hasLag }: SessionCoverage, counts: Record<string, number> = {}): Findings {
+      if (pairs > 0 && moved === 0) findings.warn(NO_SESSION_MOVED);
+      if (!hasLag) findings.miss(describeMissedLag(history, moved > 0));
       return findings.done({ pairs, moved, sessions, ...counts });
     },
   };

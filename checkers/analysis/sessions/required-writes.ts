@@ -1,6 +1,7 @@
 import { firstAbove } from '../../../src/support/numbers.js';
 import { hasExtraWrite, unpackWriteId } from '../write-set.js';
-import type { SessionAnalysis } from './log.js';
+import { lacksWriteOnArrival } from './lag.js';
+import { type SessionAnalysis, writerOf } from './log.js';
 import type { SessionReadState, SessionStep, WriteId } from './steps.js';
 
 /**
@@ -37,6 +38,8 @@ export interface SessionCoverage {
   /** How many of those could not be decided. */
   unclear: number;
   sessions: number;
+  /** Whether one of those reached a node that may have lacked a required write. */
+  hasLag: boolean;
 }
 
 /**
@@ -53,14 +56,21 @@ export interface SessionCoverage {
  *     observed   monotonic reads    writes follow reads
  */
 export function followSessions(
-  { history, model, steps }: SessionAnalysis,
+  log: SessionAnalysis,
   dependency: SessionDependency,
   at: 'reads' | 'writes',
   onMiss: (step: SessionStep, missing: WriteId) => void,
   onWrites?: (step: SessionStep, before: SessionState) => void,
 ): SessionCoverage {
+  const { history, model, steps } = log;
   const sessions = new Array<SessionState>(history.processes.length);
-  const coverage: SessionCoverage = { pairs: 0, moved: 0, unclear: 0, sessions: 0 };
+  const coverage: SessionCoverage = {
+    pairs: 0,
+    moved: 0,
+    unclear: 0,
+    sessions: 0,
+    hasLag: history.header.host === 'import',
+  };
   for (const step of steps) {
     const { state } = step;
     const session = (sessions[step.session] ??= { byStream: [], at: undefined, last: -1, hasUnknownWrites: false });
@@ -71,12 +81,27 @@ export function followSessions(
       coverage.pairs += Number(isPair);
       coverage.moved += Number(isPair && session.at !== step.at);
       coverage.unclear += Number(isUnclear);
+      coverage.hasLag ||= isPair && mayLackRequiredWrite(log, step, session);
     }
     if (step.writes.length > 0 && !step.isRepeated) onWrites?.(step, session);
     if (dependency === 'observed') requireObservedWrites(session, step, model === 'chain');
     else if (step.outcome === 'applied') requireOwnWrites(session, step, model);
   }
   return { ...coverage, sessions: Object.keys(sessions).length };
+}
+
+function mayLackRequiredWrite(log: SessionAnalysis, step: SessionStep, { byStream, at }: SessionState): boolean {
+  const hasMoved = at !== step.at;
+  const streams = typeof step.state === 'string' ? [...byStream.keys()] : step.state.streams;
+  const newest = streams
+    .map((stream) => ({ stream, seq: byStream[stream] ? highestRequired(byStream[stream]) : 0 }))
+    .filter(({ seq }) => seq > 0);
+  if (newest.length === 0) return hasMoved;
+  return newest.some((write) => {
+    const writer = writerOf(log, write, step);
+    const isLacking = writer && lacksWriteOnArrival(log.history, step.operation, writer.operation);
+    return isLacking ?? (hasMoved && writer?.at !== step.at);
+  });
 }
 
 /**

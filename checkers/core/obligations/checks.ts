@@ -2,8 +2,9 @@ import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { SECTION_READERS } from '../../analysis/mapping.js';
 import { BASIC_CHECKS, CHECKER_ALIASES, OPERATION_CHECKS } from '../../registry.js';
+import { hasHeld } from '../exercise/hazards.js';
 import { violatedRules } from '../expected-verdict.js';
-import { REMEDY_BY_REASON } from '../run-checker.js';
+import { REMEDY_BY_REASON, requestMissingEvents } from '../run-checker.js';
 import type { UncheckedCode, UnknownReason, Verdict } from '../verdict.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
@@ -46,6 +47,11 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     (isNamed || isListed) && !request.optional,
   );
   const [skipped] = check.by?.isCustom || (checker === 'invariants' && author === 'user') ? coverage.unjudged : [];
+  if (check.exerciseWith !== undefined) {
+    const why = `${checker} was not exercised: ${check.why}`;
+    const isQuiet = !(request.named && author === 'user');
+    return { ...obligation.met(), why: `${why}. To exercise it, ${check.remedy}`, group: why, isQuiet };
+  }
   if (verdict === 'pass')
     return skipped
       ? { ...obligation.met(), why: `${checker} did not check its rule ${skipped.rule}` }
@@ -233,7 +239,7 @@ function requireReadSnapshots({ history, exercise, checks, blackBox }: RunFacts)
   const needed =
     check === undefined
       ? 'snapshot-consistency is among the checks'
-      : (evidence?.[check.checker] ?? 'the nodes report what they record');
+      : (evidence?.[check.checker] ?? requestMissingEvents(unjudged) ?? 'the nodes report what they record');
   const why = `${group}. This could be checked if ${needed}; --black-box waives it`;
   return [obligation.open(why, { group, cause: 'starvation' })];
 }
@@ -245,7 +251,7 @@ export function listMissingEvidence(
 ): [check: string, needed: string][] {
   const isDecided = (name: string) =>
     verdicts.some(
-      ({ checker, verdict }) => (CHECKER_ALIASES.get(checker) ?? checker) === name && verdict !== 'unknown',
+      (one) => (CHECKER_ALIASES.get(one.checker) ?? one.checker) === name && (one.verdict === 'fail' || hasHeld(one)),
     );
   return Object.entries(header.spec.evidence ?? {}).filter(([name]) => !isDecided(name));
 }

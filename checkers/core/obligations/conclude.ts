@@ -3,6 +3,7 @@ import { splitMessageLines } from '../../../src/support/plain-text.js';
 import { listTrialObligations } from '../../compare/obligations.js';
 import { hasTrials } from '../../compare/trial-results.js';
 import { measureExercise, type RunExercise } from '../exercise/exercise.js';
+import { countAsPassIfHeld } from '../exercise/hazards.js';
 import { endSentence } from '../findings.js';
 import { quoteDeadEnds, quotePrintedException, quoteRepeatedError } from '../member-output.js';
 import { type CheckerRequest, findChecker } from '../run-checkers.js';
@@ -27,7 +28,7 @@ export interface RunVerdict {
   /** The reason for the verdict. */
   because: string;
   obligations: readonly Obligation[];
-  /** Names of default checks that had nothing to check. */
+  /** Names of default checks that had nothing to check, and of all checks that the run could not have broken. */
   notExercised: string[];
   /** The notes. They do not affect the verdict. */
   remarks: string[];
@@ -55,7 +56,11 @@ export function concludeRun(
   history: History,
   { promises = [], blackBox = false, isSelection = false, author = 'user', planned, amend }: RunVerdictOptions = {},
 ): RunVerdict {
-  const checks = verdicts.map((verdict, i) => ({ ...verdict, request: requests[i], by: findChecker(requests[i]) }));
+  const checks = verdicts.map((verdict, i) => ({
+    ...countAsPassIfHeld(verdict),
+    request: requests[i],
+    by: findChecker(requests[i]),
+  }));
   const exercise = measureExercise(history, planned);
   const facts: RunFacts = { history, exercise, checks, promises, blackBox, isSelection, author };
   // Trials roll the state back and provoke refusals, so what holds for a workload does not hold for them.
@@ -73,8 +78,8 @@ export function concludeRun(
         ...listPropertyObligations(facts),
         ...listCheckObligations(facts),
       ];
-  const notExercised = checks.flatMap(({ checker, request, reason }) =>
-    !request.named && reason === 'vacuous' ? checker : [],
+  const notExercised = checks.flatMap(({ checker, request, reason, exerciseWith }) =>
+    exerciseWith || (!request.named && reason === 'vacuous') ? checker : [],
   );
   const concluded = concludeObligations(amend?.(listed) ?? listed, verdicts, notExercised);
   return { ...addLikelyCauses(concluded, history), exercise };
@@ -125,7 +130,7 @@ function formatPassed(checks: readonly Verdict[], notExercised: readonly string[
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
     .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
     .join('');
-  return `${namesOf('pass').join(', ')} passed${missing}`;
+  return `${namesOf('pass').join(', ') || 'no check'} passed${missing}`;
 }
 
 function formatFailed(verdicts: readonly Verdict[]): string {

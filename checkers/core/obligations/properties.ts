@@ -1,12 +1,21 @@
 import type { PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { memberEventsOf } from '../../analysis/member-events.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
+import { CHECKERS } from '../../registry.js';
 import { FINAL_READ_RULES } from '../bad-evidence.js';
 import { violatedRules } from '../expected-verdict.js';
-import { HISTORY_TRUNCATED, isRemedyFutile, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from '../run-checker.js';
+import {
+  HISTORY_TRUNCATED,
+  isRemedyFutile,
+  ORDER_EVIDENCE,
+  REMEDY_BY_REASON,
+  requestMissingEvents,
+  UNTOLERATED_FAULT_REMEDY,
+} from '../run-checker.js';
 import type { UncheckedRule, Verdict } from '../verdict.js';
 import { hasDrawnSeveralWriters, isWaived, mayAssume } from './checks.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
@@ -98,6 +107,8 @@ function requireProperty(
   const missing = findMissingEvidence(history, rules, checks);
   if (missing?.reason === 'precondition') return obligation.excused(`not exercised: ${says}`);
   if (missing !== undefined) return leaveOpen(missing);
+  if (checks.every(({ exerciseWith }) => exerciseWith !== undefined))
+    return { ...obligation.met(), why: `not exercised: ${says}`, isQuiet: true };
   if (undecided === undefined) return obligation.met();
   const why = `it was checked that ${says}, but ${undecided.checker} could not check its stricter rules: ${undecided.why}`;
   return { ...obligation.met(), why };
@@ -164,7 +175,7 @@ function findMissingEvidence(
   rules: readonly string[],
   checks: readonly Verdict[],
 ): MissingEvidence | undefined {
-  for (const { checker, reason, coverage } of checks) {
+  for (const { checker, reason, why, exerciseWith, coverage } of checks) {
     const unjudged = coverage.unjudged.filter(({ rule }) => rules.includes(`${checker}/${rule}`));
     const finalReadRule = unjudged.find(
       (one) => REMEDY_BY_REASON[one.reason] === undefined && FINAL_READ_RULES.includes(`${checker}/${one.rule}`),
@@ -178,11 +189,19 @@ function findMissingEvidence(
           'every node reports the messages it has consumed, in the Ts-Seen header (seen on stdio) or as recv events',
       };
     if (finalReadRule !== undefined) return { ...finalReadRule, isExternal: true };
-    if (unjudged.length > 0) return unjudged[0];
-    if (reason === 'vacuous') return { reason, why: `${checker} found nothing to check` };
+    if (unjudged.length > 0)
+      return { ...unjudged[0], ...(traitsOf(header.spec).recordsPeerMessages && findOwnAdvice(checker, unjudged)) };
+    if (reason === 'vacuous') return { reason, why: exerciseWith ? why! : `${checker} found nothing to check` };
     if (reason === 'incomplete-history') return { reason, why: HISTORY_TRUNCATED };
   }
   return undefined;
+}
+
+/** The `evidence` of a property lists all that it usually needs, most of which the nodes may have reported. */
+function findOwnAdvice(checker: string, unjudged: readonly UncheckedRule[]): Pick<MissingEvidence, 'evidence'> {
+  const lacksOrder = unjudged[0].reason === 'ambiguous' && CHECKERS[checker] && !CHECKERS[checker].evidence;
+  const evidence = lacksOrder ? ORDER_EVIDENCE : requestMissingEvents(unjudged);
+  return evidence === undefined ? {} : { evidence };
 }
 
 /**

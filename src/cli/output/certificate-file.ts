@@ -1,3 +1,4 @@
+import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
 import type { CertificateFile, LogAssumptions } from '../../history/certificate.js';
@@ -22,7 +23,7 @@ export function writeCertificate(
     console.err('--certificate: no checker produced a certificate, so no file was written.\n');
     return;
   }
-  const { checker, options, verdict } = check;
+  const { checker, options, verdict } = countAsPassIfHeld(check);
   const certificate = check.certificate as CertificateFile['certificate'];
   const { preloaded, initial, nilReads, negativeBalances } = flags;
   const transactions = transactionsOf(history);

@@ -47,6 +47,7 @@ test('lists the faults that never fired and the guarantees that no run exercised
   expect(summary.ineffectiveFaults).toEqual([{ scenario: 'a', fault: 'fault 1 (pause)', fired: false, runs: 1 }]);
   expect(summary.untestedGuarantees).toMatchObject([
     { name: expect.stringContaining('reads its own writes'), status: 'not-exercised' },
+    { name: expect.stringContaining('money'), why: expect.stringContaining('no request exceeded the funds') },
   ]);
   expect(summary.untestedChecks.map(({ name }) => name)).toContain('read-your-writes');
   expect(formatSummaryText(summary, PLAIN_LAYOUT)).toContain('- In a, fault 1 (pause) never fired.\n');

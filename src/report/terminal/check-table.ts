@@ -14,7 +14,8 @@ import { outcomeColor } from './palette.js';
 
 /**
  * Formats one entry per check: its verdict, followed by its coverage, its violations or why it is undecided. All checks
- * that were not exercised share one line, which ends with `notExercisedHint`.
+ * that had nothing to check share one line, which ends with `notExercisedHint`. Those that the run could not have broken
+ * share one if they have the same remedy.
  */
 export function formatCheckTable(
   { checks, notExercised }: Report,
@@ -32,10 +33,15 @@ export function formatCheckTable(
       layout,
     );
   });
-  if (notExercised.length === 0) return lines;
   const prefix = '  not exercised: ';
-  const names = wrapOnTerminal(prefix, prefix.length, `${notExercised.join(', ')}${notExercisedHint}`, layout);
-  return [...lines, ...names.map((line) => layout.palette.dim(line))];
+  const held = checks.filter(({ exerciseWith }) => exerciseWith !== undefined);
+  const advised = [...groupByKey(held, ({ why, remedy }) => `${why}; ${remedy}`)].flatMap(([advice, alike]) =>
+    wrapText(prefix, prefix.length, `${alike.map(({ checker }) => checker).join(', ')} (${advice})`, layout),
+  );
+  const idle = notExercised.filter((name) => held.every(({ checker }) => checker !== name));
+  const names =
+    idle.length === 0 ? [] : wrapOnTerminal(prefix, prefix.length, `${idle.join(', ')}${notExercisedHint}`, layout);
+  return [...lines, ...advised, ...names.map((line) => layout.palette.dim(line))];
 }
 
 /** Says what each check of an extended bank needs, unless its entry in the table does. */

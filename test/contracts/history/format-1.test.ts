@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { countAsPassIfHeld } from '../../../checkers/core/exercise/hazards.js';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import type { Certificate } from '../../../src/history/certificate.js';
 import type { History } from '../../../src/history/history.js';
@@ -26,7 +27,9 @@ const stored: Record<string, StoredResult> = JSON.parse(readFileSync(join(FOLDER
 
 test.each(Object.entries(stored))('the stored history %s gets its original verdicts', (name, expected) => {
   const history = readHistoryFile(join(FOLDER, `${name}.jsonl.gz`));
-  const verdicts = runCheckers(history, history.header.checks).map(({ checker, verdict, violations }) => {
+  // That version also gave a pass to a check that its run could not have broken.
+  const checks = runCheckers(history, history.header.checks).map(countAsPassIfHeld);
+  const verdicts = checks.map(({ checker, verdict, violations }) => {
     const rules = new Set(violations.map(({ rule }) => `${checker}/${rule}`));
     return [checker, verdict === 'fail' ? [...rules].sort() : verdict];
   });

@@ -12,7 +12,7 @@ test('a scenario guessed from the README runs, and the report names what a bank 
   const { out } = await runCli(['run', file, '--sim', '--out', folder]);
   expect(out).toMatch(/^UNKNOWN.*first-guess\.yaml:12.*1 of 1 fault hit/s);
   for (const check of ['causal-order', 'mutual-exclusion']) expect(out).toMatch(new RegExp(`unknown +${check}`));
-  for (const check of ['read-your-writes', 'money-conservation']) expect(out).toMatch(new RegExp(`pass +${check}`));
+  expect(out).toMatch(/pass +money-conservation.*not exercised: read-your-writes/s);
 });
 
 test.each([

@@ -52,11 +52,14 @@ const CHECK_SCHEMA = closedRecord(
       counts: recordOf({ type: 'number' }),
       warnings: TEXTS,
       unjudged: listOf(
-        closedRecord({ rule: TEXT, reason: REASON, why: TEXT }, { code: { enum: [...UNCHECKED_CODES] } }),
+        closedRecord(
+          { rule: TEXT, reason: REASON, why: TEXT },
+          { code: { enum: [...UNCHECKED_CODES] }, missingEvent: TEXT },
+        ),
       ),
     }),
   },
-  { reason: REASON, why: TEXT, remedy: TEXT, misplaced: { const: true }, certificate: {} },
+  { reason: REASON, why: TEXT, remedy: TEXT, exerciseWith: TEXTS, misplaced: { const: true }, certificate: {} },
 );
 
 const COUNT = { type: 'integer', minimum: 0 };
