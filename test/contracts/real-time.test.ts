@@ -84,7 +84,7 @@ describe('beside a server that is not ours', () => {
     const url = `redis://localhost:${port}`;
     expect(await runVariant(`'${url}'`, {}, usual())).toEqual(broken('app.cjs:6 has that address built in'));
     expect(await runVariant('REDIS_URL', { env: { CACHE: url } }, usual())).toEqual(broken('"CACHE" of n1 names'));
-    expect(await runVariant('REDIS_URL', {}, { url })).toEqual(broken('store.url does not lead'));
+    expect(await runVariant('REDIS_URL', {}, { url })).toEqual([2, expect.stringContaining('store.url does not lead')]);
     expect(await runVariant('REDIS_URL', { ports: { http: port }, env: {} })).toEqual(
       broken('another program listens'),
     );

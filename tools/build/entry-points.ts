@@ -19,6 +19,7 @@ export const STANDALONE_ENTRIES = [
   'src/cli/progress/ticker-worker.ts',
   'src/support/typescript/compiler-main.ts',
   'src/runtime/members/adapter/adapter-main.ts',
+  'src/runtime/members/real/ownership/probe-main.ts',
   'src/runtime/hosts/sim/lockstep/monitor-worker.ts',
   'src/runtime/nats/embedded-broker/worker.ts',
 ];

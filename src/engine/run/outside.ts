@@ -22,7 +22,7 @@ interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict' | 'proxyUse
 
 /**
  * Runs `work` between the setup and the teardown of the scenario's outside system and members, if it has any. A command that fails
- * makes the run broken. Throws RunNotStartedError if setup fails.
+ * makes the run broken. Throws RunNotStartedError if setup fails, and ForeignServerError if a store is not the run's own.
  */
 export async function withOutsideSystem<Outcome extends { broken?: string | undefined }>(
   scenario: Scenario,
@@ -52,9 +52,10 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
   } catch (error) {
     await close();
     if (error instanceof Error) error.message = withProblems(error.message);
-    throw error;
+    throw outside.refusal() ?? error;
   }
   await close();
+  if (outside.refusal() !== undefined) throw outside.refusal();
   return outside.problems.length === 0 ? outcome : { ...outcome, broken: withProblems(outcome.broken) };
 }
 

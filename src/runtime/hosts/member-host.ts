@@ -58,6 +58,8 @@ export interface MemberHost {
   exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
   listListening(): string[];
+  /** Returns the stores that may still turn out to be foreign servers. The simulator lets no member reach one. */
+  listUnproven?(): string[];
   /** Returns undefined if the host cannot see that. */
   findNetworkUse(member: string): NetworkUse | undefined;
   /** Returns the files that each member has been seen to execute. */

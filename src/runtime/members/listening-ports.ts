@@ -15,8 +15,8 @@ export interface ListeningSocket {
 
 /** A socket that no process holds has the inode 0, and does not match. */
 const SOCKET_ROW = /: (\w+:\w+) (\S+) (\w+)(?: +\S+){5} +([1-9]\d*)/g;
-const TCP_ESTABLISHED = '01';
-const TCP_LISTEN = '0A';
+export const TCP_ESTABLISHED = '01';
+export const TCP_LISTEN = '0A';
 
 const NETSTAT_PAUSE_MS = 50;
 const TABLE_LIFETIME_MS = 150;

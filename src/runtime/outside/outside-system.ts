@@ -6,6 +6,7 @@ import { guardCleanup } from '../../support/process-groups.js';
 import type { OutsideFaults, OutsidePlan } from '../faults/outside-plan.js';
 import type { NodeExtras } from '../hosts/process/node-launcher.js';
 import type { MembersPlan } from '../members/api/members.js';
+import { ForeignServerError } from '../members/real/foreign-servers.js';
 import {
   createRunningMembers,
   type RunningMembers,
@@ -31,10 +32,12 @@ export interface OutsideSystem {
   close(): Promise<void>;
   /** Describes each command that has failed so far and, after `close`, each proxy that left the system unreachable. */
   readonly problems: readonly string[];
+  /** Returns the mistake in the system file that has ended the run, if one has. */
+  refusal(): Error | undefined;
 }
 
 /** How the scenario's cluster must be set up. */
-export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onServing' | 'onFailure'>;
+export type MemberNeeds = Omit<RunningMembersOptions, 'config' | 'logFolder' | 'onServing' | 'onFailure' | 'onRefusal'>;
 
 /** `folder` is the run's folder, and `config` the system's configuration. */
 export function createOutsideSystem(
@@ -56,6 +59,7 @@ export function createOutsideSystem(
   const proxies = new Map<string, TcpProxy>();
   const problems: string[] = [];
   let signal: AbortSignal | undefined;
+  let refusal: Error | undefined;
   let notify = (_problem: string): void => {};
   const commands = createCommandQueue({
     plan,
@@ -67,14 +71,27 @@ export function createOutsideSystem(
   });
   const members =
     cluster &&
-    createRunningMembers(cluster.plan, { ...cluster.needs, config, logFolder: folder, onServing: setUp, onFailure });
+    createRunningMembers(cluster.plan, {
+      ...cluster.needs,
+      config,
+      logFolder: folder,
+      onServing: setUp,
+      onFailure,
+      onRefusal,
+    });
 
   function onFailure(problem: string): void {
     if (!problems.includes(problem)) problems.push(problem);
     notify(problem);
   }
 
+  function onRefusal(error: Error): void {
+    if (error instanceof ForeignServerError) refusal ??= error;
+    onFailure(error.message);
+  }
+
   async function setUp(): Promise<void> {
+    if (refusal !== undefined) return;
     Object.assign(addresses, members?.addresses());
     writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
     writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
@@ -94,10 +111,11 @@ export function createOutsideSystem(
 
   return {
     problems,
+    refusal: () => refusal,
     members,
     open(given) {
       signal = given;
-      return members?.open().catch((error: Error) => onFailure(error.message)) ?? setUp();
+      return members?.open().catch(onRefusal) ?? setUp();
     },
     forNodes() {
       const { environment, prefix = [] } = members?.forAdapters() ?? {};

@@ -28,7 +28,7 @@ export async function startStoreServer(script: string, stopSignal: NodeJS.Signal
   await new Promise((resolve, reject) => {
     child.stdout.on('data', (text) => {
       log += text;
-      if (/ready (to accept|for) connections/i.test(log)) resolve(undefined);
+      if (/ready (to accept|for) connections|Server is ready/i.test(log)) resolve(undefined);
     });
     exited.then(() => reject(new Error(log)), reject);
   });

@@ -151,6 +151,11 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     );
   };
 
+  const areStoresProven: Condition = (_remaining, then) => {
+    const [member] = host.listUnproven?.() ?? [];
+    then(member === undefined ? {} : { member, observed: `No server answers at the "url" of ${member}` });
+  };
+
   // This follows `prepare`, which may create what a worker waits for. It never fails, because a port may stay unused.
   const haveFinishedStarting: Condition = (remaining, then) => {
     if (remaining <= 0 || !revisionOf(run.scenario).awaitedStarts) return then({});
@@ -231,7 +236,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
         `a fault is aimed at the leader or a follower, but the adapter has no function "leader", and no member reported a "lead" event within ${timeout / 1e9} s (members.timeout)`,
       );
     };
-    const isUp = [areAllStarted, havePrintedReady, haveHadTimeToListen];
+    const isUp = [areAllStarted, havePrintedReady, areStoresProven, haveHadTimeToListen];
     // A health check may fail until `prepare` has created the schema.
     const isServing = [isPrepared, areHealthy, isRecovered, answers];
     waitFor([...isUp, ...isServing, haveFinishedStarting, ...haveLeaders, haveClaims], () => false, then);

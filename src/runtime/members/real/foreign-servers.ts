@@ -1,4 +1,5 @@
 import { relative, resolve } from 'node:path';
+import { UserError } from '../../../support/user-error.js';
 import { isStoreKind } from '../api/group-state.js';
 import { requestMemberPorts } from '../api/member-ports.js';
 import { expandMemberTemplate } from '../api/member-template.js';
@@ -17,6 +18,11 @@ export interface UsualPort {
   port: number;
   portName: string;
   member: Member;
+}
+
+/** The system file would make a run write to a store that it has not started. */
+export class ForeignServerError extends UserError {
+  override name = 'ForeignServerError';
 }
 
 const OVERRIDE = 'TOUCHSTONE_UNUSED_PORTS';

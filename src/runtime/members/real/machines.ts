@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { openNoticesFile } from '../adapter/adapter-process.js';
 import { listGroupStates } from '../api/group-state.js';
 import { requestLoopbackPorts, requestMemberPorts } from '../api/member-ports.js';
-import type { MembersPlan } from '../api/members.js';
+import type { Cluster, MembersPlan } from '../api/members.js';
 import {
   assembleCluster,
   expandAdapterVariables,
@@ -27,18 +27,26 @@ import { keepMemberFiles } from '../member-files.js';
 import { memberSearchPath, selectMemberEnvironment } from '../requirements.js';
 import { createMemberTerminals, type MemberTerminals } from '../terminal/member-terminals.js';
 import { serveConsoles } from './console-server.js';
-import { findForeignAddress, findForeignStateUrl, listUsualPorts, type UsualPort } from './foreign-servers.js';
+import {
+  ForeignServerError,
+  findForeignAddress,
+  findForeignStateUrl,
+  listUsualPorts,
+  type UsualPort,
+} from './foreign-servers.js';
 import { buildLossyDisk, type LossyDisk, mountLossyDisk } from './lossy-disk.js';
 import { UNPRIVILEGED_ID } from './member-process.js';
 import { type MemberProxies, type ProxyUse, startMemberProxies } from './member-proxies.js';
 import { createMemberServer, type MemberServer } from './member-server.js';
 import { type MemberNetwork, openLoopbackNetwork, openNamespaceNetwork } from './network.js';
+import { createStoreGuard, type StoreGuard } from './ownership/store-guard.js';
 
 /** The machines of a cluster: its network, and each member's server and disk. No server has been started. */
 export interface MemberMachines {
   network: MemberNetwork;
   proxies: MemberProxies | undefined;
   usualPorts: UsualPort[];
+  storeGuard: StoreGuard;
   servers: MemberServer[];
   terminals: MemberTerminals;
   /** What a process needs to run the adapter. */
@@ -70,6 +78,8 @@ export interface MachineOptions {
   onPrintedEvent(line: MemberLine): void;
   /** Called if the run cannot continue, or cannot be trusted. */
   onFailure(problem: string): void;
+  /** Called if the run must end because of a mistake in the system file. */
+  onRefusal(error: Error): void;
   /** Registers the last step of the cleanup, which must run when the members are closed and the verdict is known. */
   afterVerdict(cleanup: (needsEvidence: boolean) => Promise<void>): void;
   /** Registers a step of the cleanup. Later steps run first. */
@@ -108,17 +118,14 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     const { host, ports } = network.places[i]!;
     return { name, index, host, ports, dir: join(folder, name) };
   });
-  const proxies = options.proxyUse && (await startMemberProxies(plan, members, options.proxyUse));
-  defer(() => proxies?.close());
   const password = randomBytes(16).toString('hex');
   const inherited = selectMemberEnvironment(plan, inheritedEnvironment());
   const direct = assembleCluster(plan, members, config, password);
-  const usualPorts = hasNamespaces ? [] : listUsualPorts(plan, direct);
-  const taken = usualPorts.length === 0 ? [] : await listTakenPorts();
-  const danger = hasNamespaces
-    ? undefined
-    : (findForeignStateUrl(plan, direct) ?? (await findForeignAddress(plan, direct, taken, inherited)));
-  if (danger !== undefined) throw new Error(danger);
+  const usualPorts = hasNamespaces ? [] : await ruleOutForeignAddresses(plan, direct, inherited);
+  const storeGuard = await createStoreGuard(plan, direct, network.clientPrefix, options.onRefusal);
+  const { isUnproven } = storeGuard;
+  const proxies = options.proxyUse && (await startMemberProxies(plan, members, options.proxyUse, isUnproven));
+  defer(() => proxies?.close());
   const viewFrom = (caller: string) => proxies?.viewFrom(caller) ?? members;
   const clusterOf = (caller: string) => assembleCluster(plan, viewFrom(caller), config, password);
   const cluster = clusterOf(ADAPTER_NAME);
@@ -175,6 +182,8 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       prefix: network.places[i]!.prefix,
       environment: { ...inherited, ...environment },
       owner: owners[i],
+      mark: randomInt(2 ** 30, 2 ** 31),
+      isUnproven,
       findWrapper: () => disks.get(member.name)?.wrapper ?? [],
       terminals,
       onExit: (why) => options.onExit(member.name, why),
@@ -183,9 +192,12 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   defer(() =>
     Promise.all(servers.map((server) => server.close().catch((error: Error) => options.onFailure(error.message)))),
   );
+  storeGuard.watch(servers);
+  defer(storeGuard.close);
 
   return {
     network,
+    storeGuard,
     proxies,
     servers,
     usualPorts,
@@ -203,4 +215,15 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
       return disks;
     },
   };
+}
+
+/** Rejects if the system file or the sources lead to another server of this machine. Returns the ports that must stay unused. */
+async function ruleOutForeignAddresses(plan: MembersPlan, cluster: Cluster, inherited: Record<string, string>) {
+  const wrongUrl = findForeignStateUrl(plan, cluster);
+  if (wrongUrl !== undefined) throw new ForeignServerError(wrongUrl);
+  const usualPorts = listUsualPorts(plan, cluster);
+  const taken = usualPorts.length === 0 ? [] : await listTakenPorts();
+  const danger = await findForeignAddress(plan, cluster, taken, inherited);
+  if (danger !== undefined) throw new Error(danger);
+  return usualPorts;
 }

@@ -31,14 +31,21 @@ export interface MemberProcessOptions {
   environment: Record<string, string>;
   /** The user and group to run as, if not the current ones. */
   owner: number | undefined;
+  /**
+   * Becomes the soft limit on file locks, which Linux does not enforce. A daemon keeps it, and every user can read it. A variable
+   * would not do, because PostgreSQL and Redis overwrite their environment.
+   */
+  mark: number;
   output: Writable;
 }
 
 /** The ID of the account `nobody` and of its group. */
 export const UNPRIVILEGED_ID = 65534;
 
+/** The option is -x in Bash and -w in Dash. */
+const SET_MARK = `{ ulimit -S -x "$2" || ulimit -S -w "$2"; } 2>/dev/null`;
 /** The outer shell stays, so that there is a parent that outlives the server and reaps its orphans. */
-const RUN = `cd "$1" && /bin/sh -c 'exec /bin/sh -c "$0" 2>&1' "$0"; exit $?`;
+const RUN = `${SET_MARK}; cd "$1" && /bin/sh -c 'exec /bin/sh -c "$0" 2>&1' "$0"; exit $?`;
 /** How long to wait for the rest of the output, if a process that left the tree holds the pipe open. */
 const DRAIN_TIMEOUT_MS = 500;
 
@@ -55,8 +62,8 @@ function isolate(prefix: readonly string[], dir: string): string[] {
 }
 
 export function startMemberProcess(command: string, options: MemberProcessOptions): MemberProcess {
-  const { prefix, wrapper, stdin, dir, environment, owner, output } = options;
-  const [program, ...args] = [...isolate(prefix, dir), ...wrapper, '/bin/sh', '-c', RUN, command, dir];
+  const { prefix, wrapper, stdin, dir, environment, owner, mark, output } = options;
+  const [program, ...args] = [...isolate(prefix, dir), ...wrapper, '/bin/sh', '-c', RUN, command, dir, String(mark)];
   const terminal = typeof stdin === 'string' ? undefined : stdin;
   const { child, streams } = spawnWithPipes(program!, args, {
     cwd: '/',

@@ -30,6 +30,8 @@ export async function startMemberProxies(
   plan: MembersPlan,
   members: readonly Member[],
   use: ProxyUse,
+  /** See StoreGuard. Such a member gets no connections. */
+  isUnproven: (member: string) => boolean,
 ): Promise<MemberProxies> {
   const groups = new Map(planMembers(plan).map(({ name, group }) => [name, group]));
   const machines = new Map(
@@ -58,7 +60,7 @@ export async function startMemberProxies(
     for (const [name, port] of isDirect(caller, target.name) ? [] : Object.entries(ports)) {
       const address = { host: target.host, port };
       const proxy = await startTcpProxy(
-        () => (isBlocked() ? undefined : address),
+        () => (isBlocked() || isUnproven(target.name) ? undefined : address),
         (reset) => {
           if (isHidden) return undefined;
           const number = ++connectionCount;

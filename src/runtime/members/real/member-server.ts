@@ -38,6 +38,8 @@ export type MemberState = 'running' | 'paused' | 'down';
 /** One member over the whole run: its folder, its log and its current process. */
 export interface MemberServer {
   name: string;
+  dir: string;
+  mark: number;
   /** Writes the files and runs `install`. Rejects with a message for the user. */
   install(timeoutMs: number): Promise<void>;
   /** The steps of migration.ts. They count as no incarnation. */
@@ -58,6 +60,8 @@ export interface MemberServer {
   tail(): string;
   /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
   explainAddress(): string | undefined;
+  /** `mayAnswer` is true once it is ready, or has no port that could show that. A store `isListening` only once it is proven. */
+  mayAnswer(): boolean;
   isListening(): boolean;
   /** Returns the files that the server's processes execute now. */
   listExecutables(): Promise<string[]>;
@@ -84,6 +88,8 @@ export interface MemberServerOptions extends Omit<MemberProcessOptions, 'dir' | 
   terminals: MemberTerminals;
   /** Returns the wrapper of the member's lossy disk, once that is mounted. */
   findWrapper(): readonly string[];
+  /** See StoreGuard. */
+  isUnproven(member: string): boolean;
   /** The run's clock, for the times of the log lines. */
   now(): number;
   /** Called if the server exits by itself, with its status and its last output. */
@@ -112,6 +118,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let hasFailed = false;
   let startedMs = 0;
   let wasPaused = false;
+  let isInstalling = false;
   let incarnation = 0;
   const events = createServerEvents(name, dir, options);
   let terminal: MemberTerminal | undefined;
@@ -216,9 +223,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
 
   async function runToEnd(template: string, what: string, timeoutMs: number, variables = {}): Promise<void> {
     const started = run(template, 'ignore', variables);
-    current = started;
+    [current, isInstalling] = [started, true];
     const code = await withDeadline(started.exited, performance.now() + timeoutMs, `${what} (members.timeout)`);
-    current = undefined;
+    [current, isInstalling] = [undefined, false];
     if (code !== 0) throw new Error(`${what} exited with ${await describeExit(code)}`);
   }
 
@@ -235,18 +242,24 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     await runToEnd(command, `changing the folder of ${name}`, UTILITY_TIMEOUT_MS, { STAGING: staging });
   }
 
+  const isReady = () =>
+    current?.pid !== undefined &&
+    // A process that has just started is still in this machine's network, where another server may have the port.
+    !(isIsolated && sharesOwnNetwork(current.pid)) &&
+    readyWatch.isReady(scope.member, listListeningSockets(current.pid, startedMs));
+
   return {
     name,
+    dir,
+    mark: options.mark,
     tail,
     explainAddress: () =>
       isIsolated && current?.pid !== undefined
         ? explainWrongAddress(scope, listListeningSockets(current.pid))
         : undefined,
-    isListening: () =>
-      current?.pid !== undefined &&
-      // A process that has just started is still in this machine's network, where another server may have the port.
-      !(isIsolated && sharesOwnNetwork(current.pid)) &&
-      readyWatch.isReady(scope.member, listListeningSockets(current.pid, startedMs)),
+    mayAnswer: () =>
+      current !== undefined && !isInstalling && (Object.keys(scope.member.ports).length === 0 || isReady()),
+    isListening: () => !options.isUnproven(name) && isReady(),
     pid: () => current?.pid,
     listRoots: () => [current, migrationJob].flatMap((one) => one?.pid ?? []),
     listEventFiles: events.listFiles,

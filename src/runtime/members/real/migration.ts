@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MIGRATION_PROBLEMS, type Migration } from '../api/migration.js';
 import type { MemberServer } from './member-server.js';
+import type { StoreGuard } from './ownership/store-guard.js';
 
 const POLL_INTERVAL_MS = 25;
 
@@ -8,6 +9,7 @@ const POLL_INTERVAL_MS = 25;
 export async function runRealMigration(
   migration: Migration,
   serverOf: (member: string) => MemberServer,
+  { awaitStoresFor }: StoreGuard,
   closing: AbortSignal,
 ): Promise<void> {
   const { servers, jobs } = migration;
@@ -22,9 +24,13 @@ export async function runRealMigration(
     }
   }
 
-  for (const stage of servers) {
-    for (const name of stage)
+  async function serve(name: string): Promise<void> {
+    if (await awaitStoresFor(name))
       serverOf(name).migration.serve((why) => (problem ??= MIGRATION_PROBLEMS.serverExited(name, why)));
+  }
+
+  for (const stage of servers) {
+    await Promise.all(stage.map(serve));
     for (const { name, isListening, tail } of stage.map(serverOf))
       await waitUntil(isListening, () => MIGRATION_PROBLEMS.notReady(name, tail()));
   }

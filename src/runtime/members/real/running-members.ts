@@ -165,13 +165,16 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       migrate: (migration) =>
         changeAll(async () => {
           machines.proxies?.setHidden(true);
-          await runRealMigration(migration, serverOf, closing.signal).catch(({ message }: Error) => {
-            throw new Error(message + adviseOnAddresses(message));
-          });
+          await runRealMigration(migration, serverOf, machines.storeGuard, closing.signal).catch(
+            ({ message }: Error) => {
+              throw new Error(message + adviseOnAddresses(message));
+            },
+          );
           machines.proxies?.setHidden(false);
         }),
       start: (member) =>
         change([member], async () => {
+          if (!(await machines.storeGuard.awaitStoresFor(member))) return;
           if (!serverOf(member).hasProcess()) await machines.network.ensureFree?.(indexOf(member));
           await serverOf(member).setState('running');
         }),
@@ -207,6 +210,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
           for (const disk of disks.values()) await disk.finishStartup(revision);
           await Promise.all(machines.servers.map(({ name }) => noteExecutables(name)));
           await connections?.sample();
+          await machines.storeGuard.reviewAssumed();
           await options.onServing();
         }),
       whenApplied: (then) => changeAll(() => dispatch(then)),
@@ -228,6 +232,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
+      listUnproven: () => machines.servers.map(({ name }) => name).filter(machines.storeGuard.isUnproven),
       findNetworkUse: (member) =>
         machines.proxies
           ? { hasConnected: machines.proxies.hasConnected(member), hasUdpPort: false }
