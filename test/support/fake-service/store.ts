@@ -73,7 +73,9 @@ export function createFakeStore(now: () => number) {
         unmoved = call.unmoved;
         return { omissions: [] };
       },
-      'read-state': listChanges,
+      // A key such as `own-total` stands for data in the member's own files.
+      'read-state': () =>
+        listChanges().map((one) => ({ ...one, group: one.name.startsWith('own-') ? undefined : 'store' })),
       'restore-state': restore,
     },
   };

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chownSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { combineStores } from '../../../src/runtime/members/stores/stores.js';
+import { type CombinedStores, combineStores } from '../../../src/runtime/members/stores/stores.js';
 import { guardFolder, removeGuardedFolder } from '../../../src/support/process-groups.js';
 import { findFreePorts } from '../nats/jetstream.js';
 
@@ -42,12 +42,13 @@ export async function startStoreServer(script: string, stopSignal: NodeJS.Signal
   };
 }
 
-/** Returns the store of a group named "db". */
-export function openGroupStore(state: string, url: string, module?: object) {
+/** Returns the store of a group named "db". Its changes do not repeat that name. */
+export function openGroupStore(state: string, url: string, module?: object): CombinedStores {
   const db = [{ name: 'db1', index: 0, host: '127.0.0.1', ports: {}, dir: '', url }];
-  return combineStores(
+  const stores = combineStores(
     [{ group: 'db', state }],
     { members: [], groups: { db }, config: {}, password: '' },
     async () => module,
   );
+  return { ...stores, read: async () => (await stores.read()).map(({ group: _group, ...change }) => change) };
 }

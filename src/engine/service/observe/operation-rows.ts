@@ -6,6 +6,7 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
 import type { TracedRun } from '../model/traced-run.js';
+import { isVisibleWrite } from '../plan/unseen-writes.js';
 import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
 import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
 import { hasWritten, readTracedRequest } from './request-effects.js';
@@ -172,11 +173,7 @@ function listWritten(caused: readonly TrafficExchange[]): string[] {
   return [...new Set(names)];
 }
 
-/**
- * Returns whether a member has written something with this exchange. On NATS, replies and acknowledgements look like
- * writes too. They are recognized by having neither content nor a key.
- */
+/** Returns whether a member has written something with this exchange. */
 function isOwnWrite(exchange: TrafficExchange): boolean {
-  const { from, protocol, content, resources } = exchange;
-  return from !== ADAPTER_NAME && hasWritten(exchange) && (protocol !== 'nats' || (content ?? resources) !== undefined);
+  return exchange.from !== ADAPTER_NAME && hasWritten(exchange) && isVisibleWrite({ exchange });
 }

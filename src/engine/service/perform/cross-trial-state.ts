@@ -5,6 +5,7 @@ import type { UnmovedCounters } from '../../../runtime/members/api/adapter-proto
 import { getOrCreate } from '../../../support/collections.js';
 import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import type { OperationStep } from '../../scenario/scenario.js';
+import type { DataSource } from '../plan/unseen-writes.js';
 import type { RowRange } from './excerpt.js';
 import type { LoneTrace } from './trial-plans.js';
 import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
@@ -33,6 +34,8 @@ export interface CrossTrialState {
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
   /** By the ID of a request, the masked columns whose numbers do not come from a member's memory. See remembered-numbers.ts. */
   generatedColumns: Map<number, Set<string>>;
+  /** Where each table or key that has changed so far was read, by its name. */
+  sources: Map<string, DataSource>;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
   usedSerialRuns: RecordedSerialRun[];
 }
@@ -65,6 +68,7 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     idOf: ({ operation, arguments: args }) => getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1),
     traffic: watchTrialTraffic(members.wire),
     generatedColumns: new Map(),
+    sources: new Map(),
     usedSerialRuns: [],
   };
 }

@@ -1,11 +1,15 @@
 import { isAcknowledged } from '../../../../checkers/compare/serial-runs.js';
+import { listRowsOfState } from '../../../../checkers/compare/states.js';
 import { describeTrialReply } from '../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import { groupByKey } from '../../../support/collections.js';
+import { joinWithAnd } from '../../../support/format-text.js';
+import { faultModelOf } from '../../scenario/conditions.js';
 import type { OperationStep } from '../../scenario/scenario.js';
 import { omitTimerWork, PROMPT_WORK_NS } from '../model/timer-work.js';
+import { explainsChange } from '../plan/unseen-writes.js';
 import { canTestRecovery } from './follow-up.js';
 import { runSerially } from './reference-trials.js';
 import { checkMaskedNumbers } from './remembered-numbers.js';
@@ -148,8 +152,28 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
     request === faulted.find((one) => one.operation === request.operation && hasEffect(round, one));
   const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
   if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
+  noteUnseenWrites(round, studied);
   const planned = planFaults({ ...studied, steps }, scenario, omit);
   yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
+}
+
+/** Names the data that a request changes without a step at which its member could crash. */
+function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedRequest): void {
+  const { ports, crossTrial } = round.runner;
+  const { scenario } = ports.run;
+  if (!revisionOf(scenario).unseenWrites || !faultModelOf(scenario).crashes) return;
+  const rows = findSerialRuns(round, [request]).flatMap((run) => listRowsOfState(round.serial.stateOf(run)));
+  const unseen = rows.flatMap(({ table, source: { name } }) => {
+    // A call to a stub has no source, because it is itself a step.
+    const source = crossTrial.sources.get(name);
+    return source === undefined || explainsChange(source, allSteps, groupOf, scenario.members!.members) ? [] : table;
+  });
+  if (unseen.length === 0) return;
+  const tables = joinWithAnd([...new Set(unseen)].sort());
+  noteOmission(
+    round,
+    `a crash between the writes of ${request.operation} to ${tables}, because no traffic shows those writes`,
+  );
 }
 
 /** A race proves little if neither request changes anything, or if one is refused in every serial run. So it is reported as untested. */

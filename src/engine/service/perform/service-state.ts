@@ -84,12 +84,16 @@ export function createServiceState(
   }
 
   function* read(): TrialTask<StoreChange[]> {
-    const stored = yield* readStoreChanges(ports);
+    const stored = (yield* readStoreChanges(ports)).map(({ group, ...change }) => {
+      crossTrial.sources.set(change.name, group === undefined ? 'members' : { group });
+      return change;
+    });
     // Stored scenarios of older revisions must behave as they did, so only those with `widerTrials` compare the calls to stubs.
     const calls = revisionOf(scenario).widerTrials
       ? listStubCalls(crossTrial.traffic.sent, scenario, ports.members.wire.listConnections())
       : [];
     const finalRows = listReplacements('table', initialRows, yield* sendFinalReads(ports, finalReads));
+    for (const { name } of finalRows) if (!crossTrial.sources.has(name)) crossTrial.sources.set(name, 'final read');
     const replies = yield* sendReadsAfter(ports, requestOf);
     initialReplies ??= replies;
     return [...stored, ...calls, ...finalRows, ...listReplacements('answer', initialReplies, replies)];

@@ -71,6 +71,8 @@ export interface StudiedRequest extends LoneRequest {
   groupOf: GroupLookup;
   /** The labels of the writes that only some of its serial runs had. */
   irregular: string[];
+  /** The decoded steps of all its serial runs, including the irregular ones. */
+  allSteps: WireStep[];
   /** How long its work may go on after its reply. */
   backgroundMs: number;
 }
@@ -103,6 +105,7 @@ export function studyRequest(
       Math.min(...stepsByTrace.map((steps) => estimateLagMs(steps, idle))),
       ...stepsByTrace.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
     ),
+    allSteps: stepsByTrace.flat().filter(({ exchange }) => exchange.message),
     irregular: [...new Set(irregularWrites.map(labelOf))],
     steps: shortestTrace.filter((step) => step.exchange.message && isRegular(step)),
     latencyMs: traces.at(-1)!.latencyMs,

@@ -1,10 +1,9 @@
 import { classifyReply } from '../../../../checkers/analysis/classify-reply.js';
 import { unwrapResult } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
-import type { StoreChange } from '../../../history/store-changes.js';
 import type { TrialRequest } from '../../../history/trials.js';
 import type { OperationCompletion } from '../../../runtime/clients/session.js';
-import type { StateCall } from '../../../runtime/members/api/adapter-protocol.js';
+import type { GroupChange, StateCall } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
 import type { MemberRunPorts } from '../../run/drivers/driver.js';
 import { runGiven } from '../../run/drivers/given.js';
@@ -44,8 +43,8 @@ export function* callStateHook(
 }
 
 /** Returns how the stores differ from the last copy that was saved, marked or rewound to, such as the row that `book` has added. */
-export function* readStoreChanges(ports: TrialPorts, Failure = TrialError): TrialTask<StoreChange[]> {
-  return (yield* callStateHook(ports, { hook: 'read-state' }, Failure)) as StoreChange[];
+export function* readStoreChanges(ports: TrialPorts, Failure = TrialError): TrialTask<GroupChange[]> {
+  return (yield* callStateHook(ports, { hook: 'read-state' }, Failure)) as GroupChange[];
 }
 
 /** Sends the requests of `given`, which set up the service, such as a login. Returns the reason if one has failed. */

@@ -32,11 +32,13 @@ export function explainsChange(
   });
 }
 
-/** A client's call to a service only asks for a write. */
+/** A client's call to a service only asks for a write. A reply through a broker is none either, and has neither content nor a key. */
 export function isVisibleWrite({ exchange }: Step): boolean {
-  return exchange.from === ADAPTER_NAME ? isStoreProtocol(exchange.protocol) : mayWrite(exchange);
+  const { from, protocol, content, resources } = exchange;
+  if (from === ADAPTER_NAME) return isStoreProtocol(protocol);
+  return mayWrite(exchange) && (serverKindOf(protocol) !== 'broker' || (content ?? resources) !== undefined);
 }
 
 function isStoreProtocol(protocol: Step['exchange']['protocol']): boolean {
-  return ['sql', 'key-value'].includes(serverKindOf(protocol) ?? '');
+  return ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
 }

@@ -1,7 +1,7 @@
 import { toDuration } from '../../explore/generate/draws.js';
 import { hasServerGroup, whyNoProxies } from '../../run/proxy-use.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
+import { listScriptedOperations, scriptAllInTurn, scriptEachAlone } from '../observe/operation-scripts.js';
 import type { ScriptRecorder } from '../observe/recordings.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { type ObservedService, observeService, type ServiceModel } from '../observe/service-model.js';
@@ -12,7 +12,7 @@ import { chooseLoad, faultEachGroup } from './group-faults.js';
 import { holdEachRace } from './pair-holds.js';
 import { reviewOverlap } from './serial-adapter.js';
 import { observeSpecialStates } from './special-races.js';
-import { faultEachStep, selectStepFaults } from './step-fault-scenarios.js';
+import { describeUnseenWrites, faultEachStep, selectStepFaults } from './step-fault-scenarios.js';
 import { createSuiteScenario, type DerivedSuite, type ScriptTracer, type SuiteInputs } from './suite.js';
 
 /**
@@ -119,7 +119,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
       ...pairs.omissions,
       ...gaps.omissions,
       ...forRules.omissions,
-      ...(forComparison?.omissions ?? []),
+      ...(forComparison?.omissions ??
+        (model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [])),
       ...(hidesOverlaps ? [UNSEEN_OVERLAPS] : []),
       ...(comparison === 'possible' ? [COMPARISON_HINT] : []),
     ],

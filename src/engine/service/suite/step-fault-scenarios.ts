@@ -1,14 +1,15 @@
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
-import { truncateText } from '../../../support/format-text.js';
+import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { hasFinalRead } from '../../explore/generate/load.js';
-import { listSparedMembers } from '../../scenario/conditions.js';
+import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import { createGroupLookup } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
 import type { StepFault } from '../plan/step-faults.js';
+import { isVisibleWrite } from '../plan/unseen-writes.js';
 import {
   createSuiteScenario,
   type DerivedScenario,
@@ -64,6 +65,16 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTim
   };
   const allowed = found.map((step) => ({ ...step, faults: isRecognizable(step) ? step.faults.filter(isAllowed) : [] }));
   return { allowed, omissions: [...new Set(omissions)] };
+}
+
+/** Names the updates that have no step at which a crash could divide their work. The comparison knows more, and says so itself. */
+export function describeUnseenWrites(inputs: SuiteInputs, updates: readonly string[], model: ServiceModel): string[] {
+  const written = new Set(model.found.filter(isVisibleWrite).map(({ operation }) => operation));
+  const traced = new Set(model.found.map(({ operation }) => operation));
+  const unseen = updates.filter((name) => traced.has(name) && !written.has(name));
+  return unseen.length > 0 && faultModelOf(inputs.pilot).crashes
+    ? [`A crash between the writes of ${joinWithAnd(unseen)}: no traffic shows those writes.`]
+    : [];
 }
 
 /** Returns the scenarios, the number of steps that were found, and what is not tested. */

@@ -1,4 +1,5 @@
 import type { MisspelledExport } from '../../../history/member-output.js';
+import type { StoreChange } from '../../../history/store-changes.js';
 import type { Body } from '../../node-api/message.js';
 import type { HealthCheck } from './members.js';
 
@@ -25,11 +26,14 @@ export interface HealthCall extends Required<HealthCheck> {
 /** The ID counters that stay where they were before a save: the sequences that fill no column, or all. */
 export type UnmovedCounters = 'standalone' | 'all';
 
+/** `group` is missing for the members that serve clients. */
+export type GroupChange = StoreChange & { group?: string | undefined };
+
 /** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
 export type StateCall =
   /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
   | { hook: 'save-state'; unmoved?: UnmovedCounters | undefined }
-  /** Returns a StoreChange for each part that differs from the state that was last saved, marked or rewound to. */
+  /** Returns a GroupChange for each part that differs from the state that was last saved, marked or rewound to. */
   | { hook: 'read-state' }
   /** After an error, the stores are in an unknown state until the members have been wiped. */
   | { hook: 'restore-state'; unmoved?: UnmovedCounters | undefined }

@@ -1,6 +1,6 @@
 import type { StoreChange } from '../../../history/store-changes.js';
 import { describeAdapterError } from '../adapter/adapter.js';
-import type { UnmovedCounters } from '../api/adapter-protocol.js';
+import type { GroupChange, UnmovedCounters } from '../api/adapter-protocol.js';
 import { type GroupState, isStoreKind, type StoreKind } from '../api/group-state.js';
 import type { Cluster } from '../api/members.js';
 import { createJetStreamStore } from './jetstream.js';
@@ -22,7 +22,8 @@ const STORES: Record<StoreKind, (url: string) => Store> = {
  * Saves and restores the data of all groups. The stack of saved states holds the marks, which include the ID counters and to which
  * `rewind` returns. Above them is at most one plain save, to which `restore` returns after each trial. StateCall describes the methods.
  */
-export interface CombinedStores extends Pick<Store, 'read' | 'redeliver' | 'disconnect'> {
+export interface CombinedStores extends Pick<Store, 'redeliver' | 'disconnect'> {
+  read(): Promise<GroupChange[]>;
   save(unmoved?: UnmovedCounters): Promise<string[]>;
   restore(unmoved?: UnmovedCounters): Promise<void>;
   mark(): Promise<string[]>;
@@ -65,7 +66,10 @@ export function combineStores(
 
   return {
     save: (unmoved) => save({ level: markCount, isMark: false, unmoved }),
-    read: async () => (await callEach('read', readStore)).flat(),
+    read: async () =>
+      (await callEach('read', readStore)).flatMap((changes, i) =>
+        changes.map((change) => ({ ...change, group: groups[i]!.group })),
+      ),
     restore: (unmoved) => restore({ level: markCount, isMark: false, unmoved }),
     async mark() {
       const omissions = await save({ level: markCount, isMark: true });

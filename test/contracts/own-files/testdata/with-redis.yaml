@@ -1,0 +1,10 @@
+name: own-files
+operations: {deposit: {http: POST /deposit}, visit: {http: POST /visit}}
+tolerates: {crashes: true}
+limits: {patience: 1s}
+members:
+  command: python3 {folder}/server.py
+  ports: [http]
+  env: {HOST: "{host}", PORT: "{port.http}"}
+  state: ./state.mjs
+  groups: {cache: {use: redis}}
