@@ -208,7 +208,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'bench/searching/program.ts',
     'tools/build/shipped-scenarios.ts',
   ],
-  mysql2: ['src/runtime/members/stores/mysql.ts'],
+  mysql2: ['src/runtime/members/stores'],
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
     'src/runtime/members/setup-problems.ts',

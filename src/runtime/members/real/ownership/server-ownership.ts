@@ -8,17 +8,7 @@
  */
 
 import type { ListeningSocket } from '../../listening-ports.js';
-
-/** The server's end of a session, as the server sees it. */
-export interface ServerEnd {
-  port?: number;
-  /** NATS does not report it. */
-  peerPort?: number;
-  /** The file name of a Unix socket. */
-  socketName?: string;
-  /** Set if the server has not answered, and this is only the member's end of a bare connection. */
-  isAssumed?: boolean;
-}
+import type { ServerEnd } from '../../stores/server-probe.js';
 
 /** A socket that listens or is connected. A Unix socket has only a `name`, which a client's end lacks. */
 export interface HeldSocket {
@@ -51,7 +41,7 @@ export async function whyServerIsForeign(end: ServerEnd, evidence: OwnershipEvid
   const candidates = evidence.sockets.filter(
     (one) => !one.isListening && isAtEnd(one) && (end.peerPort === undefined || one.peer?.port === end.peerPort),
   );
-  // Where the holder is hidden, it must do that the server began to listen on this machine during the run.
+  // Where the holder is hidden, it is enough that the server began to listen on this machine during the run.
   const isNew = !evidence.earlier.some((one) => one.isListening && isAtEnd(one));
   const isOwn =
     candidates.some(({ member }) => member !== undefined) ||

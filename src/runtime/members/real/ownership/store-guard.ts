@@ -11,11 +11,11 @@ import { isStoreKind } from '../../api/group-state.js';
 import type { Cluster, Member, MembersPlan } from '../../api/members.js';
 import { listFixedLoopbackPorts } from '../../cluster-layout.js';
 import { memberSearchPath } from '../../requirements.js';
+import { type ProbeTarget, probeServer, type ServerEnd } from '../../stores/server-probe.js';
 import { ForeignServerError } from '../foreign-servers.js';
 import type { MemberServer } from '../member-server.js';
 import { listHeldSockets } from './held-sockets.js';
-import { type ServerEnd, whyServerIsForeign } from './server-ownership.js';
-import { type ProbeTarget, probeServer } from './server-probe.js';
+import { whyServerIsForeign } from './server-ownership.js';
 
 export interface StoreGuard {
   /** Returns true for a member with a store whose server is not yet known to be the run's. */

@@ -9,8 +9,18 @@ import { connect, type Socket } from 'node:net';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StoreKind } from '../../api/group-state.js';
-import type { ServerEnd } from './server-ownership.js';
+import type { StoreKind } from '../api/group-state.js';
+
+/** The server's end of a session, as the server sees it. */
+export interface ServerEnd {
+  port?: number;
+  /** NATS does not report it. */
+  peerPort?: number;
+  /** The file name of a Unix socket. */
+  socketName?: string;
+  /** Set if the server has not answered, and this is only the member's end of a bare connection. */
+  isAssumed?: boolean;
+}
 
 export interface ProbeTarget {
   kind: StoreKind;
