@@ -153,7 +153,11 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
 
   const areStoresProven: Condition = (_remaining, then) => {
     const [member] = host.listUnproven?.() ?? [];
-    then(member === undefined ? {} : { member, observed: `No server answers at the "url" of ${member}` });
+    then(
+      member === undefined
+        ? {}
+        : { member, observed: `No server answers at the "url" of ${member}. Its "command" must start one` },
+    );
   };
 
   // This follows `prepare`, which may create what a worker waits for. It never fails, because a port may stay unused.

@@ -1,4 +1,4 @@
-"""A wallet in SQLite that commits twice for each deposit. With REDIS_URL, it also counts its requests there."""
+"""A wallet in SQLite that commits twice for each deposit. With COUNTS, it also counts its requests in Redis."""
 
 import os
 import socket
@@ -26,7 +26,7 @@ class Handler(BaseHTTPRequestHandler):
         self.rfile.read(int(self.headers.get("content-length") or 0))
         if self.path == "/deposit":
             execute("UPDATE wallets SET balance = balance - 7", "UPDATE wallets SET balance = balance + 17")
-        if "REDIS_URL" in os.environ:
+        if "COUNTS" in os.environ:
             count_request()
         self.send_response(204)
         self.end_headers()

@@ -5,6 +5,6 @@ limits: {patience: 1s}
 members:
   command: python3 {folder}/server.py
   ports: [http]
-  env: {HOST: "{host}", PORT: "{port.http}"}
+  env: {COUNTS: "1", HOST: "{host}", PORT: "{port.http}"}
   state: ./state.mjs
   groups: {cache: {use: redis}}
