@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes large batches without end. Every line counts against the publish quota, so the harness kills the node after
-# about twenty batches. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+# A node publishes large batches without end. Every line counts against the flood limit, so the run ends after
+# about thirty batches. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node floods the broker with batches
 system: mutex-ledger
 host: nats

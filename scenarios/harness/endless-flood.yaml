@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes messages without end. The harness kills it when it exceeds the publish quota, which is far above what
+# A node publishes messages without end. The run ends when it exceeds the flood limit, which is far above what
 # a correct node needs. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node floods the broker with messages
 system: mutex-ledger

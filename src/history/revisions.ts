@@ -133,6 +133,7 @@ export const REVISION_CHANGES = {
 
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move between branches."],
   unseenWrites: [8, 'Trials list the writes that no traffic shows, and between which they therefore try no crash.'],
+  sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

@@ -102,8 +102,6 @@ function conventionTraits(isMaelstrom: boolean) {
     delaysReorder: isMaelstrom,
     /** Whether nodes may assume that no message is duplicated and, unless they use their disk, that they never crash. */
     assumesOnlyPartitions: isMaelstrom,
-    /** Whether a run stops when the nodes flood the network. */
-    limitsFloods: isMaelstrom,
     /** Whether errors and timeouts are ordinary results, which violate no rule of progress. */
     toleratesErrors: isMaelstrom,
     /** The updates that are valid in every state. */

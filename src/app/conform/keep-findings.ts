@@ -29,11 +29,19 @@ const MAX_NAME_LENGTH = 100;
 const MAX_SHRINK_ATTEMPTS = 3;
 
 /** Returns a failure of the scenarios, or else that of the generated search. Only simulated runs can be shrunk. */
-export function chooseFailureToShrink({ request, suite, results, guard }: TestedSuite): FailureToShrink | undefined {
+export function chooseFailureToShrink({
+  request,
+  suite,
+  results,
+  guard,
+  hasFlooded,
+}: TestedSuite): FailureToShrink | undefined {
   const canShrink =
     results.summary.host === 'sim' &&
     request.shrink !== false &&
     !results.interrupted &&
+    // Every attempt would flood again, for seconds.
+    (!hasFlooded || request.saveFailures !== undefined) &&
     guard.stopReason() === undefined;
   if (!canShrink) return undefined;
   const search = completedSearchOf(results.search);

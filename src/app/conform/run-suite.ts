@@ -7,6 +7,7 @@
  */
 
 import { dirname } from 'node:path';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { authorOf } from '../../engine/run/scenario-author.js';
@@ -50,6 +51,8 @@ export interface FinishedSuite {
   guard: SimulationGuard;
   /** The requirements on the suite as a whole that it has not met. */
   obligations: Obligation[];
+  /** True if a flood has stopped the suite. */
+  hasFlooded: boolean;
 }
 
 /** One seed of a scenario. `number` identifies the scenario. */
@@ -78,6 +81,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const obligations: Obligation[] = [];
   let cannotStart = false;
   let hasFailedFast = false;
+  let hasFlooded = false;
 
   async function testDeterminism(): Promise<void> {
     const difference = await repeatFirstRequests(options, guard);
@@ -90,7 +94,8 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
     ...(sharesMembers && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
-    review: guard.review,
+    // A flood is a violation whether or not its seed reproduces it, and each repetition would take seconds.
+    review: (finished) => (hasEndedInFlood(finished) ? finished : guard.review(finished)),
     repetitionOf: (index) => ({
       ...guard.repetitionOf(index),
       confirmedFindings,
@@ -108,7 +113,9 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
         request.failFast === true &&
         failsConformance(toRun(finished), baseline) &&
         missingFeatureOf(finished) === undefined;
-      return cannotStart || finished.stop !== undefined || hasFailedFast;
+      // Other scenarios would flood too, each for seconds. A baseline needs their results all the same.
+      hasFlooded ||= request.baseline === undefined && hasEndedInFlood(finished);
+      return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
     },
     onRun: seedMerger.add,
   });
@@ -123,12 +130,13 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     if (guardReason !== undefined) return guardReason;
     if (isCutShort) return 'workers';
     if (cannotStart) return 'not-started';
+    if (hasFlooded && !hasFailedFast) return 'flood';
     return hasFailedFast || deadline === Infinity ? 'fail-fast' : 'for';
   }
 
   const { runs, codes, unsupported } = collector.finish();
   const results = { runs, plannedRuns: planned.length, ...summarizeRuns(suite, runs, unsupported, findStopReason()) };
-  return { results, codes, guard, obligations };
+  return { results, codes, guard, obligations, hasFlooded };
 }
 
 /** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */
@@ -227,6 +235,14 @@ function createRunCollector(
   }
 
   return { add, finish };
+}
+
+function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
+  const hasMisbehaved = report.checks.some(({ violations }) => violations.some(({ rule }) => rule === 'misbehaved'));
+  const history = hasMisbehaved && !report.asExpected ? loadHistory() : undefined;
+  return (
+    history !== undefined && rowsOfKind(history, 'run', 'misbehaved').some((row) => history.body(row).isFlood === true)
+  );
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

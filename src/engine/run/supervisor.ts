@@ -37,7 +37,7 @@ export interface Supervisor {
   ping(node: string): void;
   /** Replaces a client process with a new incarnation. This is not recorded as a crash. */
   replace(client: string): void;
-  /** Kills an incarnation that has exceeded its publish quota. */
+  /** Kills an incarnation that has exceeded its limits on publishing. */
   cutOff(node: string, incarnation: number): void;
   stopAll(): void;
   allExited(): boolean;

@@ -25,6 +25,7 @@ export type SkipReason =
   | 'unsupported-fault'
   | 'unsupported-feature'
   | 'not-started'
+  | 'flood'
   | 'hang'
   | 'not-simulable'
   | 'nondeterministic'

@@ -3,9 +3,10 @@ import type { LazyJson } from '../../history/json/lazy-json.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { Episode, FaultTargets, MessageInfo, NodeAction, PlannedFault } from '../faults/fault.js';
 import type { MemberFaults, OutsideFaults } from '../faults/outside-plan.js';
-import type { Envelope } from '../node-api/envelope.js';
+import { type Envelope, payloadSize } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
 import type { BaselineNetwork } from './channel-conditions.js';
+import type { Packet } from './channels.js';
 import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
 import { createFaultInjector, type FaultInjector } from './fault-injector.js';
 import { createPublicationIntake } from './intake.js';
@@ -17,6 +18,14 @@ import { createPacketRouter } from './router.js';
 import { startService } from './services.js';
 import type { WireListener } from './streams/live-decoding.js';
 import { createPacketFaults, createWireFaults } from './streams/packet-faults.js';
+
+/** Is told of each publication once the relay has recorded it, and of the end of each fault. */
+export interface TrafficObserver {
+  onSend(packet: Pick<Packet, 'from' | 'to' | 'type' | 'isBackground' | 'payload'>): void;
+  onReport(node: string, kind: string, bytes: number): void;
+  onMalformed(from: string, bytes: number): void;
+  onFaultEnd(): void;
+}
 
 export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services' | 'onDelivered'> {
   seed: number;
@@ -40,6 +49,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
   knownTypes?: ReadonlySet<string>;
   /** The roles that faults may name in place of a node. */
   roles?: Readonly<Record<string, ScopedRole>>;
+  observer?: TrafficObserver;
   schedule(time: number, action: () => void): Timer;
   /**
    * Applies a fault's action to a node or client. `immediately` means at exactly this point in the node's execution, rather
@@ -100,7 +110,7 @@ export interface Relay
 const LONG_DELAY = 1e9;
 
 export function createRelay(options: RelayOptions): Relay {
-  const { seed, nodes, clients, now, schedule, record, traits = traitsOf(undefined) } = options;
+  const { seed, nodes, clients, now, schedule, record, observer, traits = traitsOf(undefined) } = options;
   const { harness, services } = traits;
   const participants = [...nodes, ...clients, ...services, harness];
   const targetNodes = [...nodes, ...(options.otherMembers ?? [])];
@@ -121,7 +131,10 @@ export function createRelay(options: RelayOptions): Relay {
     outside: options.outside,
     members: options.members,
     roles,
-    onFaultEnd: () => router.resume(),
+    onFaultEnd() {
+      observer?.onFaultEnd();
+      router.resume();
+    },
     apply: options.applyFault,
   });
   let isSpared = options.awaitsStart === true;
@@ -176,7 +189,8 @@ export function createRelay(options: RelayOptions): Relay {
     },
     publish(from, incarnation, to, payload, order) {
       const packet = intake.acceptMessage(from, incarnation, to, payload, order);
-      if (packet === undefined) return;
+      if (packet === undefined) return observer?.onMalformed(from, payloadSize(payload));
+      observer?.onSend(packet);
       // Retries to a participant that is down may continue forever, so they do not count as activity.
       if (!packet.isBackground && !receivers.isDown(to)) {
         lastPublication = packet.due;
@@ -189,7 +203,9 @@ export function createRelay(options: RelayOptions): Relay {
     },
     report(node, incarnation, payload, order) {
       const kind = intake.acceptEvent(node, incarnation, payload, order);
-      if (kind !== undefined) relay.observe(node, kind);
+      if (kind === undefined) return observer?.onMalformed(node, payloadSize(payload));
+      observer?.onReport(node, kind, payloadSize(payload));
+      relay.observe(node, kind);
     },
     dropRoles: roles.nodeStopped,
     observe(node, kind) {

@@ -4,7 +4,7 @@ import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { ADAPTER_LOAD_TIMEOUT, type AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf } from '../../../runtime/members/api/members.js';
-import { createFloodLimit, packetLimitsOf } from '../flood-limit.js';
+import { createPacketLimit } from '../flood/packet-limit.js';
 import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { tracksBackgroundWork } from '../traffic.js';
@@ -164,7 +164,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     pollAdapters,
   });
 
-  const floodLimit = createPacketLimit(run, after);
+  const floodLimit = limitPackets(run, after);
   const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
@@ -362,7 +362,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   };
 }
 
-function createPacketLimit(run: RunContext, after: (delay: number, action: () => void) => void) {
+function limitPackets(run: RunContext, after: (delay: number, action: () => void) => void) {
   const memberCount = run.scenario.members!.nodes.length + run.header.spec.members!.others.length;
   const stopFlood = (member: string, why: string) =>
     after(0, () =>
@@ -370,5 +370,5 @@ function createPacketLimit(run: RunContext, after: (delay: number, action: () =>
         `the member ${member} ${why}. Look for a message that is repeated without a pause, or lengthen the heartbeat interval`,
       ),
     );
-  return createFloodLimit(memberCount, run.host.now, stopFlood, packetLimitsOf(memberCount));
+  return createPacketLimit(memberCount, run.host.now, stopFlood);
 }

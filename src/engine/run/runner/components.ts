@@ -11,11 +11,10 @@ import { withRelativePaths } from '../../../runtime/members/project-paths.js';
 import { createRelay } from '../../../runtime/network/relay.js';
 import { STDIO_INIT_MSG_ID } from '../../../runtime/node-api/transport.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
-import { createFloodLimit } from '../flood-limit.js';
+import { createFloodLimit, type FloodLimit } from '../flood/flood-limit.js';
 import { scenarioClients, stdioNodesOf } from '../header.js';
 import { createMemberSupervisor } from '../members/member-supervisor.js';
 import { createNodeSetup, setupRequestsOf } from '../node-setup.js';
-import { createPublishQuota } from '../publish-quota.js';
 import { createSupervisor } from '../supervisor.js';
 import { createClientProcesses } from './client-processes.js';
 import { createRunClients } from './clients.js';
@@ -55,7 +54,9 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     if (supervisor.isAlive(node) && isPhaseBefore(run.phase(), 'stopping'))
       relay.report(node, supervisor.incarnationOf(node), createLazyJson({ kind }), {});
   }
+  const floodLimit = createRunFloodLimit(run, () => components);
   const relay = createRelay({
+    observer: floodLimit,
     seed,
     traits,
     nodes: header.nodes,
@@ -124,24 +125,6 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     onLaunchFailure: run.abort,
     onAllExited: events.onAllExited,
   });
-  // A live run has no time limit, and a node that is cut off from the others keeps sending heartbeats or asking for votes.
-  const elapsedSeconds = scenario.live && (() => Math.floor(now() / 1e9));
-  const quota = createPublishQuota(
-    (node, incarnation, why) => {
-      record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
-      supervisor.cutOff(node, incarnation);
-    },
-    run.abort,
-    elapsedSeconds,
-  );
-  const floodLimit = traits.limitsFloods ? createFloodLimit(header.nodes.length, now, stopFlood) : undefined;
-  /** The other nodes would keep the flood going, so the whole run ends. */
-  function stopFlood(node: string, flood: string): void {
-    const why = `${flood}. Forward a message only the first time that it arrives`;
-    record({ v: 'run', k: 'misbehaved', node, life: supervisor.incarnationOf(node), why });
-    record({ v: 'run', k: 'unsettled', why: `${node} flooded the network` });
-    schedule(now(), () => run.advanceTo('stopping'));
-  }
   const detector =
     host.kind === 'sim'
       ? undefined
@@ -171,13 +154,41 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     supervisor,
     members,
     setup,
-    quota,
     floodLimit,
     clients,
     clientProcesses,
     detector,
   };
   return components;
+}
+
+function createRunFloodLimit(run: RunContext, components: () => RunComponents): FloodLimit {
+  const { scenario, header, host, record } = run;
+  const isDown = (node: string) =>
+    components().supervisor.isUnavailable(node) || !components().supervisor.isAlive(node);
+  return createFloodLimit({
+    nodes: header.nodes,
+    services: traitsOf(header.spec).services,
+    accountCount: Object.keys(header.accounts).length,
+    now: host.now,
+    isDisturbed: () => !components().relay.isUndisturbed() || header.nodes.some(isDown),
+    delay: () => Math.max(0, components().relay.latestDue() - host.now()),
+    isLive: scenario.live !== undefined,
+    isLegacy: !revisionOf(scenario).sharedAllowances,
+    cutOff(node, incarnation, why) {
+      record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
+      components().supervisor.cutOff(node, incarnation);
+    },
+    onFlood(node, flood) {
+      if (!isPhaseBefore(run.phase(), 'stopping')) return;
+      const life = components().supervisor.incarnationOf(node);
+      const why = `${flood}. Look for a message that is answered or forwarded every time that it arrives`;
+      record({ v: 'run', k: 'misbehaved', node, life, why, body: JSON.stringify({ isFlood: true }) });
+      record({ v: 'run', k: 'unsettled', why: `${node} ${flood}` });
+      host.schedule(host.now(), () => run.advanceTo('stopping'));
+    },
+    onRunFull: run.abort,
+  });
 }
 
 /** Returns true if no fault, on this node or elsewhere, could currently keep the node from replying. */

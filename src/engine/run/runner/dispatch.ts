@@ -16,10 +16,9 @@ import {
   payloadSize,
 } from '../../../runtime/node-api/envelope.js';
 import type { FailureDetector } from '../failure-detector.js';
-import type { FloodLimit } from '../flood-limit.js';
+import type { FloodLimit } from '../flood/flood-limit.js';
 import type { MemberSupervisor } from '../members/member-supervisor.js';
 import type { NodeSetup } from '../node-setup.js';
-import type { PublishQuota } from '../publish-quota.js';
 import type { Supervisor } from '../supervisor.js';
 import type { RunClients } from './clients.js';
 import type { RunContext } from './run-context.js';
@@ -32,9 +31,7 @@ export interface RunComponents {
   readonly supervisor: Supervisor;
   readonly members: MemberSupervisor | undefined;
   readonly setup: NodeSetup;
-  readonly quota: PublishQuota;
-  /** Only Maelstrom's systems have one. */
-  readonly floodLimit: FloodLimit | undefined;
+  readonly floodLimit: FloodLimit;
   readonly clients: RunClients;
   /** The clients that run as the user's processes, by name. */
   readonly clientProcesses: ReadonlyMap<string, ClientProcess>;
@@ -48,7 +45,7 @@ export function createHostListener(
 ): Omit<HostListener, 'broken'> {
   function misbehaved(node: string, incarnation: number, why: string): void {
     const { run, components } = current();
-    if (!components.quota.admitBrokerError(node, incarnation)) return;
+    if (!components.floodLimit.admitBrokerError(node, incarnation)) return;
     run.record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
   }
 
@@ -58,18 +55,18 @@ export function createHostListener(
       const { run, components } = current();
       components.detector?.heardFrom(from);
       components.members?.beforeReply();
-      if (!components.quota.admitPublication(from, incarnation, payloadSize(payload))) return;
+      if (!components.floodLimit.admitPublication(from, incarnation, payloadSize(payload), to)) return;
       if (!components.clientProcesses.has(from)) components.relay.publish(from, incarnation, to, payload, order);
       else handleClientPublication(run, components, { from, incarnation, to, payload, order });
     },
     reported(node, incarnation, payload, order) {
-      const { clientProcesses, detector, quota, relay } = current().components;
+      const { clientProcesses, detector, floodLimit, relay } = current().components;
       if (clientProcesses.has(node)) {
         const why = order.malformed && `published a malformed batch: ${order.malformed}`;
         return misbehaved(node, incarnation, why ?? 'reported a local event, which only nodes may do');
       }
       detector?.heardFrom(node);
-      if (quota.admitPublication(node, incarnation, payloadSize(payload)))
+      if (floodLimit.admitPublication(node, incarnation, payloadSize(payload)))
         relay.report(node, incarnation, payload, order);
     },
     exited(id, incarnation, status) {
@@ -121,7 +118,7 @@ export function createHostListener(
 /** Hands a message that the relay has delivered to its receiver: a node, a client or the harness. */
 export function deliverMessage(
   run: RunContext,
-  { nodes, quota, floodLimit, detector, clientProcesses, clients, supervisor, setup }: RunComponents,
+  { nodes, floodLimit, detector, clientProcesses, clients, supervisor, setup }: RunComponents,
   to: string,
   incarnation: number,
   delivery: number,
@@ -129,10 +126,8 @@ export function deliverMessage(
   from: string,
 ): void {
   if (nodes.has(to)) {
-    if (from !== to) quota.delivered(to, incarnation);
-    const isFromNode = nodes.has(from);
-    const isFromClient = !isFromNode && run.header.services?.includes(from) !== true;
-    if (isFromNode || isFromClient) floodLimit?.(from, isFromNode);
+    floodLimit.onDelivery(from, to, incarnation, payload);
+    const isFromClient = !nodes.has(from) && run.header.services?.includes(from) !== true;
     if (detector !== undefined && isFromClient && isMonitored(run)) detector.requestDelivered(to);
     return run.host.deliver(to, incarnation, delivery, payload);
   }

@@ -15,7 +15,7 @@ export interface StdoutListener {
   onFlood(why: string): void;
 }
 
-/** Bounds the output that the publish quota never sees: blank lines, and the rest of a line that is too long. */
+/** Bounds the output that the flood limit never sees: blank lines, and the rest of a line that is too long. */
 const MAX_SKIPPED_BYTES = 64 * 2 ** 20;
 
 const LINE_FEED = 10;

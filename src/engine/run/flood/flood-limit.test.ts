@@ -1,0 +1,179 @@
+import { createFloodLimit, type FloodLimitOptions, MAX_RUN_BYTES } from './flood-limit.js';
+import { INCARNATION_LIMITS } from './incarnation-limits.js';
+
+const SMALL = new Uint8Array(100);
+
+/** Returns a limit, with a clock and a network that the test controls. */
+function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
+  const reports: string[] = [];
+  const network = { ms: 0, delayMs: 1, isDisturbed: false };
+  const limit = createFloodLimit({
+    nodes: Array.from({ length: nodeCount }, (_, i) => `n${i + 1}`),
+    services: ['lin-kv'],
+    accountCount: 0,
+    now: () => network.ms * 1e6,
+    isDisturbed: () => network.isDisturbed,
+    delay: () => network.delayMs * 1e6,
+    isLive: false,
+    isLegacy: false,
+    cutOff: (node, incarnation, why) => reports.push(`${node}.${incarnation} ${why}`),
+    onFlood: (node, why) => reports.push(`${node} ${why}`),
+    onRunFull: (why) => reports.push(why),
+    ...options,
+  });
+
+  /** Sends up to `count` messages, and returns how many were admitted. */
+  function send(count: number, { from = 'n1', to = 'n2', type = 'PING', isBackground = false, payload = SMALL } = {}) {
+    return countAdmitted(count, () => {
+      const isAdmitted = limit.admitPublication(from, 1, payload.length, to);
+      if (isAdmitted) limit.onSend({ from, to, type, isBackground, payload });
+      return isAdmitted;
+    });
+  }
+  function request(count: number): void {
+    for (let i = 0; i < count; i++) limit.onDelivery('c1', 'n1', 1, SMALL);
+  }
+  /** Calls `act` once in each millisecond. */
+  function during(ms: number, act: () => unknown): void {
+    for (const end = network.ms + ms; network.ms < end && reports.length === 0; network.ms++) act();
+  }
+  return { limit, reports, network, send, request, during };
+}
+
+/** Calls `publish` until it returns false, at most `max` times, and returns the number of successes. */
+function countAdmitted(max: number, publish: () => boolean): number {
+  let admitted = 0;
+  while (admitted < max && publish()) admitted++;
+  return admitted;
+}
+
+describe('a flood', () => {
+  test('is reported once, with its nodes and types, and nothing is admitted afterwards', () => {
+    const { reports, send, during } = setup();
+    during(30_000, () => send(6) + send(2, { from: 'n2', type: 'PONG' }));
+    expect(reports).toEqual([
+      expect.stringMatching(
+        /^n1 flooded the network: [\d,]+ messages in 0\.\d+ s, from n1 75%, n2 25%; types "PING" 75%, "PONG" 25%$/,
+      ),
+    ]);
+    expect(send(1, { from: 'n3' })).toBe(0);
+  });
+
+  test.each([
+    ['of protocol messages', {}, 11_000],
+    ['of heartbeats', { isBackground: true }, 101_000],
+    ['to the sender itself', { to: 'n1' }, 11_000],
+    ['to a service', { to: 'lin-kv', isBackground: true }, 51_000],
+    ['of large messages', { isBackground: true, payload: new Uint8Array(1e6) }, 50],
+  ])('%s gains nothing from a quiet hour before it', (_, message, max) => {
+    const { reports, network, send } = setup();
+    network.ms = 3600_000;
+    expect(send(1e6, message)).toBeLessThan(max);
+    expect(reports).toHaveLength(1);
+  });
+
+  test('of events or malformed publications is reported', () => {
+    const [events, malformed] = [setup(), setup()];
+    for (let i = 0; i < 151_000; i++) {
+      events.limit.onReport('n2', 'tick', 50);
+      malformed.limit.onMalformed('n2', 50);
+    }
+    expect(events.reports).toEqual([expect.stringMatching(/^n2 flooded .* local events .* "tick" 100%$/)]);
+    expect(malformed.reports).toEqual([expect.stringMatching(/^n2 flooded .* "malformed" 100%$/)]);
+  });
+
+  test('that doubles is stopped during a fault too', () => {
+    const { network, send, request } = setup();
+    request(10);
+    network.isDisturbed = true;
+    let total = 0;
+    for (let count = 1; count < 1e6; count *= 2, network.ms += 2000) total += send(count);
+    expect(total).toBeLessThan(300_000);
+  });
+});
+
+describe('correct traffic stays within the limits:', () => {
+  test('25 nodes that all exchange heartbeats and replies every millisecond', () => {
+    const { reports, send, during } = setup(25);
+    during(300, () => send(2 * 25 * 24, { isBackground: true }));
+    expect(reports).toEqual([]);
+  });
+
+  test('200 requests that are retransmitted through a partition, and the replies to all copies', () => {
+    const { limit, reports, network, send, request, during } = setup();
+    network.isDisturbed = true;
+    request(200);
+    during(10_000, () => send(40));
+    limit.onFaultEnd();
+    network.isDisturbed = false;
+    network.ms++;
+    expect(send(400_000, { from: 'n2' })).toBe(400_000);
+    expect(reports).toEqual([]);
+  });
+
+  test('requests that are retransmitted every millisecond on a slow network', () => {
+    const { reports, network, send, request, during } = setup();
+    network.delayMs = 200;
+    request(50);
+    during(400, () => send(50 * 2 * 2));
+    expect(reports).toEqual([]);
+  });
+
+  test('a long benchmark in which no time passes', () => {
+    const { reports, send, request } = setup();
+    for (let i = 0; i < 5000; i++) {
+      request(1);
+      send(60);
+    }
+    expect(reports).toEqual([]);
+  });
+
+  test('gossip of a state that has grown with the requests', () => {
+    const { reports, send, request, during } = setup(5);
+    request(2000);
+    const payload = new Uint8Array(20_000);
+    during(10_000, () => send(2, { isBackground: true, payload }));
+    expect(reports).toEqual([]);
+  });
+});
+
+describe('an incarnation', () => {
+  test('may send more to clients with each delivery, and is reported once', () => {
+    const { limit, reports, send, request } = setup();
+    request(3);
+    expect(send(200_000, { to: 'c1' })).toBe(103_000);
+    expect(send(1)).toBe(0);
+    expect(limit.admitBrokerError('n1', 1)).toBe(false);
+    const why = 'was killed for publishing more than 103000 messages and events after receiving 3 messages';
+    expect(reports).toEqual([`n1.1 ${why}`]);
+    expect(limit.admitPublication('n2', 1, 10, 'c1')).toBe(true);
+    expect(limit.admitPublication('n1', 2, 10, 'c1')).toBe(true);
+  });
+
+  test('has a limit on bytes', () => {
+    const { reports, send, request } = setup();
+    request(1);
+    expect(send(1000, { to: 'c1', payload: new Uint8Array(2 ** 20) })).toBe(65);
+    expect(reports).toEqual(['n1.1 was killed for publishing more than 68157440 bytes after receiving 1 message']);
+  });
+
+  test('has a limit on broker errors', () => {
+    const { limit, reports, send } = setup();
+    expect(countAdmitted(1000, () => limit.admitBrokerError('n1', 1))).toBe(INCARNATION_LIMITS.brokerErrors);
+    expect(send(1)).toBe(0);
+    expect(reports).toEqual(['n1.1 was killed after the broker reported 100 forbidden actions']);
+  });
+
+  test('of an earlier revision also counts its messages to nodes', () => {
+    const { reports, send, during } = setup(3, { isLegacy: true });
+    during(30_000, () => send(5));
+    expect(reports).toEqual([expect.stringMatching(/^n1.1 was killed for publishing more than 100000 messages/)]);
+  });
+});
+
+test('the whole run has a limit on bytes', () => {
+  const { limit, reports } = setup();
+  for (let incarnation = 1; incarnation <= 33; incarnation++)
+    for (let i = 0; i < 63; i++) limit.admitPublication('n1', incarnation, 2 ** 20, 'c1');
+  expect(reports).toEqual([`the nodes published more than ${MAX_RUN_BYTES} bytes, which is the limit for one run`]);
+});

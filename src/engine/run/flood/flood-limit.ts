@@ -1,0 +1,76 @@
+/**
+ * Limits what nodes and client processes may publish. specs/README.md documents the limits for node authors.
+ *
+ * Correct traffic has three causes: timers, client requests and faults. A flood has none, because it feeds itself. So each kind
+ * of traffic has an allowance that only those causes raise:
+ *
+ * - Time refills it, enough for a heartbeat and its reply on every channel in every millisecond.
+ * - A request adds to its savings, more so on a slow network, where a message is retransmitted until its reply arrives.
+ * - During a fault, time also pays for retransmitting every request. What is sent then may arrive at once when the fault ends,
+ *   so the replies to it are added to the savings at that moment.
+ *
+ * The nodes share these allowances, and the run ends when one is exceeded, because the other nodes would keep a flood going.
+ * What a process sends to a client causes no further traffic. It counts against that process, which is killed if it sends too much.
+ */
+
+import type { Packet } from '../../../runtime/network/channels.js';
+import type { TrafficObserver } from '../../../runtime/network/relay.js';
+import { payloadSize } from '../../../runtime/node-api/envelope.js';
+import { createIncarnationLimits, type IncarnationLimitOptions } from './incarnation-limits.js';
+import { createSharedLimits, type SharedLimitOptions } from './shared-limits.js';
+
+export interface FloodLimit extends TrafficObserver {
+  /** Counts a publication before the relay reads it, and returns whether the relay should. A local event has no `to`. */
+  admitPublication(from: string, incarnation: number, bytes: number, to?: string): boolean;
+  /** Counts a forbidden action that the broker has reported, and returns whether it is within the limit. */
+  admitBrokerError(node: string, incarnation: number): boolean;
+  /** Counts a delivery to a node. */
+  onDelivery(from: string, node: string, incarnation: number, payload: Packet['payload']): void;
+}
+
+export interface FloodLimitOptions extends SharedLimitOptions, IncarnationLimitOptions {
+  services: readonly string[];
+  /** True before the revision `sharedAllowances`: all traffic also counts against its incarnation, and all messages count alike. */
+  isLegacy: boolean;
+  onRunFull(why: string): void;
+}
+
+/** Limit on the bytes published in a whole run. A larger history would be impractical to check. */
+export const MAX_RUN_BYTES = 2 ** 31;
+
+export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
+  const nodes = new Set(options.nodes);
+  const servers = new Set([...nodes, ...options.services]);
+  const shared = createSharedLimits(options);
+  const incarnations = createIncarnationLimits(options);
+  let totalBytes = 0;
+
+  return {
+    admitPublication(from, incarnation, bytes, to) {
+      const isShared = nodes.has(from) && (to === undefined || servers.has(to));
+      if (shared.hasFlooded() || incarnations.isCutOff(from, incarnation)) return false;
+      if ((!isShared || options.isLegacy) && !incarnations.admit(from, incarnation, bytes)) return false;
+      const wasFull = totalBytes > MAX_RUN_BYTES;
+      totalBytes += bytes;
+      if (totalBytes > MAX_RUN_BYTES && !wasFull)
+        options.onRunFull(`the nodes published more than ${MAX_RUN_BYTES} bytes, which is the limit for one run`);
+      return true;
+    },
+    admitBrokerError: incarnations.admitBrokerError,
+    onSend({ from, to, type, isBackground, payload }) {
+      if (!nodes.has(from) || !servers.has(to)) return;
+      const bytes = payloadSize(payload);
+      shared.charge(nodes.has(to) ? 'messages' : 'services', from, type, bytes);
+      if (!isBackground && !options.isLegacy) shared.charge('foreground', from, type, bytes);
+    },
+    onReport: (node, kind, bytes) => shared.charge('events', node, kind, bytes),
+    onMalformed(from, bytes) {
+      if (nodes.has(from)) shared.charge('messages', from, 'malformed', bytes);
+    },
+    onDelivery(from, node, incarnation, payload) {
+      if (from !== node) incarnations.countDelivery(node, incarnation);
+      if (!servers.has(from)) shared.countRequest(payloadSize(payload));
+    },
+    onFaultEnd: shared.grantDeferred,
+  };
+}

@@ -1,0 +1,63 @@
+import { cpSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { inProject, type Project, runProject, withBug, withScenario } from '../../support/verdicts/project.js';
+
+// Nodes that answer each other for ever must fail with a small history, and nodes that are merely busy must pass.
+
+const MAX_OUTPUT_BYTES = 50e6;
+
+const CHATTER: Project = {
+  system: {
+    name: 'chatter',
+    node: { command: ['node', join(PACKAGE_ROOT, 'test/contracts/cli/testdata/chatter.mjs')], transport: 'stdio' },
+    config: { bug: 'none' },
+    operations: { generate: {} },
+    checks: ['unique-ids'],
+  },
+  scenario: { nodes: { count: 3 }, workload: { clients: 2, operations: 12, think: '100ms' } },
+};
+
+function sizeOf(folder: string): number {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0);
+}
+
+test.each([
+  ['mutex-ledger', 'current = backlog.shift();', ';', 'REQUEST'],
+  ['mutex-ledger', 'current === undefined && backlog', 'current === undefined || backlog', 'REQUEST'],
+  ['branch-bank', 'names.includes(src) ? applyRemoteWrite', 'false ? applyRemoteWrite', 'error'],
+])('conform stops at the flood of a %s node that gets "%s" wrong', (system, correct, wrong, type) =>
+  inProject(CHATTER, async ({ paths }) => {
+    const examples = `${paths.out}-examples`;
+    const main = join(examples, system, 'javascript/node.mjs');
+    cpSync(join(PACKAGE_ROOT, 'examples/link.mjs'), join(examples, 'link.mjs'));
+    cpSync(join(PACKAGE_ROOT, 'examples', system, 'javascript'), join(main, '..'), { recursive: true });
+    symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(examples, 'node_modules'));
+    writeFileSync(main, readFileSync(main, 'utf8').replace(correct, wrong));
+
+    const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--out', paths.out];
+    const { code, out } = await runCli(['conform', system, ...options]);
+    expect(code).toBe(1);
+    expect(out).toContain('not run because the nodes flooded the network');
+    expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`flooded the network: [^;]* from n\\d [^;]*; types "${type}"`));
+    expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
+  }),
+);
+
+test.each([
+  ['large', '1ms'],
+  ['double', '50ms'],
+])("a user's system fails with the flood %s, at a delay of %s", (bug, delay) =>
+  inProject(withScenario(withBug(CHATTER, bug), { network: { delay }, limits: { quiet: '1m' } }), async (project) => {
+    const { code, output } = await project.run();
+    expect(code).toBe(1);
+    expect(output).toMatch(/^FAIL +protocol\/misbehaved: n\d flooded the network: .* types "ping" 100%/);
+  }),
+);
+
+test('a node may send a heartbeat every millisecond through a partition', async () => {
+  const faults = [{ at: '100ms', for: '900ms', partition: { isolate: 'n1' } }];
+  expect((await runProject(withScenario(withBug(CHATTER, 'heartbeats'), { faults }))).code).toBe(0);
+});
