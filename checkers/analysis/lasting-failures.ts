@@ -5,11 +5,18 @@ import { canonicalJson } from '../../src/history/json/exact-json.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { faultImpactOf, faultInstancesOf } from '../core/exercise/faults.js';
-import { faultLookupOf } from './fault-lookup.js';
-import { hasWaitedOut, interpretReply, mayHaveOneLeader, requestsByNodeOf, wasServed } from './node-answers.js';
+import { faultLookupOf, hasFaultOrLoss } from './fault-lookup.js';
+import {
+  hasWaitedOut,
+  interpretReply,
+  isAnsweredByNode,
+  mayHaveOneLeader,
+  requestsByNodeOf,
+  wasServed,
+} from './node-answers.js';
 import { operationClassesOf } from './operation-classes.js';
 import { clientOperationsOf } from './operations.js';
-import { MIN_ATTEMPTS, MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from './thresholds.js';
+import { LONG_SILENCE, MIN_ATTEMPTS, MIN_FAILURES_OF_KIND, MIN_RECOVERY_ATTEMPTS } from './thresholds.js';
 
 /** Returns the failures after a node's last answer that no fault explains, or else those of one kind of operation. */
 export function findLastingFailures(
@@ -41,10 +48,12 @@ export function findLastingFailures(
     (traitsOf(history.header.spec).hasAdapterErrors || !isUnavailableCode(classes[i].code));
   const isOddOne = (sent: readonly number[]) =>
     sent.every(isOdd) && !mayHaveOneLeader(history) && isServedElsewhere(history, sent);
-  if (!hasAnswered) return failed;
+  if (!hasAnswered || staysSilent(history, own, failed)) return failed;
   // An error that every node gives may be a normal answer, such as "sold out".
   const isMany = failed.length >= (failed.some(isHarness) ? MIN_RECOVERY_ATTEMPTS : MIN_ATTEMPTS);
   if (isMany && (failed.some(isFailure) || isServedElsewhere(history, failed))) return failed;
+  const ignored = findIgnoredKind(history, own, isExpected);
+  if (ignored !== undefined) return ignored;
   if (own.filter((i) => !isAcknowledged(i)).length < MIN_RECOVERY_ATTEMPTS) return [];
   // A node that serves reads may refuse writes, but must not break on them all.
   const byKind = [...groupByKey(own, (i) => args(i).do).values()].map((sent) =>
@@ -60,6 +69,50 @@ export function findLastingFailures(
       (ofKind) => ofKind.length >= MIN_ATTEMPTS || isServedElsewhere(history, ofKind) || hasWaitedOut(history, ofKind),
     ) ?? []
   );
+}
+
+/** Whether an operation timed out after the last fault. A lost message explains that, unless it is a final read. */
+function isUnexplainedTimeout(history: History, operation: number): boolean {
+  const { invoke, end, isHarness } = clientOperationsOf(history);
+  return (
+    hasTimedOut(history, operation) &&
+    invoke[operation] > faultImpactOf(history).lastEnd &&
+    (isHarness(operation) || !hasFaultOrLoss(history, invoke[operation], end[operation]))
+  );
+}
+
+/** Whether the node sent nothing in time, or its adapter gave up waiting for it. */
+export function hasTimedOut(history: History, operation: number): boolean {
+  return operationClassesOf(history)[operation].cause === 'timeout' && !isAnsweredByNode(history, operation);
+}
+
+/**
+ * Whether one of the failures is a timeout after which the node never answered again. One suffices, because the longer the
+ * timeout, the fewer requests fit into a run: any count could be avoided by raising it.
+ */
+function staysSilent(history: History, own: readonly number[], failed: readonly number[]): boolean {
+  const { end } = clientOperationsOf(history);
+  const last = failed.findLast((i) => isUnexplainedTimeout(history, i));
+  return last !== undefined && !own.some((i) => end[i] > end[last] && isAnsweredByNode(history, i));
+}
+
+/**
+ * Returns the last requests of one kind if they all timed out, and their clients have waited long in total. Any wait is too long
+ * for a node that must reply to everything, in a run without faults: only `limits.patience` keeps that from being a violation.
+ */
+function findIgnoredKind(
+  history: History,
+  own: readonly number[],
+  isExpected: (operation: number) => boolean,
+): number[] | undefined {
+  const { invoke, end, args } = clientOperationsOf(history);
+  const { hasAdapterErrors, toleratesErrors } = traitsOf(history.header.spec);
+  const mustReply = !hasAdapterErrors && !toleratesErrors && faultImpactOf(history).lastEnd < 0;
+  const waitOf = (i: number) => history.time[end[i]] - history.time[invoke[i]];
+  return [...groupByKey(own, (i) => args(i).do).values()]
+    .map((sent) => sent.slice(sent.findLastIndex((i) => isExpected(i) || !isUnexplainedTimeout(history, i)) + 1))
+    .filter((timeouts) => timeouts.length > 0)
+    .find((timeouts) => mustReply || timeouts.reduce((sum, i) => sum + waitOf(i), 0) >= LONG_SILENCE);
 }
 
 /** Whether the last few failures of one kind all came after another node had served that kind, since the last fault. */

@@ -3,6 +3,9 @@
 /** Something that did not happen in fewer attempts, or went wrong fewer times, may be bad luck. */
 export const MIN_ATTEMPTS = 10;
 
+/** Timeouts that add up to this many ns count like MIN_ATTEMPTS failures, which take about as long with the default timeout. */
+export const LONG_SILENCE = 30e9;
+
 /** Fewer failures prove nothing, because a request may be what makes a system notice its state and recover. */
 export const MIN_RECOVERY_ATTEMPTS = 3;
 

@@ -61,16 +61,17 @@ const MAX_SILENCE = 10e9;
 /** Leaves a rule unchecked if every request to one member timed out in the end. A follower may refuse, but must answer. */
 export function checkSilentMembers({ history, unjudged }: FindingsBuilder, errors: ReadonlySet<number>): void {
   if (errors.size === 0) return;
-  const { invoke, end } = clientOperationsOf(history);
+  const { invoke, end, isHarness } = clientOperationsOf(history);
   const bodies = lastErrorsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const undisturbed = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
   for (const [member, operations] of groupByKey(undisturbed, (i) => askedNodeOf(history, invoke[i]))) {
     const timeouts = operations.slice(operations.findLastIndex((i) => bodies.get(i)?.[TIMED_OUT] !== true) + 1);
-    if (timeouts.length < MIN_RECOVERY_ATTEMPTS) continue;
+    // With a long timeout, the final reads have no time for a second attempt.
+    if (timeouts.length < MIN_RECOVERY_ATTEMPTS && !timeouts.some(isHarness)) continue;
     const length = history.time[end[timeouts.at(-1)!]] - history.time[invoke[timeouts[0]]];
     if (length < (history.header.patience ?? MAX_SILENCE)) continue;
-    const why = `the last ${timeouts.length} requests to ${member} timed out, in ${formatWait(length)} ${describeCalm(history)}. See its log. If it is only slow, raise limits.timeout. If a member may ignore requests, add "progress: {everyNode: false}" to the checks`;
+    const why = `the last ${timeouts.length === 1 ? 'request' : `${timeouts.length} requests`} to ${member} timed out, in ${formatWait(length)} ${describeCalm(history)}. See its log. If it is only slow, raise limits.timeout. If a member may ignore requests, add "progress: {everyNode: false}" to the checks`;
     unjudged('unrecovered', 'ambiguous', why, 'only-errors');
   }
 }

@@ -3,7 +3,7 @@ import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { findLastingFailures } from '../../analysis/lasting-failures.js';
+import { findLastingFailures, hasTimedOut } from '../../analysis/lasting-failures.js';
 import {
   hasWaitedOut,
   interpretReply,
@@ -105,8 +105,9 @@ function requireService(facts: RunFacts, node: string): Obligation {
   const why = `${text}. See its log. ${advice}${row}`;
   // The nearby schedules of a kept failure are too short to outlast the patience.
   const isBroken = isKeptCrash(history) && cause === 'exception' && !traitsOf(spec).hasAdapterErrors;
-  // A request or two may fail while a node recovers.
-  const sinceFault = history.time[invoke[failed.at(-1)!]] - history.time[lastEnd];
+  // A request or two may fail while a node recovers. One that timed out shows the node's state until its end.
+  const last = failed.at(-1)!;
+  const sinceFault = history.time[(hasTimedOut(history, last) ? end : invoke)[last]] - history.time[lastEnd];
   if (failed.length < MIN_RECOVERY_ATTEMPTS && sinceFault < BRIEF_RECOVERY && !isBroken)
     return obligation.open(author === 'user' ? why : text, { group, cause: 'timing', required: author === 'user' });
   return obligation.open(why, { group, cause: isLasting || isBroken ? 'defect' : 'starvation' });

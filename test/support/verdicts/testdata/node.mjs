@@ -36,6 +36,9 @@ function handle(body, node) {
 
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, dest, body } = JSON.parse(line);
+  // As in "hang n2 generate", from the fourth request on.
+  const [verb, node, type] = bug.split(' ');
+  if (verb === 'hang' && node === dest && ['*', body.type].includes(type) && count >= 3) return;
   const reply = {
     src: dest,
     dest: src,

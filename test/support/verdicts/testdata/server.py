@@ -10,6 +10,7 @@ import time
 
 host, port, name, bug = sys.argv[1:5]
 numbers = itertools.count()
+requests = itertools.count()
 if bug == "abort-on-join" and "joining" in sys.argv and not os.path.exists("tried"):
     open("tried", "w").close()
     os.abort()
@@ -37,11 +38,18 @@ def answer(request):
     return {"id": next(numbers) if bug == "same-ids" else f"{name}-{time.time()}-{next(numbers)}"}
 
 
+def ignores(request):
+    if bug == "hang" or (bug == "hang-generate" and request["type"] == "generate"):
+        return next(requests) >= 3
+    return bug == "silent"
+
+
 class Handler(socketserver.StreamRequestHandler):
     def handle(self):
         for line in self.rfile:
-            if name != "n2" or bug != "silent":
-                self.wfile.write(json.dumps(answer(json.loads(line))).encode() + b"\n")
+            request = json.loads(line)
+            if name != "n2" or not ignores(request):
+                self.wfile.write(json.dumps(answer(request)).encode() + b"\n")
 
 
 socketserver.ThreadingTCPServer.allow_reuse_address = True

@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { testCluster } from '../../support/verdicts/expect-result.js';
+import {
+  inProject,
+  type Project,
+  runProject,
+  withBug,
+  withScenario,
+  withSystem,
+} from '../../support/verdicts/project.js';
+import { ID_CLUSTER, REGISTER } from '../../support/verdicts/projects.js';
+
+// Messages advise raising a limit if a system is only slow. A node or member that hangs must not pass by that advice.
+
+const RAISED_LIMITS = [
+  {},
+  { timeout: '8s' },
+  { timeout: '2m' },
+  { patience: '10s' },
+  { patience: '10m' },
+  { settle: '10m', quiet: '30s', start: '5m', recovery: '1m' },
+  { timeout: '5m', patience: '10m', settle: '20m' },
+];
+
+const ID_NODES = withScenario(
+  withSystem(REGISTER, { operations: { generate: {}, stock: { readOnly: true, weight: 0 } }, checks: ['unique-ids'] }),
+  { nodes: { count: 2 }, workload: { clients: 2, duration: '3s', think: '100ms' } },
+);
+
+/** Returns the project as it is, with a final read, and with a fault that ends before the hang. */
+function listVariants(project: Project, finalRead: string): [string, Project][] {
+  return [
+    ['without a final read', project],
+    ['with a final read', withSystem(project, { finalRead })],
+    ['after a fault', withScenario(project, { faults: [{ at: '0ms', for: '20ms', pause: 'n1', optional: true }] })],
+  ];
+}
+
+async function expectNoPass(project: Project, bug: string): Promise<void> {
+  const accepted = [];
+  for (const limits of RAISED_LIMITS) {
+    const { code } = await runProject(withScenario(withBug(project, bug), { limits }));
+    if (code !== 1 && code !== 3) accepted.push({ limits, code });
+  }
+  expect(accepted).toEqual([]);
+}
+
+async function expectPassWithoutBug(project: Project): Promise<void> {
+  expect((await runProject(withScenario(project, { limits: RAISED_LIMITS.at(-1) }))).code).toBe(0);
+}
+
+for (const [name, project] of listVariants(ID_NODES, 'stock'))
+  test(`no limit lets a node pass that hangs, ${name}`, async () => {
+    await expectNoPass(project, 'hang n2 *');
+    await expectNoPass(project, 'hang n2 generate');
+    await expectPassWithoutBug(project);
+  });
+
+for (const [name, project] of listVariants(ID_CLUSTER, 'status'))
+  testCluster(`no limit lets a member pass that hangs, ${name}`, async () => {
+    await expectNoPass(project, 'hang');
+    await expectPassWithoutBug(project);
+  });
+
+testCluster('a long timeout does not hide that a member hangs on one kind of request', async () => {
+  const project = withBug(withSystem(ID_CLUSTER, { finalRead: 'status' }), 'hang-generate');
+  expect((await runProject(withScenario(project, { limits: { timeout: '2m' } }))).code).toBe(3);
+});
+
+testCluster('a member that hangs at its console, and misses the only final read, is not a pass', () =>
+  inProject(ID_CLUSTER, async ({ paths: { out } }) => {
+    const scenario = join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata/stuck-member/scenario.yaml');
+    const result = await runCli(['run', scenario, '--sim', '--out', out]);
+    expect(result.code).toBe(3);
+    expect(result.out).toMatch(/^UNKNOWN +n1 stopped answering without any fault/);
+    expect(result.out).not.toMatch(/pass +progress/);
+  }),
+);
