@@ -5,6 +5,7 @@ import { missingEventsOf } from '../analysis/missing-events.js';
 import { hasOccurred } from '../analysis/observed-conditions.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { findUnexplainedRequest } from '../analysis/raw-requests.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { findIncompleteReply, protocol, unreadablePublicationsOf } from '../protocol/checker.js';
 import type { Checker, Findings } from './checker.js';
@@ -29,6 +30,8 @@ export function checkOnSoundEvidence(
   const incomplete =
     checker.needsCompleteResults && hasContract(history) ? findIncompleteReply(recordedOf(history)) : undefined;
   if (incomplete !== undefined) return uncheckedFindings(checker, 'bad-evidence', incomplete);
+  const unexplained = checker.readsRecordedEvents ? undefined : findUnexplainedRequest(history);
+  if (unexplained !== undefined) return uncheckedFindings(checker, 'bad-evidence', unexplained);
   const bad = checker.readsRecordedEvents ? undefined : badEvidenceOf(history);
   if (bad === undefined) return check(history);
   let why: string | undefined;

@@ -14,3 +14,4 @@ steps:
   - {client: c2, at: n2, do: {transfer: {to: n1, amount: 1}}, expect: refused}
 finally: {balances: {n1: 15, n2: 0, n3: 15}}
 limits: {timeout: 10s}
+requirements: [hash]

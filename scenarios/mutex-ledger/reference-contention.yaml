@@ -8,3 +8,4 @@ seed: 7
 config: {initialBalance: 10}
 workload: {clients: 3, operations: 60, mix: {transfer: 3, balance: 1}, amount: [1, 6]}
 network: {delay: {exponential: 3ms}}
+requirements: [mutual-exclusion, clocks-increase, chain-links, chains-agree, money-conserved, exactly-once, progress]

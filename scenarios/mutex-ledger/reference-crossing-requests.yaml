@@ -21,3 +21,4 @@ steps:
       - {client: c2, at: n2, do: {transfer: {to: n1, amount: 2}}, expect: ok}
 finally: {balances: {n1: 13, n2: 7}}
 limits: {timeout: 10s}
+requirements: [queue-order, clock-on-receipt]

@@ -14,3 +14,4 @@ steps:
       - {client: c5, at: n2, do: {transfer: {to: n3, amount: 1}}, expect: ok}
 finally: {balances: {n1: 2, n2: 17, n3: 11}}
 limits: {timeout: 10s}
+requirements: [queued-transfers, refusal]

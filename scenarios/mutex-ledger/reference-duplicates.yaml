@@ -7,3 +7,4 @@ seed: 11
 config: {initialBalance: 10}
 workload: {clients: 3, operations: 60, mix: {transfer: 3, balance: 1}, amount: [1, 6]}
 network: {delay: {exponential: 3ms}, duplicate: 0.25}
+requirements: [duplicates]

@@ -18,3 +18,4 @@ steps:
   - {client: c4, at: n4, do: {transfer: {to: n1, amount: 40}}, expect: ok}
 finally: {balances: {n1: 40, n2: 0, n3: 0, n4: 0}}
 limits: {timeout: 10s}
+requirements: [early-blocks]

@@ -17,3 +17,4 @@ steps:
   - {client: c3, at: n3, do: {transfer: {to: n1, amount: 30}}, expect: ok}
 finally: {balances: {n1: 30, n2: 0, n3: 0}}
 limits: {timeout: 10s}
+requirements: [refusal]

@@ -15,3 +15,4 @@ steps:
       - {client: c2, at: n2, do: {transfer: {to: n3, amount: 1}}, expect: ok}
 finally: {balances: {n1: 15, n2: 7, n3: 8}}
 limits: {timeout: 15s}
+requirements: [mutual-exclusion, release]

@@ -16,3 +16,4 @@ steps:
       - {client: c2, at: n2, do: {transfer: {to: n3, amount: 5}}, expect: ok}
 finally: {balances: {n1: 6, n2: 5, n3: 19}}
 limits: {timeout: 15s}
+requirements: [enter, tolerated-faults]

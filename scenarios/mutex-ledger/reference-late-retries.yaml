@@ -18,3 +18,4 @@ steps:
   - {client: c1, at: n1, do: {transfer: {to: n2, amount: 3, tx: a}}, as: applied-retry, expect: ok}
 finally: {balances: {n1: 13, n2: 4, n3: 13}}
 limits: {timeout: 10s}
+requirements: [retry]

@@ -7,3 +7,4 @@ seed: 5
 config: {initialBalance: 20, holdMs: 12}
 workload: {clients: 6, operations: 60, mix: {transfer: 1}, amount: [1, 9]}
 network: {delay: {exponential: 3ms}}
+requirements: [mutual-exclusion]

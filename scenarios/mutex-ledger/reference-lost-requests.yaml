@@ -10,3 +10,4 @@ network: {delay: {exponential: 3ms}}
 faults:
   - {at: 0ms, loss: 0.33, only: {message: transfer, from: c1}}
 limits: {timeout: 1s}
+requirements: [outcome-truthful]

@@ -13,3 +13,4 @@ steps:
   - {client: c1, at: n1, do: {transfer: {to: n2, amount: 11}}, expect: refused}
   - {client: c1, at: n1, do: {transfer: {to: n2, amount: 10}}, expect: {result: applied}}
 finally: {balances: {n1: 0, n2: 20, n3: 10}}
+requirements: [invalid-transfer, refusal]

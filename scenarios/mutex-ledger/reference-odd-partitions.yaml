@@ -13,3 +13,4 @@ faults:
   - {at: 120ms, for: 60ms, partition: {bridge: n3}}
   - {at: 220ms, for: 60ms, partition: {majority: n1}}
   - {at: 320ms, for: 60ms, partition: {minority: n4}}
+requirements: [tolerated-faults]

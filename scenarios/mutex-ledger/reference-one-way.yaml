@@ -10,3 +10,4 @@ network: {delay: {exponential: 3ms}}
 faults:
   - {at: 20ms, for: 80ms, partition: {oneWay: [[n1], [n3]]}}
   - {at: 200ms, for: 80ms, partition: {isolate: n2}}
+requirements: [tolerated-faults]

@@ -12,3 +12,4 @@ steps:
   - {until: settled}
   - {client: c2, at: n2, do: balance, expect: {balance: 14}}
 finally: {balances: {n1: 6, n2: 14, n3: 10}}
+requirements: [release, hash, exactly-once]

@@ -10,3 +10,4 @@ workload: {clients: 4, operations: 60, mix: {transfer: 3, balance: 1}, amount: [
 network: {delay: {exponential: 3ms}}
 faults:
   - {random: {rate: 40/s, of: {partition: 3, delay: 1, pause: 1, duplicate: 1}, for: {uniform: [5ms, 60ms]}}}
+requirements: [tolerated-faults]

@@ -10,3 +10,4 @@ faults:
   - {at: 0ms, duplicate: 1, only: {message: transfer, from: c1}}
   - {at: 0ms, duplicate: 1, only: {message: transfer, from: c2}}
   - {at: 0ms, duplicate: 1, only: {message: transfer, from: c3}}
+requirements: [retry]

@@ -17,3 +17,4 @@ steps:
   - {client: c3, at: n3, do: {transfer: {to: n1, amount: 2}}, expect: ok}
 finally: {balances: {n1: 9, n2: 12, n3: 9}}
 limits: {timeout: 10s}
+requirements: [release, exactly-once]

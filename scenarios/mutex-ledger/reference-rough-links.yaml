@@ -12,3 +12,4 @@ faults:
   - {at: 200ms, for: 600ms, partition: [[n1, n2], [n3, n4, n5]]}
   - {at: 900ms, for: 400ms, partition: [[n1, n3, n5], [n2], [n4]]}
 limits: {timeout: 2m, settle: 5m}
+requirements: [tolerated-faults]

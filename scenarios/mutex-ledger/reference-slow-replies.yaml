@@ -11,3 +11,4 @@ faults:
   - {at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}
   - {when: {message: REPLY, from: n2, to: n1, nth: 3}, delay: 80ms}
   - {at: 0ms, delay: {uniform: [0ms, 20ms]}, only: {message: REPLY, from: n2, to: n1}}
+requirements: [enter]

@@ -9,3 +9,4 @@ workload: {clients: 3, operations: 40, mix: {transfer: 3, balance: 1}, amount: [
 network: {delay: {exponential: 3ms}}
 faults:
   - {when: {event: enter}, for: 20ms, pause: holder}
+requirements: [mutual-exclusion]

@@ -11,3 +11,4 @@ steps:
       - {client: c2, at: n10, do: {transfer: {to: n1, amount: 2}}, expect: ok}
 finally: {balances: {n1: 13, n2: 9, n10: 8}}
 limits: {timeout: 20s, start: 1m}
+requirements: [queue-order]

@@ -13,3 +13,4 @@ steps:
       - {client: c1, at: n1, do: {transfer: {to: n2, amount: 1}}, expect: ok}
 finally: {balances: {n1: 12, n2: 9, n3: 9}}
 limits: {timeout: 10s}
+requirements: [queue-order]

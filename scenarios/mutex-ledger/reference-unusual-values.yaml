@@ -14,3 +14,4 @@ steps:
   - {client: c2, at: n2, do: balance, expect: {balance: 1}}
 finally: {balances: {n1: 4000000000006, n2: 1, n3: 5000000000000}}
 limits: {timeout: 10s}
+requirements: [initial-balance, hash]

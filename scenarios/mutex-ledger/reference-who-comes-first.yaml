@@ -17,3 +17,4 @@ finally:
   anyOf:
     - {balances: {n1: 11, n2: 9, n3: 10}}      # c1 came first and was refused
     - {balances: {n1: 2, n2: 9, n3: 19}}       # c2 came first
+requirements: [mutual-exclusion]

@@ -11,3 +11,4 @@ network: {delay: {exponential: 3ms}}
 faults:
   - {at: 0ms, skew: {node: n2, drift: 0.1}}
   - {at: 50ms, for: 200ms, skew: {node: n3, by: -1s}}
+requirements: [mutual-exclusion]

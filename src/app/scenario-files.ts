@@ -40,11 +40,17 @@ export function referenceScenarioFiles(system: string): string[] {
   return bundledScenarioFiles(system).filter((file) => basename(file).startsWith('reference-'));
 }
 
-/** Returns the reference scenarios that a system file inherits, except those that one of its own replaces by name. */
+/** Returns the reference scenarios, and those that test what a node should do but need not. */
+export function conformanceScenarioFiles(system: string): string[] {
+  return bundledScenarioFiles(system).filter((file) => /^(reference|should)-/.test(basename(file)));
+}
+
+/** Returns the scenarios that a system file inherits, except those that one of its own replaces by name, or that need a peer it lacks. */
 export function inheritedScenarioFiles(system: System): string[] {
   if (system.inheritsScenariosOf === undefined) return [];
   const own = new Set(scenarioFilesOf(system).map((file) => basename(file)));
-  return referenceScenarioFiles(system.inheritsScenariosOf).filter((file) => !own.has(basename(file)));
+  const isUsable = (name: string) => !own.has(name) && (system.peers !== undefined || !name.includes('-peer-'));
+  return conformanceScenarioFiles(system.inheritsScenariosOf).filter((file) => isUsable(basename(file)));
 }
 
 /** Whether `conform` derives scenarios from the system's file. Nodes have cheap runs, so their search does that work. */

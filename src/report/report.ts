@@ -83,7 +83,7 @@ export interface Report {
   /** The lines that the assignment's program would print at the end. Absent if they would be too many. */
   assignmentOutput?: readonly string[];
   /** The expectations about steps and final state that were not met. */
-  unmet: readonly { where: string; summary: string; events: readonly number[] }[];
+  unmet: readonly { where: string; summary: string; events: readonly number[]; requirement?: string }[];
   /** Why the run could not complete: the harness or broker failed, or a node never replied to `init`. */
   broken?: string;
   /** True if the input was invalid, so nothing was checked. `broken` then holds the error message. */

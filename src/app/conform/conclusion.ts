@@ -1,7 +1,10 @@
 /** The last lines that `conform` prints: the results, and the one thing to fix next. */
 
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../report/conformance/conformance-run.js';
+import { quoteRequirement } from '../../report/conformance/render-requirements.js';
 import { formatSummaryText } from '../../report/conformance/render-summary.js';
+import { findOwnerOfRule } from '../../report/conformance/requirements.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { formatConformanceTable } from '../../report/conformance/table.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
@@ -14,6 +17,7 @@ import type { TextLayout } from '../../report/terminal/layout.js';
 import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
 import { firstViolationPerRule } from '../../report/violations.js';
 import { splitMessageLines } from '../../support/plain-text.js';
+import { pluralize } from '../../support/pluralize.js';
 import { EXIT } from '../exit-code.js';
 import { formatExploreReport } from '../explore/explore-report.js';
 import { findNewGaps } from './baseline/apply-baseline.js';
@@ -96,7 +100,9 @@ export function formatConformanceConclusion(
   // The title of a derived scenario names the fault and its place.
   const isDerived = derived?.scenarios.includes(scenarioNameOf(first.report.file!));
   const title = isDerived ? [`Scenario ${first.number}: ${first.report.scenario}`] : [];
-  const head = [...splitMessageLines(`Fix next: ${summary}`), ...title].map(escapeTerminal);
+  const head = [...splitMessageLines(`Fix next: ${summary}`), ...title, ...quoteRequirementOf(first, suiteSummary)].map(
+    escapeTerminal,
+  );
   const steps = first.report.explanations?.[0]?.steps ?? [];
   const violation = firstViolationPerRule(checks)[0]?.violation;
   if (violation?.details?.kind === 'comparison') {
@@ -111,11 +117,22 @@ export function formatConformanceConclusion(
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }
 
+/** Quotes the requirement that explains a failed run best: that of its step or its first violation, or else a suspected one. */
+function quoteRequirementOf({ report }: ConformanceRun, { requirements = [] }: ConformanceSummary): string[] {
+  const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
+  const rule = violationsInReportOrder(report.checks)[0]?.name ?? '';
+  const best =
+    failed.find(({ name }) => name === report.unmet[0]?.requirement) ?? findOwnerOfRule(failed, rule) ?? failed[0];
+  return best === undefined ? [] : [`Requirement ${quoteRequirement(best)}`, best.link];
+}
+
 function formatSuccess({ scenarios, notRun, notSupported }: ConformanceSummary): string {
-  if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
+  const { passed, started, warned = 0 } = scenarios;
+  if (passed + warned < started || notRun.some(({ reason }) => reason === 'interrupted'))
     return 'Interrupted before all scenarios had run.';
   if (notSupported !== undefined && notRun.every(({ reason }) => reason === 'unsupported-feature'))
     return `All required scenarios passed. Not supported: ${notSupported.join(', ')}.`;
+  if (warned > 0) return `No scenario failed. ${pluralize(warned, 'scenario')} gave a warning.`;
   return notRun.length === 0
     ? 'All scenarios passed.'
     : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;

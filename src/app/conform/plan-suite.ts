@@ -9,6 +9,7 @@ import { nameTrialSubject } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';
 import { withAllCores } from '../../runtime/hosts/sim/native/shared-core.js';
+import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -19,6 +20,7 @@ import { hasDerivedSuite } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { type DerivationOptions, saveDerivedSuite } from './derived-scenarios.js';
+import { planRequirements } from './plan-requirements.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 
 /** The plan that reports describe, with all that is known about the derived scenarios. */
@@ -82,6 +84,9 @@ export async function planSuite(
   const { unobserved = [] } = suite ?? {};
   const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: 'only' as const }))];
   const plan: SuitePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
+  const runs = planRuns(selected, request, context, { isRemote: isOnWorkers });
+  const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
+  plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
   plan.comparison = planComparison(system, [...written, ...derived], unobserved);
   if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
   return {
@@ -89,7 +94,7 @@ export async function planSuite(
     unselected: [...unselected, ...unobserved.map(({ title }) => title)],
     defaultJobs: countDefaultJobs(host, selected, suite, request),
     baseline: readBaseline(request.baseline, system, plan, suite),
-    selected: planRuns(selected, request, context, { isRemote: isOnWorkers }).map((run, i) => ({
+    selected: runs.map((run, i) => ({
       ...run,
       derivedSeeds: derived.includes(selected[i]) ? derivedSeeds : undefined,
     })),

@@ -12,11 +12,13 @@ import { findComparisonFinding } from '../../../checkers/compare/explain-finding
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
+import { isPeer } from '../../engine/scenario/scenario.js';
 import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
-import { type ConformanceRun, measureCoverage } from '../../report/conformance/conformance-run.js';
+import { type ConformanceRun, measureCoverage, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
+import { isAdvisory } from '../../report/conformance/requirements.js';
 import { type SkipReason, summarizeConformance } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
 import type { AppContext } from '../context.js';
@@ -111,6 +113,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
       hasFailedFast ||=
         request.failFast === true &&
+        !isAdvisoryRun(plan, finished) &&
         failsConformance(toRun(finished), baseline) &&
         missingFeatureOf(finished) === undefined;
       // Other scenarios would flood too, each for seconds. A baseline needs their results all the same.
@@ -134,8 +137,9 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     return hasFailedFast || deadline === Infinity ? 'fail-fast' : 'for';
   }
 
-  const { runs, codes, unsupported } = collector.finish();
-  const results = { runs, plannedRuns: planned.length, ...summarizeRuns(suite, runs, unsupported, findStopReason()) };
+  const { runs, warnings, codes, unsupported } = collector.finish();
+  const summarized = summarizeRuns(suite, [...runs, ...warnings], unsupported, findStopReason());
+  const results = { runs, plannedRuns: planned.length, ...summarized };
   return { results, codes, guard, obligations, hasFlooded };
 }
 
@@ -148,10 +152,12 @@ function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean
   );
 }
 
-function toConformanceRun({ report, code }: FinishedRun, { number, seeds }: SuiteRun): ConformanceRun {
+function toConformanceRun({ report, code }: FinishedRun, { number, seeds, scenario }: SuiteRun): ConformanceRun {
   const interrupted = code === EXIT.interrupted;
   // An interrupt is the user's choice, so the run does not count as broken.
-  return { number, seeds, report: interrupted ? { ...report, broken: undefined } : report, interrupted };
+  const shown = interrupted ? { ...report, broken: undefined } : report;
+  const hasPeers = scenario.nodes.some(({ run }) => isPeer(run));
+  return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }) };
 }
 
 /** Simulates the first requests of the shared members a second time. Returns a clause if the two histories differ. */
@@ -200,6 +206,7 @@ function createRunCollector(
   hooks: ConformHooks,
 ) {
   const runs: ConformanceRun[] = [];
+  const warnings: ConformanceRun[] = [];
   const codes: number[] = [];
   /** The optional feature that the programs lack, by the number of a scenario that needs it. */
   const unsupported = new Map<number, string>();
@@ -212,6 +219,10 @@ function createRunCollector(
     if (feature !== undefined) {
       if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
       return void unsupported.set(run.number, feature);
+    }
+    if (!run.report.asExpected && !run.interrupted && isAdvisoryRun(plan, finished)) {
+      warnings.push({ ...run, isWarning: true });
+      return hooks.onVerdict?.(warnings.at(-1)!, undefined);
     }
     if (finished.coverage !== undefined) run.coverage = finished.coverage;
     else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
@@ -231,7 +242,7 @@ function createRunCollector(
   function finish() {
     runs.sort((a, b) => a.number - b.number);
     for (const run of runs) if (unreported.has(run)) hooks.onRun?.(run, unreported.get(run));
-    return { runs, codes, unsupported };
+    return { runs, warnings, codes, unsupported };
   }
 
   return { add, finish };
@@ -243,6 +254,10 @@ function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
   return (
     history !== undefined && rowsOfKind(history, 'run', 'misbehaved').some((row) => history.body(row).isFlood === true)
   );
+}
+
+function isAdvisoryRun({ requirements = [] }: PlannedSuite['plan'], { report }: FinishedRun): boolean {
+  return isAdvisory(requirements, scenarioNameOf(report.file ?? ''));
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

@@ -4,18 +4,19 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import type { ConformanceScenario, SkipReason } from '../../report/conformance/summary.js';
-import { editDistance } from '../../support/did-you-mean.js';
+import { didYouMean, editDistance } from '../../support/did-you-mean.js';
 import { sum } from '../../support/numbers.js';
 import type { System } from '../../systems/api/system.js';
+import { requirementsOf } from '../../systems/requirements.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { chooseHost, type HostFlags } from '../run/host-choice.js';
-import { inheritedScenarioFiles, referenceScenarioFiles, scenarioFilesOf } from '../scenario-files.js';
+import { conformanceScenarioFiles, inheritedScenarioFiles, scenarioFilesOf } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 
-/** Returns the scenarios that every correct node of a system must pass. Throws UsageError or ScenarioError. */
+/** Returns the scenarios that `conform` runs for a system. Throws UsageError or ScenarioError. */
 export function openConformanceScenarios(system: System): Scenario[] {
-  if (system.file === undefined) return referenceScenarioFiles(system.name).map((file) => openScenario(file));
+  if (system.file === undefined) return conformanceScenarioFiles(system.name).map((file) => openScenario(file));
   // Several systems may share a folder.
   const own = scenarioFilesOf(system)
     .map((file) => openScenario(file))
@@ -25,7 +26,7 @@ export function openConformanceScenarios(system: System): Scenario[] {
 
 /**
  * Selects the scenarios among `candidates` that will run, starting with those that have the fewest operations,
- * faults and nodes. Those that need an optional feature come next, and then the `derived` ones. `scenarios` also lists the
+ * faults and nodes. Those that need an optional feature or test only a `should` come next, and then the `derived` ones. `scenarios` also lists the
  * others, each with its reason. `unselected` has the titles that `only` leaves out. Throws UsageError if none can run.
  */
 export function selectScenarios(
@@ -38,13 +39,13 @@ export function selectScenarios(
 ): { selected: Scenario[]; scenarios: ConformanceScenario[]; unselected: string[] } {
   const maxCount = options.first ?? Infinity;
   const references = [...candidates].sort(
-    (a, b) => (a.features?.length ?? 0) - (b.features?.length ?? 0) || estimateEffort(a) - estimateEffort(b),
+    (a, b) => rankOptional(a) - rankOptional(b) || estimateEffort(a) - estimateEffort(b),
   );
   const all = [...references, ...derived];
   const { only = [] } = options;
   for (const text of only)
     ensureMatches(text, all, unsharedTitles, (scenario) => whyUnsupported(scenario, options, env));
-  const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => hasInTitle(scenario, text));
+  const isWanted = (scenario: Scenario) => only.length === 0 || only.some((text) => isSelectedBy(scenario, text));
   const selected: Scenario[] = [];
   function whyLeftOut(scenario: Scenario): SkipReason | undefined {
     if (!isWanted(scenario)) return 'only';
@@ -62,7 +63,12 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
-/** Returns true if a text of `--only` selects the scenario. */
+/** Returns true if a text of `--only` is part of the scenario's title, or the name of a requirement that it tests. */
+function isSelectedBy(scenario: Scenario, text: string): boolean {
+  return hasInTitle(scenario, text) || scenario.requirements?.includes(text) === true;
+}
+
+/** Returns true if a text of `--only` selects a scenario with this title. */
 export function hasInTitle({ name }: Pick<Scenario, 'name'>, text: string): boolean {
   // The two operations of a comparison have no order, so "cancel + book" also selects "compare book + cancel".
   const swapped = name.replace(/^compare (\S+) \+ ([^\s,]+)/, 'compare $2 + $1');
@@ -80,11 +86,20 @@ function ensureMatches(
   whySkipped: (scenario: Scenario) => SkipReason | undefined,
 ): void {
   const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
-  const reasons = scenarios.filter((scenario) => hasInTitle(scenario, text)).map(whySkipped);
+  const reasons = scenarios.filter((scenario) => isSelectedBy(scenario, text)).map(whySkipped);
   if (scenarios.length === 0 || reasons.includes(undefined)) return;
   if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);
   if (unsharedTitles.some((name) => hasInTitle({ name }, text)))
     throw refuse('matches only pairs that are not compared, because they have no table or key in common.');
+  const requirements = scenarios.slice(0, 1).flatMap(({ definition }) => requirementsOf(definition));
+  const { whyUntested } = requirements.find(({ name }) => name === text) ?? {};
+  if (whyUntested !== undefined) throw refuse(`is a requirement that no scenario tests: ${whyUntested}.`);
+  const meant = didYouMean(
+    text,
+    requirements.map(({ name }) => name),
+  );
+  if (meant !== undefined && meant !== text)
+    throw refuse(`is in no scenario's title. Did you mean the requirement ${meant}?`);
   const titles = listNearTitles(text, scenarios).map((title) => `\n  ${title}`);
   throw refuse(`is in no scenario's title. The nearest titles are:${titles.join('')}`);
 }
@@ -104,8 +119,15 @@ function listNearTitles(text: string, scenarios: readonly Scenario[]): string[] 
     .map(({ title }) => title);
 }
 
-function estimateEffort({ workload, steps = [], faults, nodes }: Scenario): number {
-  return (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
+function rankOptional({ features = [], requirements = [], definition }: Scenario): number {
+  const levels = requirementsOf(definition).flatMap(({ name, level }) => (requirements.includes(name) ? level : []));
+  return features.length + (levels.length > 0 && !levels.includes('must') ? 2 : 0);
+}
+
+/** Short as they are, the scenarios for edge cases and peers test details, which a new node gets right after the basics. */
+function estimateEffort({ file, workload, steps = [], faults, nodes }: Scenario): number {
+  const details = /^reference-(edge|must|peer)-/.test(scenarioNameOf(file)) ? 30 : 0;
+  return details + (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
 }
 
 /** Returns why the scenario cannot run on the host that the options select, or undefined if it can. */

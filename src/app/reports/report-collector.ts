@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { History } from '../../history/history.js';
 import { type ExcuseTest, renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
+import type { RequirementResult } from '../../report/conformance/requirements.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
@@ -27,6 +28,8 @@ export interface ReportExtras {
   overall?: Report | undefined;
   /** Keeps the known failures from failing in the JUnit file. */
   isExcused?: ExcuseTest | undefined;
+  /** Go into the JUnit file. */
+  requirements?: readonly RequirementResult[] | undefined;
   html?: HtmlWriteOptions;
 }
 
@@ -75,6 +78,7 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
             [...skipped, ...unselected],
             (report) => failureTexts.get(report) ?? report.because,
             extras.isExcused,
+            extras.requirements,
           ),
         );
       if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(all, unselected));

@@ -15,6 +15,7 @@ const LEVELS: Record<string, BankGuarantees> = BANK_LEVELS;
 /** Any bank. The specification covers only its replies to clients, so nodes may use a protocol of their own. */
 export const bank: Bank<BankConfig> = {
   name: 'bank',
+  specifications: ['bank'],
   says: 'any bank that answers transfer, balance and read; the protocol between its nodes is your own',
   spec: readSystemSpec('bank'),
   configSchema: BANK_CONFIG_SCHEMA,

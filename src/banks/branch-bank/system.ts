@@ -18,6 +18,7 @@ import { BRANCH_OPERATIONS } from './operations.js';
 /** Branches replicate the deposits and withdrawals of one account and provide session guarantees. */
 export const branchBank: Bank<BranchConfig> = {
   name: 'branch-bank',
+  specifications: ['branch-bank'],
   says: 'branches replicate the deposits and withdrawals of one account; a customer sees its own writes at every branch',
   spec: readSystemSpec('branch-bank'),
   configSchema: BRANCH_CONFIG_SCHEMA,

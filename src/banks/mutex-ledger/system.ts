@@ -14,10 +14,12 @@ import { createMemberLedger } from './members.js';
 import { LEDGER_MUTANTS } from './mutants.js';
 import { program } from './node.js';
 import { LEDGER_OPERATIONS } from './operations.js';
+import { LEDGER_PEERS } from './peers.js';
 
 /** A hash-linked ledger that nodes extend one at a time, using Lamport's mutual exclusion. */
 export const mutexLedger: Bank<LedgerConfig> = {
   name: 'mutex-ledger',
+  specifications: ['mutex-ledger'],
   says: "nodes append transfers to a hash-linked ledger one at a time, using Lamport's mutual exclusion",
   spec: readSystemSpec('mutex-ledger'),
   configSchema: LEDGER_CONFIG_SCHEMA,
@@ -25,6 +27,7 @@ export const mutexLedger: Bank<LedgerConfig> = {
   accounts: (config) => config.balances,
   program,
   mutants: defineMutants('mutex-ledger', LEDGER_MUTANTS),
+  peers: LEDGER_PEERS,
   operations: LEDGER_OPERATIONS,
   searchSetups: [{ nodes: 3 }, { nodes: 2, config: { holdMs: 5 } }, { nodes: 4, config: { holdMs: 2 } }].map(
     (size) => ({

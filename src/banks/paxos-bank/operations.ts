@@ -6,6 +6,7 @@ import {
   type OperationCoroutine,
   type SessionMemory,
 } from '../../runtime/clients/operation.js';
+import { TX_ARGUMENT } from '../../runtime/clients/operation-builders.js';
 import type { Body } from '../../runtime/node-api/message.js';
 import {
   CLUSTER_READ_ARGUMENTS,
@@ -32,11 +33,11 @@ interface SeenVersions extends SessionMemory {
 
 const transfer: ClientProgram = {
   says: 'transfer an amount between two accounts, in the same cluster or in different ones',
-  ...clusterTransferArguments(),
-  program: ({ from, to, amount }, client) =>
+  ...clusterTransferArguments({ tx: TX_ARGUMENT }),
+  program: ({ from, to, amount, tx }, client) =>
     requestAtOwner(client, [String(from), String(to)], {
       type: 'transfer',
-      tx: client.tx,
+      tx: tx ?? client.tx,
       from: String(from),
       to: String(to),
       amount,

@@ -1,4 +1,5 @@
 import type { ClientOperation, ClientProgram } from '../../runtime/clients/operation.js';
+import { TX_ARGUMENT } from '../../runtime/clients/operation-builders.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,
@@ -10,6 +11,7 @@ import { ABORTED_WITHOUT_QUORUM, coordinateTransfer } from './coordinator.js';
 const transfer: ClientProgram = {
   says: 'transfer an amount between two accounts; the client coordinates it if they are in different clusters',
   ...clusterTransferArguments({
+    tx: TX_ARGUMENT,
     via: {
       type: 'string',
       format: 'node',
@@ -22,8 +24,13 @@ const transfer: ClientProgram = {
     },
   }),
   contacts: { via: 'to' },
-  *program({ from, to, amount, via, waitForQuorum }, client) {
-    const request = { tx: client.tx, from: String(from), to: String(to), amount: amount as number };
+  *program({ from, to, amount, tx, via, waitForQuorum }, client) {
+    const request = {
+      tx: (tx as string | undefined) ?? client.tx,
+      from: String(from),
+      to: String(to),
+      amount: amount as number,
+    };
     const senderNodes = contactServersOf(client, request.from, client.at);
     const receiverNodes = contactServersOf(client, request.to, via as string | undefined);
     const sender = contactCluster(senderNodes);

@@ -33,6 +33,7 @@ const SETUPS: readonly SearchSetup[] = [
 /** Nodes send money to each other while clients take snapshots of the whole bank. */
 export const snapshotBank: Bank<SnapshotBankConfig> = {
   name: 'snapshot-bank',
+  specifications: ['snapshot-bank'],
   says: 'nodes send each other money while observers take Chandy-Lamport snapshots of all accounts and channels',
   spec: readSystemSpec('snapshot-bank'),
   configSchema: SNAPSHOT_CONFIG_SCHEMA,

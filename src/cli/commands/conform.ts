@@ -1,3 +1,4 @@
+import { dirname, relative } from 'node:path';
 import { formatConformanceResults } from '../../app/conform/conclusion.js';
 import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../app/conform/generated-search.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS } from '../../app/conform/plan-suite.js';
@@ -100,12 +101,15 @@ Examples for a node:
   touchstone conform paxos-bank --node "node my_node.js" --sim --seeds 50 --fail-fast
   touchstone conform paxos-bank --node "python3 my_node.py" --sim --seeds 200 --workers nats://10.0.0.5:4222
   touchstone conform mutex-ledger --node "python3 my_node.py" --first 3
+  touchstone conform mutex-ledger --node ./my_node --sim --only unknown-type
   touchstone conform shard-bank --node ./my_node --mix --seeds 5
   touchstone conform paxos-bank --node ./my_node --jobs 4 --fail-fast
   touchstone conform shard-bank --client "python3 my_client.py"
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
+
+The scenarios of a bank test the requirements of its specification: see "touchstone list requirements SYSTEM".
 
 With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
 It is left out with --first, --only, --for, --baseline or --workers.
@@ -160,9 +164,18 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
-      const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject, next };
+      const toHref = (path: string) => encodeURI(relative(dirname(flags.html ?? ''), path));
+      const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary, toHref), subject, next };
       const markdown = renderSummaryMarkdown(summary);
-      reports.write({ markdown, skipped, unselected, html, overall: suiteReport, isExcused });
+      reports.write({
+        markdown,
+        skipped,
+        unselected,
+        html,
+        overall: suiteReport,
+        isExcused,
+        requirements: summary.requirements,
+      });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
       const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, rest));

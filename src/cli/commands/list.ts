@@ -3,6 +3,8 @@ import { basename, dirname, join, relative } from 'node:path';
 import { Argument } from 'commander';
 import type { Checker } from '../../../checkers/core/checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { planRequirements } from '../../app/conform/plan-requirements.js';
+import { openConformanceScenarios } from '../../app/conform/select-scenarios.js';
 import { inheritedScenarioFiles, scenarioFilesOf } from '../../app/scenario-files.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
@@ -22,21 +24,40 @@ import { isDiffFileHeader, splitMutantDiff } from '../../systems/mutant-diff.js'
 import type { AddCommand } from '../command.js';
 import { layoutFor } from '../console.js';
 
+interface ListFlags {
+  diff?: true;
+  json?: true;
+}
+
 /** `touchstone list`. Every list comes from a registry, so it is always complete. */
 export const addListCommand: AddCommand = (program, console, finish) => {
   program
     .command('list')
-    .description('list systems, checkers, rules, faults, scenarios, mutants, mutations or operations, one per line')
+    .description(
+      'list systems, requirements, checkers, rules, faults, scenarios, mutants, mutations or operations, one per line',
+    )
     .addArgument(
-      new Argument('<what>', 'what to list; "mistakes" is an alias of "mutations"').choices(Object.keys(LISTS)),
+      new Argument('<what>', 'what to list; "mistakes" is an alias of "mutations"').choices([
+        ...Object.keys(LISTS),
+        'requirements',
+      ]),
     )
     .argument(
       '[name]',
-      'list only this entry; for rules also a checker, and for mutants, operations and scenarios also a system; with the path of a system file, list what that system has',
+      'for requirements, the system; otherwise list only this entry; for rules also a checker, and for mutants, operations and scenarios also a system; with the path of a system file, list what that system has',
     )
     .option('--diff', 'with mutants, show how each one changes the reference implementation')
+    .option('--json', 'with requirements, print them as one JSON document')
     .addHelpText('after', HELP)
-    .action((kind: keyof typeof LISTS, argument: string | undefined, { diff }: { diff?: true }) => {
+    .action((kind: keyof typeof LISTS | 'requirements', argument: string | undefined, { diff, json }: ListFlags) => {
+      if (diff && kind !== 'mutants')
+        throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');
+      if (kind === 'requirements') {
+        console.out(formatRequirements(argument, json === true));
+        return finish(0);
+      }
+      if (json)
+        throw new UsageError('--json applies only to requirements: touchstone list requirements mutex-ledger --json');
       const isFile =
         argument !== undefined &&
         isSystemPath(argument) &&
@@ -51,7 +72,6 @@ export const addListCommand: AddCommand = (program, console, finish) => {
         throw unknownValueError(singular, wanted, [...new Set(all.map(([name]) => name!))]);
       }
       if (diff) {
-        if (kind !== 'mutants') throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');
         const layout = layoutFor(console, 'out');
         console.out(rows.map(([name, system]) => formatMutantDiff(own ?? SYSTEMS[system!]!, name!, layout)).join('\n'));
         return finish(0);
@@ -89,6 +109,25 @@ const LISTS = {
       ]),
     ),
 } satisfies Record<string, (own?: System) => string[][]>;
+
+/** Lists a system's requirements, each with its level, its sentence and its scenarios. */
+function formatRequirements(nameOrPath: string | undefined, isJson: boolean): string {
+  const system = nameOrPath === undefined ? undefined : resolveSystemArgument(nameOrPath);
+  const requirements = system?.specifications ? planRequirements(system, openConformanceScenarios(system)) : [];
+  if (requirements.length === 0) {
+    const problem = system === undefined ? 'name a system' : `${system.name} has no named requirements`;
+    const banks = Object.values(SYSTEMS).flatMap(({ name, specifications }) => (specifications ? name : []));
+    throw new UsageError(`${problem}. Use "touchstone list requirements SYSTEM" with one of: ${banks.join(', ')}.`);
+  }
+  if (isJson) return `${JSON.stringify({ system: system!.name, requirements }, null, 2)}\n`;
+  const rows = requirements.map(({ name, level, sentence, scenarios, whyUntested }) => {
+    const tests = whyUntested === undefined ? scenarios.join(', ') : `not tested: ${whyUntested}`;
+    return [name, level, `${sentence} (${tests})`];
+  });
+  return alignColumns(rows, 'left')
+    .map((line) => `${escapeTerminal(line)}\n`)
+    .join('');
+}
 
 function describeSystem({ says, program, node, spec }: System): string {
   return (program ?? node ?? spec.members) === undefined ? `${says} (needs --node)` : says;
@@ -128,6 +167,7 @@ function ownerOf(kind: keyof typeof LISTS, [name, second]: readonly string[]): s
 
 const HELP = `
 Examples:
+  touchstone list requirements mutex-ledger  # what a node must and should do, and the scenarios that test it
   touchstone list checkers
   touchstone list rules              # every rule as checker/rule, with its description
   touchstone list rules exactly-once

@@ -37,9 +37,10 @@ export function createRunLinePrinter(
 }
 
 /** The labels of a run, most important first. */
-const LABELS = ['fail', 'missed', 'unreadable', 'broken', 'stopped', 'unknown', 'pass'] as const;
+const LABELS = ['fail', 'missed', 'unreadable', 'broken', 'stopped', 'unknown', 'warning', 'pass'] as const;
 
-function labelOf({ report, interrupted }: ConformanceRun): (typeof LABELS)[number] {
+function labelOf({ report, interrupted, isWarning }: ConformanceRun): (typeof LABELS)[number] {
+  if (isWarning) return 'warning';
   return interrupted === true ? 'stopped' : deriveReportOutcome(report).kind;
 }
 

@@ -10,7 +10,7 @@ import type { Message } from '../../runtime/node-api/message.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import { SYSTEMS } from '../catalog/registry.js';
 
-/** Process entry point for one incarnation of a system's node program: `child.js SYSTEM|FILE reference|mutant:NAME`. */
+/** Process entry point for one incarnation of a system's node program: `child.js SYSTEM|FILE reference|mutant:NAME|peer:NAME`. */
 
 async function main(): Promise<void> {
   const [systemName, variant] = process.argv.slice(2) as [string, string];
@@ -92,9 +92,11 @@ async function findProgram(systemName: string, variant: string): Promise<NodePro
     if (system.program === undefined) throw new Error(`${systemName} has no reference implementation`);
     return system.program;
   }
-  const name = variant.slice('mutant:'.length);
-  if (!Object.hasOwn(system.mutants, name)) throw new Error(`${systemName} has no mutant "${name}"`);
-  return system.mutants[name]!.program;
+  const [kind] = variant.split(':');
+  const name = variant.slice(kind.length + 1);
+  const variants = kind === 'peer' ? (system.peers ?? {}) : system.mutants;
+  if (!Object.hasOwn(variants, name)) throw new Error(`${systemName} has no ${kind} "${name}"`);
+  return variants[name]!.program;
 }
 
 function requireEnv(name: string): string {

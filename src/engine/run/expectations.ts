@@ -1,15 +1,15 @@
-import { formatIncarnation } from '../../../checkers/analysis/incarnations.js';
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { formatIncarnation, nodeAt } from '../../../checkers/analysis/incarnations.js';
 import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../../checkers/analysis/operations.js';
 import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
 import type { History } from '../../history/history.js';
 import { findReshardings } from '../../history/reshardings.js';
-import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
-import type { AllowedOutcome, OperationStep, Scenario } from '../scenario/scenario.js';
+import type { OperationStep, Scenario } from '../scenario/scenario.js';
 import { findUnmetBalances } from './expected-balances.js';
 import { findMissedTargets } from './missed-targets.js';
 import type { UnmetExpectation } from './result.js';
-import { formatValueRule, matchesValueRule } from './value-rule.js';
+import { explainMismatch, formatAllowed, formatObserved, meets, observeStep, quoteRawBody } from './step-results.js';
 
 /**
  * Compares the history with the scenario's expectations for its steps, final balances and targets. If the run was `stopped` early,
@@ -20,6 +20,7 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
   if (stuckReason(history) !== undefined) return findUnmetSteps(scenario, history, true);
   return [
     ...findUnmetSteps(scenario, history, stopped),
+    ...(stopped ? [] : findUnansweredProbes(scenario, history)),
     ...findUnmetReshardings(scenario, history),
     ...findUnmetBalances(scenario.finally ?? [], history, stopped),
     ...(stopped ? [] : findMissedTargets(scenario.targets ?? [], history)),
@@ -62,20 +63,37 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     if (i === undefined && nth < own.length) continue;
     const operation = i === undefined ? undefined : { invoke: invoke[i], ...(end[i] >= 0 && { end: end[i] }) };
     const at = step.isRouted && operation !== undefined ? history.body(operation.invoke).at : step.at;
-    const name = step.as ?? `${step.client}'s ${step.operation} at ${at}`;
+    const name =
+      step.as ??
+      `${step.client}'s ${step.raw === undefined ? step.operation : `request ${quoteRawBody(step.raw)}`} at ${at}`;
     const expected = allowed.map(formatAllowed).join(' or ');
+    const source = { where: step.where, ...(step.requirement !== undefined && { requirement: step.requirement }) };
     if (operation?.end === undefined) {
       if (stopped) continue;
       const [verb, events] = operation === undefined ? ['started', []] : ['completed', [operation.invoke]];
-      unmet.push({ where: step.where, summary: `${name} never ${verb}; expected ${expected}`, events });
-    } else if (!allowed.some((one) => meets(one, operation, history))) {
-      const cause =
-        formatGaveUp(history, operation.invoke, operation.end) ?? explainMismatch(allowed, operation.end, history);
-      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}${cause === undefined ? '' : `. ${cause}`}`;
-      unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
+      unmet.push({ ...source, summary: `${name} never ${verb}; expected ${expected}`, events });
+      continue;
     }
+    const observed = observeStep(step, operation.end, history);
+    if (allowed.some((one) => meets(one, observed))) continue;
+    const cause = formatGaveUp(history, operation.invoke, operation.end) ?? explainMismatch(allowed, observed);
+    const summary = `${name} returned ${formatObserved(observed, allowed)}; expected ${expected}${cause === undefined ? '' : `. ${cause}`}`;
+    unmet.push({ ...source, summary, events: [operation.invoke, operation.end] });
   }
   return unmet;
+}
+
+/** Reports the `probe` steps of each node that has not replied to its last `init`. */
+function findUnansweredProbes({ steps = [] }: Scenario, history: History): UnmetExpectation[] {
+  const findLast = (type: string, isOfNode: (row: number) => boolean) =>
+    rowsOfKind(history, 'relay', 'send').findLast((row) => history.type[row] === history.typeOf(type) && isOfNode(row));
+  return steps.flatMap((step) => {
+    if (!('probe' in step)) return [];
+    const { probe: node, ...source } = step;
+    const init = findLast('init', (row) => history.participants[history.to[row]] === node) ?? -1;
+    const reply = findLast('init_ok', (row) => nodeAt(history, row) === node) ?? -1;
+    return reply < init ? [{ ...source, summary: `${node} did not reply to a repeated init`, events: [init] }] : [];
+  });
 }
 
 /** Reports the `move` and `reshard` steps that expect `ok` but left accounts where they were. */
@@ -91,55 +109,7 @@ function findUnmetReshardings({ steps = [] }: Scenario, history: History): Unmet
   });
 }
 
-interface RecordedOperation {
-  invoke: number;
-  /** Index of the completion event. */
-  end?: number;
-}
-
 export function listStepOperations(step: NonNullable<Scenario['steps']>[number]): OperationStep[] {
   if ('together' in step) return step.together;
   return 'client' in step ? [step] : [];
-}
-
-function meets(allowed: AllowedOutcome, { end }: RecordedOperation, history: History): boolean {
-  const result = history.body(end!);
-  if ('outcome' in allowed) return allowed.outcome === outcomeName(end!, result, history);
-  return Object.entries(allowed.values).every(
-    ([field, rule]) => Object.hasOwn(result, field) && matchesValueRule(rule, result[field]),
-  );
-}
-
-/** Says what can be expected instead, if the scenario seems to have mistaken the form of the result. */
-function explainMismatch(allowed: readonly AllowedOutcome[], end: number, history: History): string | undefined {
-  const result = history.body(end);
-  const outcome = outcomeName(end, result, history);
-  if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
-    return '"fail" means an error. For a refusal, write "expect: refused"';
-  const expectedFields = allowed.flatMap((one) => ('values' in one ? Object.keys(one.values) : []));
-  const missing = expectedFields.find((field) => !Object.hasOwn(result, field));
-  if (outcome !== 'ok' || missing === undefined) return undefined;
-  const fields = Object.keys(result);
-  return `The result has no field "${missing}". A step can expect ok, refused, fail or info${fields.length > 0 ? `, or values of ${joinWithAnd(fields)}` : ''}`;
-}
-
-/** Returns `ok`, `fail`, `info` or `refused`. A refusal is recorded as an `ok` whose result is `refused`. */
-function outcomeName(end: number, result: Record<string, unknown>, history: History): string {
-  return result.result === 'refused' ? 'refused' : history.kinds[history.kind[end]!]!.k;
-}
-
-function formatCompletion({ end }: RecordedOperation, history: History): string {
-  const result = history.body(end!);
-  const outcome = outcomeName(end!, result, history);
-  const why = history.why(end!);
-  const values = Object.entries(result).filter(([, value]) => typeof value !== 'object');
-  const fields = values.map(([field, value]) => `${field} ${value}`).join(', ');
-  return `${outcome}${why === '' ? '' : ` (${why})`}${fields === '' ? '' : ` with ${fields}`}`;
-}
-
-function formatAllowed(allowed: AllowedOutcome): string {
-  if ('outcome' in allowed) return allowed.outcome;
-  return Object.entries(allowed.values)
-    .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
-    .join(' and ');
 }

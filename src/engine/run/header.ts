@@ -8,6 +8,7 @@ import { VERSION } from '../../support/package-root.js';
 import type { System } from '../../systems/api/system.js';
 import { conditionsOf, faultModelOf } from '../scenario/conditions.js';
 import { listTrialRequests, type PlannedNode, type Scenario } from '../scenario/scenario.js';
+import { listStepOperations } from './expectations.js';
 import { recordedScenarioSource } from './outside.js';
 import { recordSystem } from './recorded-system.js';
 
@@ -87,8 +88,14 @@ export function scenarioClients(scenario: Scenario): string[] {
 
 /** Returns everything that a host must run: the nodes, and the clients if they are the user's program. */
 export function scenarioProcesses(scenario: Scenario): PlannedNode[] {
-  const { nodes, client } = scenario;
-  return [...nodes, ...(client === undefined ? [] : scenarioClients(scenario).map((id) => ({ id, run: client })))];
+  return [...scenario.nodes, ...listProcessClients(scenario).map((id) => ({ id, run: scenario.client! }))];
+}
+
+/** Returns the clients that run as the user's program. One with a `raw` step is built in, because a program builds its own requests. */
+export function listProcessClients(scenario: Scenario): string[] {
+  if (scenario.client === undefined) return [];
+  const rawSteps = (scenario.steps ?? []).flatMap(listStepOperations).filter(({ raw }) => raw !== undefined);
+  return scenarioClients(scenario).filter((id) => rawSteps.every(({ client }) => client !== id));
 }
 
 /** Returns what a host must run if the scenario is of a whole program. */

@@ -2,7 +2,7 @@ import { createLinkCommandFactory, createNativeLinkCommand } from '../../runtime
 import type { SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
 import type { System } from '../../systems/api/system.js';
-import type { NodeRun, Scenario } from '../scenario/scenario.js';
+import { isPeer, type NodeRun, type Scenario } from '../scenario/scenario.js';
 import { scenarioProcesses } from './header.js';
 import { runsNatively } from './native-nodes.js';
 
@@ -25,7 +25,8 @@ export function simulatedPrograms(scenario: Scenario, system: System): Simulator
 /** Returns the program of a node that runs the reference implementation or a mutant. */
 export function builtInProgram(system: System, id: string, run: NodeRun): NodeProgram<never> {
   if ('command' in run) throw new Error(`${id} runs an external program, not a built-in one`);
-  const program = 'mutant' in run ? system.mutants[run.mutant]!.program : system.program;
+  const variant = 'mutant' in run ? system.mutants[run.mutant] : isPeer(run) ? system.peers?.[run.peer] : system;
+  const program = variant?.program;
   if (program === undefined) throw new Error(`${system.name} has no reference implementation for ${id}`);
   return program as NodeProgram<never>;
 }

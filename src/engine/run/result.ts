@@ -44,4 +44,6 @@ export interface UnmetExpectation {
   summary: string;
   /** Indices of the relevant events. */
   events: number[];
+  /** The requirement that the step names. */
+  requirement?: string;
 }

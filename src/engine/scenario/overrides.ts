@@ -2,7 +2,7 @@ import { traitsOf } from '../../history/traits.js';
 import type { TrialTest } from '../../history/trials.js';
 import { type Transport, usesStdio } from '../../runtime/node-api/transport.js';
 import { maskSecrets, redactUrls } from '../../support/redact.js';
-import type { Scenario } from './scenario.js';
+import { isPeer, type Scenario } from './scenario.js';
 import type { SimulatorChoice } from './simulator-choice.js';
 
 /** Returns a copy of the scenario with a different seed. */
@@ -11,7 +11,7 @@ export function withSeed(scenario: Scenario, seed: number): Scenario {
 }
 
 /**
- * Returns a copy of the scenario in which the nodes `ids`, by default all, run `command`. By default, the transport is
+ * Returns a copy of the scenario in which the nodes `ids`, by default all but the peers, run `command`. By default, the transport is
  * stdio if one of the replaced programs uses it, or if the system is one of Maelstrom's.
  */
 export function withNodeCommand(
@@ -20,7 +20,8 @@ export function withNodeCommand(
   ids?: readonly string[],
   transport?: Transport,
 ): Scenario {
-  const isReplaced = (id: string): boolean => ids?.includes(id) ?? true;
+  const replaced = ids ?? scenario.nodes.flatMap(({ id, run }) => (isPeer(run) ? [] : id));
+  const isReplaced = (id: string): boolean => replaced.includes(id);
   const inheritsStdio = scenario.nodes.some((node) => isReplaced(node.id) && usesStdio(node.run));
   const { defaultTransport } = traitsOf(scenario.definition.spec);
   const chosen = transport ?? (inheritsStdio ? 'stdio' : defaultTransport);
@@ -37,7 +38,7 @@ export function withNodeCommand(
         ...(declared.ids && { ids: declared.ids }),
         ...recorded,
       }
-    : { ...declared, ...Object.fromEntries(ids!.map((id) => [id, recorded])) };
+    : { ...declared, ...Object.fromEntries(replaced.map((id) => [id, recorded])) };
   return {
     ...scenario,
     nodes: scenario.nodes.map((node) => (isReplaced(node.id) ? { id: node.id, run } : node)),
@@ -45,15 +46,18 @@ export function withNodeCommand(
   };
 }
 
-/** Returns a copy of the scenario in which every node runs a mutant of the reference implementation. */
+/** Returns a copy of the scenario in which every node but the peers runs a mutant of the reference implementation. */
 export function withMutant(scenario: Scenario, mutant: string): Scenario {
   const run = { mutant };
   const { ids } = (documentOf(scenario).nodes ?? {}) as { ids?: string[] };
   const declared = ids === undefined ? { count: scenario.nodes.length } : { ids };
+  const peers = scenario.nodes.flatMap((node) =>
+    isPeer(node.run) ? [[node.id, { run: { peer: node.run.peer } }]] : [],
+  );
   return {
     ...scenario,
-    nodes: scenario.nodes.map(({ id }) => ({ id, run })),
-    source: { ...documentOf(scenario), nodes: { ...declared, run } },
+    nodes: scenario.nodes.map((node) => (isPeer(node.run) ? node : { id: node.id, run })),
+    source: { ...documentOf(scenario), nodes: { ...declared, run, ...Object.fromEntries(peers) } },
   };
 }
 

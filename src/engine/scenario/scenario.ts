@@ -4,6 +4,7 @@ import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js'
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import type { MembersPlan } from '../../runtime/members/api/members.js';
 import type { DurationDistribution } from '../../runtime/node-api/duration.js';
+import type { Body } from '../../runtime/node-api/message.js';
 import type { ListedStall, LongStalls } from '../../runtime/node-api/stalls.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
@@ -51,6 +52,8 @@ export interface Scenario {
   live?: { clients: string[]; hasAdmin: boolean };
   /** The optional features that the nodes must support, such as `migration`. Absent if there are none. */
   features?: string[];
+  /** The named requirements that it tests, including those of its steps. Absent if there are none. */
+  requirements?: string[];
   finally?: ExpectedFinalState[];
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
@@ -101,14 +104,21 @@ export function listTrialRequests(trials: ScenarioTrials | undefined): Operation
   return trials ? [...trials.races.flat(), ...trials.breaks, ...trials.reads, ...(trials.readsAfter ?? [])] : [];
 }
 
+export function isPeer(run: NodeRun): run is { reference: true; peer: string } {
+  return 'peer' in run;
+}
+
 export interface PlannedNode {
   id: string;
   run: NodeRun;
 }
 
-/** What a node runs. `where` is the `line:column` of the command, if it comes from the scenario file. */
+/**
+ * What a node runs. `peer` selects a variant of the reference, which `--node` and `--mutant` do not replace. `where` is the
+ * `line:column` of the command, if it comes from the scenario file.
+ */
 export type NodeRun =
-  | { reference: true }
+  | { reference: true; peer?: string }
   | { mutant: string }
   | { command: string[]; transport?: Transport; where?: string };
 
@@ -170,8 +180,17 @@ export type ScenarioStep =
   | UntilStep
   | ReshardingStep
   | { wait: number }
+  | ProbeStep
   /** Starts or ends the fault with this `PlannedFault.number`. */
   | { disturb: 'begin' | 'end'; fault: number };
+
+/** Sends `init` again to a node on NATS, as the harness may at any time. */
+export interface ProbeStep {
+  probe: string;
+  requirement?: string;
+  /** line:column of the step, for messages. */
+  where: string;
+}
 
 /** A step that the client `admin` performs. If it `mustSucceed`, an account that did not move is an unmet expectation. */
 export type ReshardingStep = ({ move: MoveRequest } | { reshard: ReshardRequest }) & {
@@ -195,6 +214,8 @@ export interface OperationStep {
   isRouted?: true;
   operation: string;
   arguments: Record<string, unknown>;
+  /** The body of a `raw` step. It is sent in place of the operation's requests. */
+  raw?: Body;
   /** The references among the arguments, if there are any. */
   references?: string[];
   /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
@@ -204,6 +225,8 @@ export interface OperationStep {
   /** The step's name in messages and references. */
   as?: string;
   expect?: AllowedOutcome[];
+  /** The requirement that a node breaks if it misses `expect`. */
+  requirement?: string;
   /** line:column of the step, for messages. */
   where: string;
 }

@@ -9,11 +9,12 @@ const CHARACTER_WIDTH = 6.6;
 
 /**
  * Renders an SVG badge with the number of scenarios that passed. It is green only if all scenarios passed that the host
- * can run, apart from those of optional features that the node does not implement. `rest` is what else keeps the suite from passing.
+ * can run, apart from those of optional features that the node does not implement, and those with a warning. `rest` is what else keeps the suite from passing.
  */
 export function renderBadge(summary: ConformanceSummary, rest?: 'search failed' | 'undecided'): string {
   const { system: name, notRun } = summary;
-  const { started, passed } = summary.scenarios;
+  const { passed, warned = 0 } = summary.scenarios;
+  const started = summary.scenarios.started - warned;
   const isRequired = (reason: SkipReason) => reason !== 'simulation-only' && reason !== 'unsupported-feature';
   const skipped = notRun.filter(
     ({ scenario, reason, runs }) => isRequired(reason) && runs === seedsOfScenario(summary, scenario),

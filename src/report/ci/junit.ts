@@ -3,6 +3,8 @@ import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { pluralize } from '../../support/pluralize.js';
+import { scenarioNameOf } from '../conformance/conformance-run.js';
+import type { RequirementResult } from '../conformance/requirements.js';
 import { escapeXml, escapeXmlData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -27,13 +29,15 @@ const EXCUSED = 'a known failure, which the baseline excuses';
  * step, an expected violation that did not occur, or a broken run. Each failure therefore counts once. A check that
  * fails as expected is not a failure, and an undecided check is skipped with its reason. Caveats go into a case's
  * output, because CI servers show nothing else for a passing case. The failure of a run's first violation has the text of
- * the terminal, which `textOf` returns. What a baseline excuses is skipped, because it does not affect the exit code.
+ * the terminal, which `textOf` returns. What a baseline excuses is skipped, because it does not affect the exit code. The named
+ * requirements of a conformance test follow as a suite of their own.
  */
 export function renderJunit(
   reports: readonly Report[],
   skipped: readonly SkippedSuite[] = [],
   textOf = (report: Report) => renderTerminalReport(report, undefined),
   isExcused: ExcuseTest = () => false,
+  requirements: readonly RequirementResult[] = [],
 ): string {
   const names = new Map<string, number>();
   const suites = reports.map((report) => {
@@ -44,6 +48,11 @@ export function renderJunit(
     return renderSuite(report, nth === 1 ? name : `${name} (${nth})`, { textOf, isExcused });
   });
   suites.push(...skipped.map(renderSkippedSuite));
+  const failing = reports.flatMap((report) =>
+    report.asExpected || isExcused(report) ? [] : scenarioNameOf(report.file ?? ''),
+  );
+  const cases = requirements.map((requirement) => requirementCase(requirement, failing));
+  if (cases.length > 0) suites.push(renderPlainSuite('requirements', cases, 0));
   return renderDocument(
     suites,
     reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0),
@@ -67,7 +76,7 @@ export function renderSearchJunit({ name, seconds, text, problem }: SearchSuite)
     element === undefined
       ? systemOut([text])
       : [`<${element} type="${escapeXmlData(type)}" message="${escapeXml(message)}">${escapeXml(text)}</${element}>`];
-  return renderDocument([renderSingleCaseSuite(name, { name: 'explore', children }, seconds)], seconds);
+  return renderDocument([renderPlainSuite(name, [{ name: 'explore', children }], seconds)], seconds);
 }
 
 function renderDocument(suites: readonly { text: string; totals: Totals }[], time: number): string {
@@ -93,15 +102,27 @@ export interface SkippedSuite {
 }
 
 function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals: Totals } {
-  return renderSingleCaseSuite(name, { name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }, 0);
+  return renderPlainSuite(name, [{ name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }], 0);
 }
 
-function renderSingleCaseSuite(name: string, testCase: TestCase, seconds: number): { text: string; totals: Totals } {
-  const totals = countResults([testCase]);
+/** A requirement fails only if it is certainly broken in one of the `failing` scenarios, which affect the exit code. */
+function requirementCase(requirement: RequirementResult, failing: readonly string[]): TestCase {
+  const { name, level, status, sentence, link, why = '', failedIn } = requirement;
+  if (status === 'passed') return { name, children: systemOut([sentence, link]) };
+  const text = escapeXml([sentence, link, ...(failedIn ? [`In ${failedIn[0]}, ${why}`] : [])].join('\n'));
+  if (status === 'broken' && failedIn!.some((scenario) => failing.includes(scenario)))
+    return { name, children: [`<failure type="requirement" message="${escapeXml(sentence)}">${text}</failure>`] };
+  const reasons = { 'not-tested': `not tested: ${why}`, suspected: 'suspected to be broken', broken: EXCUSED };
+  const message = failedIn && level === 'should' ? 'a warning, which does not affect the exit code' : reasons[status];
+  return { name, children: [`<skipped message="${escapeXml(message)}">${text}</skipped>`] };
+}
+
+function renderPlainSuite(name: string, cases: readonly TestCase[], seconds: number): { text: string; totals: Totals } {
+  const totals = countResults(cases);
   const time = seconds.toFixed(3);
   const text = [
     `  <testsuite ${formatAttributes({ name, ...totals, time })}>`,
-    renderTestCase(name, testCase, time),
+    ...cases.map((testCase) => renderTestCase(name, testCase, time)),
     '  </testsuite>',
   ].join('\n');
   return { text, totals };

@@ -117,7 +117,8 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
 /** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
 export interface SummarySection {
   heading: string;
-  items: { text: string; code?: string; lines?: string[] }[];
+  /** `href` is the path that `code` links to, with an anchor. */
+  items: { text: string; code?: string; href?: string; lines?: string[] }[];
   link?: string;
 }
 

@@ -15,6 +15,10 @@ export interface ConformanceRun {
   report: Report;
   /** True if the user interrupted the run. */
   interrupted?: boolean;
+  /** True if some nodes were peers, which may withhold evidence on purpose. */
+  hasPeers?: boolean;
+  /** True if it did not pass a scenario that tests only what a node should do. It then counts for nothing but a warning. */
+  isWarning?: boolean;
   /** Absent if the run did not complete, because such a run confirms nothing. */
   coverage?: RunCoverage;
 }

@@ -4,12 +4,13 @@ import { escapeTerminal, escapeXml } from '../escape.js';
 import { type TextLayout, wrapText } from '../terminal/layout.js';
 import { listComparisonSections, listUncompared, type SummarySection } from './comparison.js';
 import { DERIVED_PREFIX } from './conformance-run.js';
+import { countRequirements, listRequirementSections, listUntestedRequirements } from './render-requirements.js';
 import { type ConformanceSummary, type SkipReason, seedsOfScenario, type UntestedItem } from './summary.js';
 
 // All formats print the same sentences, so that none of them can claim more than another.
 
 export function formatSummaryText(summary: ConformanceSummary, layout: TextLayout): string {
-  const lines = listSections(summary).flatMap(({ heading, items }) => [
+  const lines = listSections(summary, !layout.isVerbose).flatMap(({ heading, items }) => [
     ...(summary.comparison ? [''] : []),
     ...wrapText('', 0, `${heading}:`, layout),
     ...items.flatMap(({ text, code, lines = [] }) => [
@@ -31,11 +32,14 @@ export function renderSummaryMarkdown(summary: ConformanceSummary): string {
   return `${[escapeMarkdown(describeScope(summary)), ...lines].join('\n')}\n`;
 }
 
-export function renderSummaryHtml(summary: ConformanceSummary): string {
+/** `toHref` turns a path from the current directory into a link of the page. */
+export function renderSummaryHtml(summary: ConformanceSummary, toHref = (path: string) => path): string {
   const sections = listSections(summary).map(({ heading, items, link }) => {
-    const list = items.map(({ text, code, lines }) => {
+    const list = items.map(({ text, code, href, lines }) => {
+      const name = code ? `<code>${escapeXml(code)}</code>` : '';
+      const linked = href ? `<a href="${escapeXml(toHref(href))}">${name}</a>` : name;
       const quoted = lines ? `<pre>${lines.map(escapeXml).join('\n')}</pre>` : '';
-      return `<li>${escapeXml(text)}${code ? ` <code>${escapeXml(code)}</code>` : ''}${quoted}</li>`;
+      return `<li>${escapeXml(text)}${linked && ` ${linked}`}${quoted}</li>`;
     });
     const more = link ? `<p><a href="#${link}">All statements of these trials</a></p>` : '';
     return `<h2>${escapeXml(heading)}</h2><ul>${list.join('\n')}</ul>${more}`;
@@ -43,19 +47,21 @@ export function renderSummaryHtml(summary: ConformanceSummary): string {
   return `<p>${escapeXml(describeScope(summary))}</p>${sections.join('')}`;
 }
 
-function listSections(summary: ConformanceSummary): SummarySection[] {
+function listSections(summary: ConformanceSummary, isAbridged = false): SummarySection[] {
   return [
+    ...listRequirementSections(summary.requirements ?? [], isAbridged),
     ...(summary.comparison ? listComparisonSections(summary.comparison) : []),
     ...(summary.exits ? [{ heading: 'Exits', items: summary.exits.map((text) => ({ text })) }] : []),
     ...(summary.elections ? [{ heading: 'Elections', items: summary.elections.map((text) => ({ text })) }] : []),
-    { heading: 'Not tested', items: listUntested(summary).map((text) => ({ text })) },
+    { heading: 'Not tested', items: listUntested(summary, isAbridged).map((text) => ({ text })) },
   ];
 }
 
 function describeScope({
   system,
   host,
-  scenarios: { total, started, passed },
+  scenarios: { total, started, passed, warned },
+  requirements,
   schedules,
   derived,
   comparison,
@@ -69,7 +75,9 @@ function describeScope({
     ? ` Compared ${pluralize(comparison.trials, 'trial')} with ${pluralize(comparison.serialRuns, 'serial run')}.`
     : '';
   const others = comparison?.isWholeSuite && schedules > 0 ? '' : ` ${tried}.${steps}`;
-  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed.${others}${trials}`;
+  const warnings = warned ? `, and ${warned} gave a warning` : '';
+  const tested = requirements ? ` ${countRequirements(requirements)}` : '';
+  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed${warnings}.${tested}${others}${trials}`;
 }
 
 const USER_NODES = {
@@ -104,7 +112,7 @@ export function describeUnsupportedFeature(feature: string): string {
   return `The optional feature ${feature}: not supported (init_ok does not list it under "features").`;
 }
 
-function listUntested(summary: ConformanceSummary): string[] {
+function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[] {
   const { seeds, notRun, incomplete, ineffectiveFaults, schedules, derived, comparison } = summary;
   const share = (runs: number, planned = seeds) => (runs === planned ? '' : ` (${runs} of ${planned} seeds)`);
   const listScenarios = (entries: readonly { scenario: string; runs: number }[], what: string) => {
@@ -128,6 +136,7 @@ function listUntested(summary: ConformanceSummary): string[] {
   const fewer = derived && derived.seeds !== seeds ? `, or ${derived.seeds} if it is derived` : '';
   return [
     ...scenarios,
+    ...listUntestedRequirements(summary.requirements ?? [], isAbridged),
     ...(comparison ? listUncompared(comparison) : []),
     ...(derived?.omissions ?? []),
     ...ineffectiveFaults.map(

@@ -11,6 +11,7 @@ import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type ComparisonPlan, type ComparisonSummary, summarizeComparison } from './comparison.js';
 import { type ConformanceRun, scenarioNameOf } from './conformance-run.js';
+import { assessRequirements, type PlannedRequirement, type RequirementResult } from './requirements.js';
 import { isNotExercised } from './table.js';
 
 /** Why a scenario did not run, or did not run with every seed. */
@@ -43,6 +44,7 @@ export interface ConformancePlan {
   host: 'sim' | 'nats';
   seeds: number;
   scenarios: readonly ConformanceScenario[];
+  requirements?: readonly PlannedRequirement[];
   comparison?: ComparisonPlan | undefined;
   /** The part of `scenarios` that is derived from a system file. `step` identifies the one of `steps` that a scenario breaks. */
   derived?: {
@@ -66,8 +68,10 @@ export interface UntestedItem {
 
 /** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
 export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds'> {
-  /** The numbers of reference scenarios in all, of those that started, and of those that passed with every seed. */
-  scenarios: { total: number; started: number; passed: number };
+  /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those with a warning. */
+  scenarios: { total: number; started: number; passed: number; warned?: number };
+  /** Present if the system's specification names its requirements. */
+  requirements?: RequirementResult[];
   /** The number of runs that completed. Each is one schedule of messages and faults. */
   schedules: number;
   /** The scenarios that miss some or all of their runs. */
@@ -112,7 +116,7 @@ export function seedsOfScenario({ seeds, derived }: ConformanceSummary, name: st
  * feature that it needs and the programs lack.
  */
 export function summarizeConformance(
-  { system, spec, userNodes, host, seeds, scenarios, derived, comparison }: ConformancePlan,
+  { system, spec, userNodes, host, seeds, scenarios, requirements = [], derived, comparison }: ConformancePlan,
   runs: readonly ConformanceRun[],
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
@@ -139,6 +143,8 @@ export function summarizeConformance(
     own.filter(hasPassed).length === seeds ? scenario : [],
   );
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
+  const warned = results.filter(({ own }) => own.some(({ isWarning }) => isWarning)).length;
+  const finished = runs.flatMap(({ report, interrupted }) => (interrupted ? [] : report));
   const exits = listNotes(completed, 'member-exit');
   const elections = listNotes(completed, 'election');
   return {
@@ -150,14 +156,16 @@ export function summarizeConformance(
       total: scenarios.length,
       started: results.filter(({ own }) => own.length > 0).length,
       passed: passed.length,
+      ...(warned > 0 && { warned }),
     },
+    ...(requirements.length > 0 && { requirements: assessRequirements(requirements, finished) }),
     schedules: completed.length,
     notRun: results
       .map(({ scenario, reason, own, seeds }) => ({ scenario, reason, runs: seeds - own.length }))
       .filter((entry) => entry.runs > 0),
     ...(unsupported.size > 0 && { notSupported: [...new Set(unsupported.values())] }),
     incomplete: results
-      .map(({ scenario, own }) => ({ scenario, runs: own.filter(({ coverage }) => coverage === undefined).length }))
+      .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage && !run.isWarning).length }))
       .filter((entry) => entry.runs > 0),
     ineffectiveFaults: results.flatMap(({ scenario, own }) =>
       isDerived(scenario) ? [] : countIneffectiveFaults(scenario, own),

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { pluralize } from '../../support/pluralize.js';
-import { formatUnmetExpectation, type Report } from '../report.js';
+import { formatUnmetExpectation } from '../report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../terminal/layout.js';
 import type { ConformanceRun } from './conformance-run.js';
 
@@ -35,11 +35,9 @@ export function formatConformanceTable(runs: readonly ConformanceRun[], layout: 
   const numbers = [...new Set(runs.map(({ number }) => number))];
   const names = [...new Set(runs.flatMap(({ report }) => report.checks.map(({ checker }) => checker)))];
   if (names.length === 0) return '';
-  const cellsOf = (toCell: (report: Report) => Cell): Cell[] =>
-    numbers.map((number) =>
-      mostImportant(runs.filter((run) => run.number === number).map((run) => toCell(run.report))),
-    );
-  const rows = names.map((name) => ({ name, cells: cellsOf((report) => checkCell(name, report)) }));
+  const cellsOf = (toCell: (run: ConformanceRun) => Cell): Cell[] =>
+    numbers.map((number) => mostImportant(runs.filter((run) => run.number === number).map(toCell)));
+  const rows = names.map((name) => ({ name, cells: cellsOf((run) => checkCell(name, run)) }));
   const expectations = cellsOf(expectationsCell);
   if (expectations.some(({ mark }) => mark === 'x')) rows.push({ name: EXPECTATIONS_ROW, cells: expectations });
 
@@ -87,7 +85,8 @@ export function isNotExercised({ reason }: Pick<Verdict, 'reason'>): boolean {
   return reason === 'vacuous' || reason === 'precondition';
 }
 
-function checkCell(name: string, { checks, notExercised, broken }: Report): Cell {
+function checkCell(name: string, { report, hasPeers }: ConformanceRun): Cell {
+  const { checks, notExercised, broken } = report;
   const own = checks.filter(({ checker }) => checker === name);
   const failed = own.find(({ verdict }) => verdict === 'fail');
   // The summary lists these findings.
@@ -98,12 +97,13 @@ function checkCell(name: string, { checks, notExercised, broken }: Report): Cell
   const unknown = own.find(
     (check) => check.verdict === 'unknown' && !(notExercised.includes(name) && isNotExercised(check)),
   );
-  if (unknown !== undefined)
+  // The user cannot supply what a peer withholds.
+  if (unknown !== undefined && !(hasPeers && report.asExpected))
     return { mark: '?', reason: [unknown.why, unknown.remedy].filter((part) => part !== undefined).join('; ') };
   return { mark: own.some(({ verdict }) => verdict === 'pass') && !notExercised.includes(name) ? '+' : '.' };
 }
 
-function expectationsCell(report: Report): Cell {
+function expectationsCell({ report }: ConformanceRun): Cell {
   if (report.broken !== undefined) return { mark: '!' };
   const [first] = report.unmet;
   return first === undefined ? { mark: '+' } : { mark: 'x', reason: formatUnmetExpectation(report, first) };

@@ -5,6 +5,7 @@ import type { SingleRequestOperation } from './operation.js';
 export const TX_ARGUMENT = {
   type: 'string',
   minLength: 1,
+  maxLength: 126,
   description: 'the transaction ID, if not a new one; repeating an ID retries the request',
 };
 

@@ -35,7 +35,7 @@ export function testSystemReadme({ name, spec }: Pick<System, 'name' | 'spec'>):
   });
 
   test('every checker in spec.json is explained', () => {
-    const explained = [...readme.matchAll(/^\| `([a-z-]+)` \| [a-z]/gm)].map((row) => row[1]!);
+    const explained = [...readme.matchAll(/^\| `([a-z-]+)` \| (?:<span|[a-z])/gm)].map((row) => row[1]!);
     expect(spec.checks.filter((name) => !explained.includes(name))).toEqual([]);
   });
 }

@@ -6,7 +6,6 @@
 
 import { hasComparedChange } from '../../../../checkers/compare/obligations.js';
 import { listFindingIds, ruleOfFinding } from '../../../../checkers/core/finding-id.js';
-import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import { isDeath } from '../../../engine/explore/tally.js';
 import { isFailedGiven } from '../../../engine/run/scenario-obligations.js';
 import type { ExcuseTest } from '../../../report/ci/junit.js';
@@ -23,7 +22,7 @@ import { deriveReportOutcome } from '../../../report/outcome.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../../exit-code.js';
 import { writeOutputFile } from '../../reports/output-paths.js';
-import { type Baseline, DERIVED_FORMAT_LINE, formatSeenLine } from './parse-baseline.js';
+import { type Baseline, DERIVED_FORMAT_LINE, formatSeenLine, listAddedScenarios } from './parse-baseline.js';
 
 /**
  * Lists what did not pass as `SCENARIO: FINDING`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
@@ -188,7 +187,7 @@ export function createBaseline(
 function describeSuite(system: string, runs: readonly ConformanceRun[]): string[] {
   const hasDerived = runs.some(({ report }) => scenarioNameOf(report.file!).startsWith(DERIVED_PREFIX));
   // A scenario that did not run is named too, or it would inherit the others' problems.
-  return hasDerived ? [DERIVED_FORMAT_LINE] : (BANK_SYSTEMS[system]?.addedScenarios ?? []).map(formatSeenLine);
+  return hasDerived ? [DERIVED_FORMAT_LINE] : listAddedScenarios(system).map(formatSeenLine);
 }
 
 function inconclusiveExitCodes(runs: readonly ConformanceRun[]): number[] {

@@ -20,7 +20,20 @@ export interface Baseline {
 /** The first line of a baseline for a derived suite. It has the version of the suite. Version 1 did not write it. */
 export const DERIVED_FORMAT_LINE = '# derived suite 4';
 
-/** The line by which a baseline says that it has seen one of a bank's `addedScenarios`. */
+/** The kinds of scenario that all banks got in one release. `*` stands for the rest of a name. */
+const ADDED_TO_ALL_BANKS = ['reference-edge-*', 'reference-must-*', 'reference-peer-*'];
+
+/** Returns the names of a bank's scenarios that some release lacked. */
+export function listAddedScenarios(system: string): string[] {
+  const bank = BANK_SYSTEMS[system];
+  return bank === undefined ? [] : [...(bank.addedScenarios ?? []), ...ADDED_TO_ALL_BANKS];
+}
+
+function isNamedBy(scenario: string, name: string): boolean {
+  return name.endsWith('*') ? scenario.startsWith(name.slice(0, -1)) : scenario === name;
+}
+
+/** The line by which a baseline says that it has seen one of the added scenarios. */
 export const formatSeenLine = (scenario: string) => `# includes ${scenario}`;
 
 type DerivedName = Omit<DerivedScenario, 'scenario'>;
@@ -35,11 +48,12 @@ export function parseBaseline(
   scenarios: readonly string[],
   derived: readonly DerivedName[] = [],
 ): Baseline {
-  const { legacyTitles: titles = {}, addedScenarios = [] } = BANK_SYSTEMS[system] ?? {};
+  const { legacyTitles: titles = {} } = BANK_SYSTEMS[system] ?? {};
   const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
   const newerThanTitles = scenarios.filter((name) => !Object.hasOwn(titles, name));
   const lines = text.split('\n').map((one) => one.trim());
-  const unseen = addedScenarios.filter((name) => !lines.includes(formatSeenLine(name)));
+  const unseenNames = listAddedScenarios(system).filter((name) => !lines.includes(formatSeenLine(name)));
+  const unseen = scenarios.filter((scenario) => unseenNames.some((name) => isNamedBy(scenario, name)));
   const version = Number(/^\s*# derived suite (\d+)\s*$/m.exec(text)?.[1] ?? 1);
   const file = { version, hasDerivedLine: lines.some(isDerived) };
   const baseline: Baseline = { listed: new Set(), inherited: new Set() };
@@ -52,6 +66,8 @@ export function parseBaseline(
       const problem = line.slice(line.indexOf(': '));
       const heirs = [...unseen, ...listDerivedHeirs(line, file, scenarios, derived)];
       for (const scenario of heirs) baseline.inherited.add(`${scenario}${problem}`);
+      // A known bug may also show as nothing but a wrong result of a step.
+      for (const scenario of unseen) baseline.inherited.add(`${scenario}: missed`);
     }
     if (translated !== undefined)
       for (const scenario of newerThanTitles) baseline.inherited.add(`${scenario}${line.slice(titleEnd)}`);

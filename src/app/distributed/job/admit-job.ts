@@ -179,7 +179,7 @@ function chooseNodePrograms(
     for (const id of program.nodes) runs.set(id, run);
   }
   return nodes.map(({ id, run }): PlannedNode => {
-    if ('reference' in run) return { id, run: { reference: true } };
+    if ('reference' in run) return { id, run: { reference: true, ...(run.peer !== undefined && { peer: run.peer }) } };
     if ('mutant' in run) return { id, run: { mutant: run.mutant } };
     return {
       id,

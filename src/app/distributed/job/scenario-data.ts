@@ -19,6 +19,7 @@ const FIELD_ORIGINS = {
   steps: 'job',
   trials: 'job',
   features: 'job',
+  requirements: 'job',
   finally: 'job',
   network: 'job',
   faults: 'job',
@@ -68,6 +69,7 @@ const DOCUMENT_KEYS = new Set([
   'simulator',
   'generated',
   'digest',
+  'requirements',
 ]);
 
 /** Returns a top-level key of a scenario document that a worker does not accept. */

@@ -12,6 +12,8 @@ import { type ClusterBankConfig, clusterBankBalances, clusterBankMaxSilence, con
 export function createClusterFields(name: string, assignment: AssignmentVariant) {
   return {
     name,
+    // The log and its messages are specified once, in paxos-bank.
+    specifications: [...new Set(['paxos-bank', name])],
     spec: readSystemSpec(name),
     configure: configureClusterBank,
     accounts: clusterBankBalances,

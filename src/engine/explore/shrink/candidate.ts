@@ -1,3 +1,4 @@
+import { RAW_BODY_FIELD } from '../../../history/raw-requests.js';
 import { WORKLOAD_REVISION } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
@@ -7,7 +8,7 @@ import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { isSystemCommand, systemLocator } from '../../run/open-system.js';
 import { withClientCommand } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
-import type { NodeRun, PlannedNode, Scenario } from '../../scenario/scenario.js';
+import { isPeer, type NodeRun, type PlannedNode, type Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 
 /** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
@@ -131,6 +132,7 @@ function stepOf(planned: PlannedOperation, inSequence: boolean, migrates: boolea
   const { client, at, operation, arguments: args, after, isInvalid, isDisplaced } = planned;
   const action = Object.keys(args).length === 0 ? operation : { [operation]: args };
   const timing = !inSequence && after > 0 ? { after: formatScenarioDuration(after) } : {};
+  if (RAW_BODY_FIELD in args) return { client, at, ...timing, raw: args[RAW_BODY_FIELD] };
   // Once the last migration has been removed, an operation must go to the account's initial owner.
   const node = isDisplaced && !migrates ? {} : { at };
   // A scenario may name an unknown node or account only in a step that is expected to fail.
@@ -144,7 +146,7 @@ export function nodesToDocument(nodes: readonly PlannedNode[], system: System): 
   const mostCommon = serialized.reduce((best, text) => (count(text) > count(best) ? text : best));
   const others = nodes.filter((_, i) => serialized[i] !== mostCommon);
   const run: NodeRun = JSON.parse(mostCommon);
-  const isDefault = system.node === undefined ? 'reference' in run : isSystemCommand(system, run);
+  const isDefault = system.node === undefined ? runOf(run) === 'reference' : isSystemCommand(system, run);
   const isNamed = traitsOf(system.spec).allowsNodeNames && nodes.some(({ id }, i) => id !== `n${i}`);
   return {
     ...(isNamed ? { ids: nodes.map(({ id }) => id) } : { count: nodes.length }),
@@ -154,7 +156,7 @@ export function nodesToDocument(nodes: readonly PlannedNode[], system: System): 
 }
 
 function runOf(run: NodeRun): unknown {
-  if ('reference' in run) return 'reference';
+  if ('reference' in run) return isPeer(run) ? { peer: run.peer } : 'reference';
   return 'mutant' in run
     ? { mutant: run.mutant }
     : { command: run.command.map(redactUrls), ...(run.transport && { transport: run.transport }) };

@@ -74,6 +74,8 @@ export interface DriverContext extends WorkloadContext {
   awaitSettled(then: (settled: boolean) => void): void;
   /** Calls `then` with the node that meets the condition, or with undefined when `limits.settle` expires. */
   awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Sends `init` again, unless the node uses stdio. */
+  probe(node: string): void;
   /** Records that the driver gives up before its last operation. The run then cannot pass. */
   recordStuck(why: string): void;
   patience?: Patience | undefined;

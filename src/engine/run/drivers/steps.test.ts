@@ -25,6 +25,7 @@ function timeline(steps: readonly ScenarioStep[]): string[] {
     placement: createTestPlacement(),
     wait,
     untilSettled: () => {},
+    probe: () => {},
     until: () => {},
     onStuck: () => {},
     toggleFault,

@@ -2,6 +2,7 @@ import { ADMIN_CLIENT } from '../../../history/event.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { type ClientOperation, nodesServing } from '../../../runtime/clients/operation.js';
 import type { RunPlacement } from '../../../runtime/clients/placement.js';
+import { createRawOperation } from '../../../runtime/clients/raw-operation.js';
 import type { ClientSession, OperationCompletion } from '../../../runtime/clients/session.js';
 import { type NodeAliases, replaceAliases } from '../../../runtime/faults/aliases.js';
 import type { WaitCondition } from '../../../runtime/faults/fault.js';
@@ -20,6 +21,7 @@ export interface StepExecutorPorts {
   /** Calls `then` after `ns` nanoseconds. */
   wait(ns: number, then: () => void): void;
   untilSettled(then: () => void): void;
+  probe: DriverContext['probe'];
   /** See DriverContext.awaitCondition. */
   until(condition: WaitCondition, then: (node: string | undefined) => void): void;
   /** Begins or ends the fault with this number. */
@@ -43,6 +45,7 @@ export function stepExecutorPortsOf(context: DriverContext): StepExecutorPorts {
     resharder: context.resharder,
     wait: (ns, then) => void context.schedule(context.now() + ns, then),
     untilSettled: context.awaitSettled,
+    probe: context.probe,
     until: context.awaitCondition,
     toggleFault: context.toggleFault,
     awaitFaults: context.awaitFaults,
@@ -103,7 +106,10 @@ export function createStepExecutor(
     if ('wait' in step) ports.wait(step.wait, then);
     else if ('until' in step) step.until === 'settled' ? ports.untilSettled(() => then()) : runUntil(step, then);
     else if ('together' in step) runTogether(step.together, then);
-    else if ('disturb' in step) {
+    else if ('probe' in step) {
+      ports.probe(step.probe);
+      ports.untilSettled(() => then());
+    } else if ('disturb' in step) {
       ports.toggleFault(step.disturb, step.fault, aliases);
       ports.awaitFaults(then);
     } else if (step.background) {
@@ -144,7 +150,7 @@ export function createStepExecutor(
   function perform(step: OperationStep, then: () => void): void {
     const { client, operation: name, references = [] } = step;
     const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
-    const operation = ports.operations[name]!;
+    const operation = step.raw === undefined ? ports.operations[name]! : createRawOperation(step.raw);
     enqueue(client, then, function send(finish) {
       const serving = step.isRouted ? nodesServing(operation, args, ports.placement.of(client)) : undefined;
       const node = serving === undefined || serving.includes(at) ? at : serving[0]!;

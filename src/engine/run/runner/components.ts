@@ -12,7 +12,7 @@ import { createRelay } from '../../../runtime/network/relay.js';
 import { STDIO_INIT_MSG_ID } from '../../../runtime/node-api/transport.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
 import { createFloodLimit, type FloodLimit } from '../flood/flood-limit.js';
-import { scenarioClients, stdioNodesOf } from '../header.js';
+import { listProcessClients, stdioNodesOf } from '../header.js';
 import { createMemberSupervisor } from '../members/member-supervisor.js';
 import { createNodeSetup, setupRequestsOf } from '../node-setup.js';
 import { createSupervisor } from '../supervisor.js';
@@ -35,7 +35,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
   const { scenario, header, host, record } = run;
   const { seed, limits } = scenario;
   const { now, schedule } = host;
-  const processClients = scenario.client === undefined ? [] : scenarioClients(scenario);
+  const processClients = listProcessClients(scenario);
   const traits = traitsOf(run.system.spec);
   const harness = harnessOf(header);
   const stdioNodes = stdioNodesOf(scenario);

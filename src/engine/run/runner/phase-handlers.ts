@@ -7,7 +7,7 @@ import { markBeforePreparation, undoPreparation } from '../../service/perform/un
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
 import { type GivenPorts, runGiven } from '../drivers/given.js';
-import { hasAdminClient, isAuxiliaryClient } from '../header.js';
+import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
@@ -258,6 +258,9 @@ function createDriverContext(active: ActiveRun): DriverContext {
         timeout.cancel();
         resume(node);
       });
+    },
+    probe(node) {
+      if (!stdioNodesOf(run.scenario).has(node)) components.supervisor.ping(node);
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     patience: patienceOf(run.scenario),

@@ -8,7 +8,7 @@ import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 
 type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun }>;
-type RawRun = 'reference' | { mutant: string } | { command: string[]; transport?: Transport };
+type RawRun = 'reference' | { mutant: string } | { peer: string } | { command: string[]; transport?: Transport };
 
 /** Returns the node IDs. If the count is invalid, returns every possible ID to avoid follow-up errors. */
 export function resolveNodeIds(
@@ -46,7 +46,7 @@ function resolveNumberedNodes(
 export function resolveNodes(
   document: ScenarioDocument,
   ids: readonly string[],
-  system: Pick<System, 'node' | 'spec'> | undefined,
+  system: Pick<System, 'node' | 'spec' | 'peers'> | undefined,
 ): PlannedNode[] {
   const defaultRun = system?.node;
   const defaults = traitsOf(system?.spec).defaultTransport === 'stdio' ? { transport: 'stdio' as const } : {};
@@ -65,8 +65,17 @@ export function resolveNodes(
     if (run === 'reference') return { id, run: { reference: true } };
     if ('mutant' in run) return { id, run };
     const path = own === undefined ? ['nodes', 'run'] : ['nodes', id, 'run'];
+    if ('peer' in run) {
+      if (system !== undefined) checkPeer(document, run.peer, Object.keys(system.peers ?? {}), [...path, 'peer']);
+      return { id, run: { reference: true, peer: run.peer } };
+    }
     return { id, run: { ...defaults, ...run, where: document.where([...path, 'command']) } };
   });
+}
+
+function checkPeer(document: ScenarioDocument, name: string, known: readonly string[], path: string[]): void {
+  if (known.length === 0) document.report({ path, message: 'this system has no peers', expected: 'run: reference' });
+  else if (!known.includes(name)) document.report({ path, ...unknownNameFields('peer', name, known) });
 }
 
 function checkCommand(document: ScenarioDocument, path: string[]): void {

@@ -24,6 +24,7 @@ import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutsideAndMembers } from './outside.js';
 import { resolveProgram } from './program.js';
 import { listSetupRequests, validateGiven } from './references.js';
+import { resolveRequirements } from './requirements.js';
 import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveTargets } from './targets.js';
@@ -145,6 +146,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...stepsAndTrials,
     ...(program && { program }),
     ...(features.length > 0 && { features }),
+    ...resolveRequirements(document, registries.allowUnknownNames ? undefined : system),
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults,

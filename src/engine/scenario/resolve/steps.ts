@@ -5,10 +5,11 @@ import { traitsOf } from '../../../history/traits.js';
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../../runtime/clients/migration.js';
 import { accountsInArguments } from '../../../runtime/clients/operation.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
+import type { Body } from '../../../runtime/node-api/message.js';
 import { joinWithOr } from '../../../support/format-text.js';
 import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
-import type { AllowedOutcome, OperationStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
+import type { AllowedOutcome, OperationStep, ProbeStep, Scenario, ScenarioStep, ValueRule } from '../scenario.js';
 import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -16,6 +17,7 @@ import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
 import { possibleResults } from './possible-results.js';
+import { resolveRawRequest } from './raw-steps.js';
 import { resolveReferences } from './references.js';
 import { checkMigration, rejectAdminName, resolveReshardingStep } from './resharding.js';
 import { resolveTrials } from './trials.js';
@@ -66,9 +68,9 @@ export function resolveSteps(
     return [];
   });
   // Each trial is rolled back, so none can refer to the result of another.
-  const resolveRequest = (step: RawMap, path: FieldPath) =>
+  const resolveTrialRequest = (step: RawMap, path: FieldPath) =>
     resolveOperation({ ...context, earlier: new Set(context.earlier) }, step, path);
-  return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveRequest) }) };
+  return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveTrialRequest) }) };
 }
 
 /** Reports the unknown nodes of a step that has other errors, so that its author can correct all of them at once. */
@@ -91,6 +93,7 @@ function resolveStep(context: StepContext, step: RawMap, path: FieldPath): Scena
   if ('fault' in step) return { disturb: 'begin', fault: resolveFaultStep(context, step, path) };
   if ('heal' in step) return { disturb: 'end', fault: resolveHealStep(context, String(step.heal), path) };
   if ('move' in step || 'reshard' in step) return resolveReshardingStep(context, step, path);
+  if ('probe' in step) return resolveProbeStep(context, step, path);
   if (!('together' in step)) return resolveOperation(context, step, path);
   /** The start offset of each client's latest operation in this group. */
   const lastStart = new Map<unknown, number>();
@@ -107,6 +110,16 @@ function resolveStep(context: StepContext, step: RawMap, path: FieldPath): Scena
     return { ...resolveOperation(context, one, place), ...(after !== undefined && { after }) };
   });
   return { together };
+}
+
+function resolveProbeStep(
+  { document, nodes }: StepContext,
+  { probe, requirement }: RawMap,
+  path: FieldPath,
+): ProbeStep {
+  const node = String(probe);
+  if (!nodes.includes(node)) document.report({ path: [...path, 'probe'], ...unknownNameFields('node', node, nodes) });
+  return { probe: node, ...(typeof requirement === 'string' && { requirement }), where: document.where(path) };
 }
 
 function resolveFaultStep(context: StepContext, { as }: RawMap, path: FieldPath): number {
@@ -156,10 +169,37 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     document.report({ path: [...path, 'at'], ...describeUnknownReceiver(String(step.at), targets) });
   if (step.as !== undefined) registerName(context, step.as as string, path);
 
+  const request =
+    'raw' in step
+      ? { at: step.at as string, ...resolveRawRequest(system, step.raw as Body) }
+      : resolveRequest(context, step, targets, path);
+  const knowsResults = system !== undefined && !context.allowUnknownNames;
+  const results = knowsResults ? possibleResults(system.spec, request.operation) : [];
+  return {
+    client,
+    ...request,
+    ...(step.background === true && { background: true }),
+    ...(step.as !== undefined && { as: step.as as string }),
+    ...(step.expect !== undefined && {
+      expect: resolveAllowedOutcomes(document, step.expect, [...path, 'expect'], results),
+    }),
+    ...(step.requirement !== undefined && { requirement: step.requirement as string }),
+    where: document.where(path),
+  };
+}
+
+/** Resolves the `do` of a step, and the node that receives it. `targets` has the nodes and their aliases. */
+function resolveRequest(
+  context: StepContext,
+  step: RawMap,
+  targets: readonly string[],
+  path: FieldPath,
+): Pick<OperationStep, 'at' | 'isRouted' | 'operation' | 'arguments' | 'references'> {
+  const { document, system, nodes } = context;
   const [operation, raw] =
     typeof step.do === 'string' ? [step.do, {}] : (Object.entries(step.do as RawMap)[0] as [string, RawMap]);
-  // A step that expects `fail` may name a nonexistent node or account on purpose.
-  const allowsUnknownNames = context.allowUnknownNames || [step.expect].flat().includes('fail');
+  // A step that expects an error may name a nonexistent node or account on purpose.
+  const allowsUnknownNames = context.allowUnknownNames || step.expect === 'fail' || 'code' in Object(step.expect);
   const known = allowsUnknownNames
     ? { ...context, nodes: [], accounts: [], groups: {} }
     : { ...context, nodes: targets };
@@ -178,20 +218,12 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
   if (!context.mayMigrate) checkHolder(context, step.at, account, [...path, 'at']);
   for (const [contact, held] of Object.entries(system?.operations[operation]?.contacts ?? {}))
     checkHolder(context, args[contact], args[held] as string | undefined, [...path, 'do', operation, contact]);
-  const results = system === undefined || context.allowUnknownNames ? [] : possibleResults(system.spec, operation);
   return {
-    client,
     at: (step.at as string | undefined) ?? holders[0]!,
     ...(context.mayMigrate && step.at === undefined && { isRouted: true }),
     operation,
     arguments: args,
     ...(references.length > 0 && { references }),
-    ...(step.background === true && { background: true }),
-    ...(step.as !== undefined && { as: step.as as string }),
-    ...(step.expect !== undefined && {
-      expect: resolveAllowedOutcomes(document, step.expect, [...path, 'expect'], results),
-    }),
-    where: document.where(path),
   };
 }
 

@@ -22,6 +22,16 @@ export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
       ),
       recordSchema(
         {
+          peer: {
+            title: 'peer',
+            description: 'The name of a variant of the reference implementation, which --node does not replace.',
+            type: 'string',
+          },
+        },
+        ['peer'],
+      ),
+      recordSchema(
+        {
           command: {
             ...listSchema({ type: 'string' }),
             description: 'The program and its arguments.',

@@ -4,7 +4,7 @@ import { traitsOf } from '../../../history/traits.js';
 import type { CompleteRegistries } from '../registries.js';
 import { SIMULATOR_CHOICES } from '../simulator-choice.js';
 import { checksSchema, expectationSchema } from './checks.js';
-import { type GrammarSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
+import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
 import { faultsSchema, stepFaultSchema } from './faults.js';
 import { limitsSchema, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
@@ -118,6 +118,11 @@ function topLevelSchema(
       description:
         'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',
       ...REQUEST_LIST_SCHEMA,
+    },
+    requirements: {
+      description: 'The requirements that the scenario gives a node the chance to break, besides those of its steps.',
+      ...listSchema({ title: 'requirement', type: 'string' }),
+      examples: ['[duplicates]'],
     },
     trials: trialsSchema(undefined),
     ...sections,

@@ -7,7 +7,8 @@ import { MOVE_STEP, RESHARD_STEP } from './resharding.js';
 export const STEP_OUTCOMES = ['ok', 'refused', 'fail', 'info'] as const;
 
 const values: GrammarSchema = {
-  description: 'Expected values of fields of the result.',
+  description:
+    'Expected values of fields of the result, or the `code` of an error. A name such as `legs.0.balance` or `legs.length` reaches into a field.',
   type: 'object',
   minProperties: 1,
   additionalProperties: schemaRef('valueRule'),
@@ -24,7 +25,24 @@ const outcome: GrammarSchema = {
 const expected: GrammarSchema = {
   description: 'The expected outcome (ok, refused, fail or info), expected fields of the result, or {anyOf: [...]}.',
   anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, recordSchema({ anyOf: listSchema(outcome) }, ['anyOf']), values],
-  examples: [...STEP_OUTCOMES, '{anyOf: [ok, refused]}', '{result: applied}', '{balance: {between: [10, 19]}}'],
+  examples: [
+    ...STEP_OUTCOMES,
+    '{anyOf: [ok, refused]}',
+    '{result: applied}',
+    '{code: 12}',
+    '{balance: {between: [10, 19]}}',
+  ],
+};
+
+const clientName: GrammarSchema = {
+  ...schemaRef('id'),
+  description: 'The client that runs the operation. Choose any name; a client keeps its session across steps.',
+};
+
+const requirement: GrammarSchema = {
+  title: 'requirement',
+  type: 'string',
+  description: 'The requirement that a node breaks if it fails this step, as listed by "touchstone list requirements".',
 };
 
 /** Returns the schema of a step in which one client runs one operation. */
@@ -33,10 +51,7 @@ function operationStep(system: System<any> | undefined, more: Record<string, Gra
   const isGrouped = system?.groups !== undefined;
   return recordSchema(
     {
-      client: {
-        ...schemaRef('id'),
-        description: 'The client that runs the operation. Choose any name; a client keeps its session across steps.',
-      },
+      client: clientName,
       at: { title: 'node', type: 'string', description: AT_DESCRIPTIONS[Number(isGrouped)]! },
       do: {
         description: 'The operation and its arguments, as listed by "touchstone list operations SYSTEM".',
@@ -48,11 +63,35 @@ function operationStep(system: System<any> | undefined, more: Record<string, Gra
           'A name for this step. Error messages and {from: NAME.PATH} use it, and "heal" ends a fault by the name of its step.',
       },
       expect: expected,
+      requirement,
       ...more,
     },
     isGrouped ? ['client', 'do'] : ['client', 'at', 'do'],
   );
 }
+
+/** Returns the schema of a step in which a client sends a body as it is written. */
+function rawStep(more: Record<string, GrammarSchema>): GrammarSchema {
+  const raw: GrammarSchema = {
+    description: 'The body of the request. It is not checked, and gets a `msg_id`.',
+    type: 'object',
+    required: ['type'],
+    properties: { type: { type: 'string', minLength: 1, description: 'The message type.' } },
+    examples: ['{type: nonsense}'],
+  };
+  const at = { title: 'node', type: 'string', description: AT_DESCRIPTIONS[0]! };
+  return recordSchema(
+    { raw, client: clientName, at, expect: expected, requirement, ...more },
+    ['raw', 'client', 'at'],
+    'Sends any request, such as an invalid one. Unless it gets a definite error, the checkers treat its effect as unknown.',
+  );
+}
+
+const probeStep = recordSchema(
+  { probe: { title: 'node', type: 'string', description: 'The node.' }, requirement },
+  ['probe'],
+  'Sends init to a node again, expects its reply, and waits until the system has settled. A node on stdio gets none.',
+);
 
 const AT_DESCRIPTIONS = [
   'The node that receives the request.',
@@ -110,12 +149,13 @@ const untilStep = recordSchema(
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 export function stepsSchema(system: System<any> | undefined): GrammarSchema {
   const operation = operationStep(system, { background });
+  const concurrent = operationStep(system, { after });
   const items = {
     title: 'step',
     anyOf: [
       operation,
       recordSchema(
-        { together: listSchema(operationStep(system, { after })) },
+        { together: listSchema(system?.spec.members ? concurrent : { anyOf: [concurrent, rawStep({ after })] }) },
         ['together'],
         'Runs operations concurrently. The next step waits for all of them.',
       ),
@@ -132,6 +172,8 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
       recordSchema({ heal: schemaRef('id') }, ['heal'], 'Ends the fault that an earlier step started under this name.'),
       MOVE_STEP,
       RESHARD_STEP,
+      // Members get their requests from an adapter, which knows only the system's operations.
+      ...(system?.spec.members ? [] : [rawStep({ background }), probeStep]),
     ],
     examples: [
       '{client: c1, at: n1, do: OPERATION}',

@@ -84,9 +84,13 @@ function widenStep(union: unknown): GrammarSchema {
   const steps = others.flatMap((branch) => {
     const [tag] = requiredOf(branch);
     const aliases = Object.entries(STEP_KEY_ALIASES).flatMap(([alias, key]) => (key === tag ? alias : []));
+    if (tag === 'raw') return widenRawStep(branch);
     if (aliases.length === 0) return branch;
     let value = propertiesOf(branch)[tag!]!;
-    if (tag === 'together') value = listSchema({ anyOf: widenOperation(value.items) });
+    if (tag === 'together') {
+      const [concurrent = value.items, ...raw] = branchesOf(value.items);
+      value = listSchema({ anyOf: [...widenOperation(concurrent), ...raw.map(widenRawStep)] });
+    }
     if (tag === 'heal') value = widen(value, { enum: ['all', true, null] });
     return [tag!, ...aliases].map((key) => recordSchema({ [key]: value }, [key], branch.description as string));
   });
@@ -94,6 +98,10 @@ function widenStep(union: unknown): GrammarSchema {
     ...Object(union),
     anyOf: [...widenOperation(operation), ...steps, schemaRef('stepFault'), { const: 'heal' }],
   };
+}
+
+function widenRawStep(step: GrammarSchema): GrammarSchema {
+  return { ...step, properties: { ...propertiesOf(step), node: NAME }, required: ['raw'] };
 }
 
 function widenOperation(step: unknown): GrammarSchema[] {

@@ -35,7 +35,7 @@ export const OWNER_ARGUMENTS = ['from', 'account', 'node'];
 /** Each identifies a step in its long form. An operation with such a name needs `do`. */
 export const STEP_TAGS = ['do', 'together', 'until', 'wait', 'fault', 'heal', 'move', 'reshard'];
 const KILLS = listFaultKinds(({ stops }) => stops === 'kill');
-export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'expect', 'background', 'after'];
+export const OPERATION_KEYS = ['client', 'at', 'node', 'as', 'expect', 'requirement', 'background', 'after'];
 
 export function expandShortSteps(steps: YamlNode, vocabulary: StepVocabulary): YamlNode {
   const expanded = changeItems(steps, (step) => expandStep(step, vocabulary, () => 'c1'));
@@ -97,6 +97,8 @@ function expandStep(written: YamlNode, vocabulary: StepVocabulary, nextClient: (
     if (operation !== undefined) {
       const call = { ...step, entries: new Map([[operation, step.entries.get(operation)!]]) };
       step = withChild(withoutChild(step, operation), 'do', call);
+    } else if (keys.includes('raw')) {
+      return completeRawStep(renameMapKeys(step, { node: 'at' }), vocabulary, nextClient);
     } else if (isBareRestart(step)) {
       return step;
     } else if (!namesUnknownKind(step, vocabulary) && (keys.some(isFault) || keys.includes('when'))) {
@@ -136,6 +138,11 @@ function completeOperation(written: YamlMap, vocabulary: StepVocabulary, nextCli
       ? mapAt(expected, { [field]: expected })
       : expected,
   );
+}
+
+function completeRawStep(written: YamlMap, { firstNode }: StepVocabulary, nextClient: () => string): YamlMap {
+  const step = written.entries.has('client') ? written : withChild(written, 'client', scalarAt(written, nextClient()));
+  return step.entries.has('at') ? step : withChild(step, 'at', scalarAt(step, firstNode));
 }
 
 function expandArguments(step: YamlMap, name: string, system: System, { nodeNames }: StepVocabulary): YamlMap {
@@ -198,7 +205,7 @@ function expandHeals(steps: readonly YamlNode[], { system, faults }: StepVocabul
   for (const written of steps) {
     const step = isBareRestart(written) ? expandRestart(written as YamlMap) : written;
     // A node that is still starting would lose the request.
-    const isRequest = (childOf(step, 'do') ?? childOf(step, 'together')) !== undefined;
+    const isRequest = ['do', 'raw', 'together'].some((key) => childOf(step, key) !== undefined);
     if (isRestarting && isRequest) expanded.push(mapAt(step, { until: scalarAt(step, 'settled') }));
     isRestarting &&= !isRequest;
     if (childOf(step, 'fault') !== undefined) {

@@ -88,6 +88,10 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     }),
     ...(document.node && { node: resolveNodeCommand(document.node, folder) }),
     ...(document.program && { program: document.program, mutants: {} }),
+    // A peer knows only the messages of the built-in system.
+    ...((document.program || JSON.stringify(spec.messages) !== JSON.stringify(base?.spec.messages)) && {
+      peers: undefined,
+    }),
     ...(limits && { limits }),
     ...(scenarios && { scenarios }),
     // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.

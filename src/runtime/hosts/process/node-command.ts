@@ -1,9 +1,9 @@
 import { compiledEntry } from '../../../support/package-root.js';
 import type { Transport } from '../../node-api/transport.js';
 
-/** The program that a node runs: the reference implementation, a mutant, or the user's command. */
+/** The program that a node runs: the reference implementation or one of its peers, a mutant, or the user's command. */
 export type NodeCommand =
-  | { reference: true }
+  | { reference: true; peer?: string }
   | { mutant: string }
   | { command: readonly string[]; transport?: Transport };
 
@@ -11,5 +11,6 @@ export type NodeCommand =
 export function nodeCommandLine(node: NodeCommand, system: string): readonly string[] {
   if ('command' in node) return node.command;
   const entry = compiledEntry('src/engine/run/child.ts');
-  return [process.execPath, entry, system, 'mutant' in node ? `mutant:${node.mutant}` : 'reference'];
+  if ('mutant' in node) return [process.execPath, entry, system, `mutant:${node.mutant}`];
+  return [process.execPath, entry, system, node.peer === undefined ? 'reference' : `peer:${node.peer}`];
 }

@@ -1,0 +1,81 @@
+/** Compares what the operation of a step has returned with the step's `expect`. */
+
+import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
+import type { History } from '../../history/history.js';
+import { joinWithAnd, truncateText } from '../../support/format-text.js';
+import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
+import { formatValueRule, matchesValueRule } from './value-rule.js';
+
+export interface ObservedStep {
+  /** `ok`, `refused`, `fail` or `info`. */
+  outcome: string;
+  /** The fields of the result, or the `code` of the error. */
+  fields: Record<string, unknown>;
+  why: string;
+}
+
+/** `end` is the completion event. It has neither the code of an error nor the reply to a `raw` step, so those come from the reply. */
+export function observeStep(step: OperationStep, end: number, history: History): ObservedStep {
+  const { k: ending } = history.kinds[history.kind[end]];
+  const recorded = { outcome: ending, fields: history.body(end), why: history.why(end) };
+  const lastReply = ending === 'ok' && step.raw === undefined ? undefined : lastRepliesOf(history).get(end);
+  const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...reply } = lastReply ? history.body(lastReply.row) : {};
+  if (type === 'error')
+    return { ...recorded, fields: { code: reply.code, ...(step.raw && reply), ...recorded.fields } };
+  const isRawReply = lastReply !== undefined && step.raw !== undefined;
+  const observed = isRawReply ? { outcome: 'ok', fields: { type, ...reply }, why: '' } : recorded;
+  // A refusal is recorded as an `ok` whose result is `refused`.
+  return observed.fields.result === 'refused' ? { ...observed, outcome: 'refused' } : observed;
+}
+
+export function meets(allowed: AllowedOutcome, { outcome, fields }: ObservedStep): boolean {
+  if ('outcome' in allowed) return allowed.outcome === outcome;
+  return Object.entries(allowed.values).every(([name, rule]) => matchesValueRule(rule, readField(fields, name)));
+}
+
+/** Returns a field, or the part of one that a path such as `legs.0.balance` leads to. */
+function readField(fields: Record<string, unknown>, name: string): unknown {
+  const path = Object.hasOwn(fields, name) ? [name] : name.split('.');
+  const readOwn = (value: unknown, key: string) => (Object.hasOwn(Object(value), key) ? Object(value)[key] : undefined);
+  return path.reduce<unknown>(readOwn, fields);
+}
+
+function listExpectedFields(allowed: readonly AllowedOutcome[]): string[] {
+  return allowed.flatMap((one) => ('values' in one ? Object.keys(one.values) : []));
+}
+
+/** Says what can be expected instead, if the scenario seems to have mistaken the form of the result. */
+export function explainMismatch(
+  allowed: readonly AllowedOutcome[],
+  { outcome, fields }: ObservedStep,
+): string | undefined {
+  if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
+    return '"fail" means an error. For a refusal, write "expect: refused"';
+  // Only an error has a code.
+  const missing = listExpectedFields(allowed).find((name) => name !== 'code' && readField(fields, name) === undefined);
+  if (outcome !== 'ok' || missing === undefined) return undefined;
+  const names = Object.keys(fields);
+  return `The result has no field "${missing}". A step can expect ok, refused, fail or info${names.length > 0 ? `, or values of ${joinWithAnd(names)}` : ''}`;
+}
+
+/** Lists the scalar fields, and the nested values that are expected. */
+export function formatObserved({ outcome, fields, why }: ObservedStep, allowed: readonly AllowedOutcome[]): string {
+  const values = [...new Set([...Object.keys(fields), ...listExpectedFields(allowed)])].flatMap((name) => {
+    const value = readField(fields, name);
+    return value === undefined || typeof value === 'object' || value === why ? [] : `${name} ${value}`;
+  });
+  return `${outcome}${why === '' ? '' : ` (${why})`}${values.length === 0 ? '' : ` with ${values.join(', ')}`}`;
+}
+
+export function formatAllowed(allowed: AllowedOutcome): string {
+  if ('outcome' in allowed) return allowed.outcome;
+  return Object.entries(allowed.values)
+    .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
+    .join(' and ');
+}
+
+const MAX_QUOTED_LENGTH = 120;
+
+export function quoteRawBody(body: object): string {
+  return truncateText(JSON.stringify(body), MAX_QUOTED_LENGTH);
+}

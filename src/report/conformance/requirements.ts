@@ -1,0 +1,126 @@
+/**
+ * Says of each requirement whether the runs of a suite have confirmed or broken it.
+ *
+ * Two things prove that a requirement is broken: the first unmet step of a run names it, or a violated rule belongs to it. Some
+ * requirements, such as ignoring duplicates, show only in what follows from them. Such a one is *suspected* if every scenario in which
+ * some problem occurs tests it. A requirement passes if all of its scenarios that ran have passed, and one of them checked its rules.
+ */
+
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import type { Requirement } from '../../history/requirement.js';
+import { groupByKey } from '../../support/collections.js';
+import type { Report } from '../report.js';
+import { scenarioNameOf } from './conformance-run.js';
+
+export interface PlannedRequirement extends Requirement {
+  /** The names of the scenarios that test it. */
+  scenarios: readonly string[];
+}
+
+export interface RequirementResult
+  extends Pick<PlannedRequirement, 'name' | 'level' | 'sentence' | 'link' | 'rules' | 'scenarios'> {
+  status: 'passed' | 'broken' | 'suspected' | 'not-tested';
+  /** What the first failing run showed, or why it was not tested. Absent if it passed. */
+  why?: string;
+  /** The scenarios in which it is broken or suspected. */
+  failedIn?: string[];
+}
+
+/** What the assessment reads of a run's report. */
+type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'>;
+
+/** A violated rule or an unmet expectation of one run. */
+interface Problem {
+  /** Equal for the same problem in different scenarios. */
+  kind: string;
+  scenario: string;
+  summary: string;
+  /** The requirement that it proves broken. */
+  broken: PlannedRequirement | undefined;
+}
+
+export function assessRequirements(
+  planned: readonly PlannedRequirement[],
+  reports: readonly RunOutcome[],
+): RequirementResult[] {
+  const problems = reports.flatMap((report) => listProblems(planned, report));
+  const kinds = [...groupByKey(problems, ({ kind }) => kind).values()];
+  const byScenario = groupByKey(reports, ({ file }) => scenarioNameOf(file!));
+  return planned.map((requirement) => {
+    const { name, level, sentence, link, scenarios, rules } = requirement;
+    const fields = { name, level, sentence, link, rules, scenarios };
+    const proofs = problems.filter(({ broken }) => broken === requirement);
+    if (proofs.length > 0) return { ...fields, status: 'broken', ...describeProblems(proofs) };
+    const isOnlyInItsScenarios = (same: Problem[]) => same.every(({ scenario }) => scenarios.includes(scenario));
+    const hints = rules.length > 0 ? [] : kinds.filter(isOnlyInItsScenarios).flat();
+    const own = scenarios.flatMap((scenario) => byScenario.get(scenario) ?? []);
+    const unexplained = hints.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
+    if (unexplained.length > 0) return { ...fields, status: 'suspected', ...describeProblems(unexplained) };
+    const why = whyNotTested(requirement, own);
+    return why === undefined ? { ...fields, status: 'passed' } : { ...fields, status: 'not-tested', why };
+  });
+}
+
+/** A step that names a requirement says more than the requirements of its whole scenario. */
+function hasBrokenStep(reports: readonly RunOutcome[]): boolean {
+  return reports.some(({ unmet }) => unmet[0]?.requirement !== undefined);
+}
+
+function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome): Problem[] {
+  if (report.asExpected) return [];
+  const scenario = scenarioNameOf(report.file!);
+  // What an advisory scenario provokes is beyond what the rules require.
+  const owners = isAdvisory(planned, scenario) ? [] : planned;
+  const violations = violationsInReportOrder(report.checks).map(({ name, violation }) => ({
+    kind: name,
+    scenario,
+    summary: violation.summary,
+    broken: findOwnerOfRule(owners, name),
+  }));
+  // A later step may fail only because an earlier one did.
+  const unmet = report.unmet.slice(0, 1).map(({ summary, requirement }) => ({
+    kind: scenario,
+    scenario,
+    summary: `${summary}.`,
+    broken: planned.find(({ name }) => name === requirement),
+  }));
+  return [...unmet, ...violations];
+}
+
+/** Whether a scenario tests only requirements of the level `should`. If it does not pass, that is a warning. */
+export function isAdvisory(planned: readonly PlannedRequirement[], scenario: string): boolean {
+  const tested = planned.filter(({ scenarios }) => scenarios.includes(scenario));
+  return tested.length > 0 && tested.every(({ level }) => level === 'should');
+}
+
+/** Returns the requirement that lists a rule, or else the one that lists its checker. */
+export function findOwnerOfRule<One extends Pick<Requirement, 'rules'>>(
+  requirements: readonly One[],
+  rule: string,
+): One | undefined {
+  const find = (name: string) => requirements.find(({ rules }) => rules.includes(name));
+  return find(rule) ?? find(rule.split('/')[0]);
+}
+
+function describeProblems(problems: readonly Problem[]): Pick<RequirementResult, 'why' | 'failedIn'> {
+  return { why: problems[0].summary, failedIn: [...new Set(problems.map(({ scenario }) => scenario))] };
+}
+
+function whyNotTested({ whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
+  if (whyUntested !== undefined) return whyUntested;
+  if (own.length === 0) return 'no scenario for it ran';
+  if (own.some(({ asExpected }) => !asExpected)) return 'a scenario for it did not pass';
+  const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
+  return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check its rules';
+}
+
+/** `name` is a rule as `checker/rule`, or a whole checker. */
+function hasChecked({ checker, verdict, reason, coverage: { unjudged } }: Verdict, name: string): boolean {
+  const [wanted, rule] = name.split('/');
+  if (checker !== wanted) return false;
+  if (rule === undefined) return verdict === 'pass';
+  // An unknown verdict that names no rule applies to all of them.
+  const hasCheckedSome = verdict === 'pass' || (reason !== 'vacuous' && unjudged.length > 0);
+  return hasCheckedSome && unjudged.every((one) => one.rule !== rule);
+}

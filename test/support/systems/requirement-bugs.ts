@@ -1,0 +1,56 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { planRequirements } from '../../../src/app/conform/plan-requirements.js';
+import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { withMutant, withNodeCommand } from '../../../src/engine/scenario/overrides.js';
+import type { Scenario } from '../../../src/engine/scenario/scenario.js';
+import { scenarioNameOf } from '../../../src/report/conformance/conformance-run.js';
+import { hasFailed } from '../../../src/report/conformance/render-requirements.js';
+import { assessRequirements } from '../../../src/report/conformance/requirements.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import type { System } from '../../../src/systems/api/system.js';
+import { applyMutantDiff } from '../../../src/systems/mutant-diff.js';
+
+/**
+ * A node that breaks a requirement: a mutant of the reference implementation, or a `diff` against the JavaScript example, with paths
+ * below `examples/`. `scenario` is the one of the requirement's scenarios that detects it. The default is the first.
+ */
+export type RequirementBug = ({ mutant: string } | { diff: string }) & { scenario?: string };
+
+/** The bugs of one bank, by the name of the requirement that each breaks. */
+export type RequirementBugs = Readonly<Record<string, RequirementBug>>;
+
+/** Defines a test for each bug: on its own seed, a scenario for the requirement fails, and the report names the requirement. */
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
+export function testRequirementBugs(system: System<any>, bugs: RequirementBugs): void {
+  const scenarios = openConformanceScenarios(system);
+  const planned = planRequirements(system, scenarios);
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-bugs-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test.each(Object.entries(bugs))('conform names the requirement %s for a node that breaks it', (name, bug) => {
+    const { scenarios: own } = planned.find((one) => one.name === name)!;
+    const wanted = bug.scenario ?? own[0];
+    expect(own).toContain(wanted);
+    const scenario = scenarios.find(({ file }) => scenarioNameOf(file) === wanted)!;
+    const buggy = 'mutant' in bug ? withMutant(scenario, bug.mutant) : withBuggyExample(scenario, bug.diff, folder);
+    const { asExpected, checks, unmet, verdict } = checkInSimulation(buggy);
+    const results = assessRequirements(planned, [{ file: scenario.file, asExpected, checks, unmet }]);
+    const named = results.filter(hasFailed).map((one) => one.name);
+    if (!named.includes(name)) throw new Error(`${wanted} shows [${named}] instead of ${name}: ${verdict.because}`);
+  });
+}
+
+function withBuggyExample(scenario: Scenario, diff: string, parent: string): Scenario {
+  const examples = join(PACKAGE_ROOT, 'examples');
+  const copy = mkdtempSync(join(parent, 'examples-'));
+  const isNeeded = (path: string) => path === examples || path.endsWith('.mjs') || path.includes(scenario.system);
+  cpSync(examples, copy, { recursive: true, filter: isNeeded });
+  symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(copy, 'node_modules'));
+  const changed = applyMutantDiff(diff, (file) => readFileSync(join(examples, file), 'utf8'));
+  for (const [file, text] of changed) writeFileSync(join(copy, file), text);
+  const command = [process.execPath, join(copy, scenario.system, 'javascript', 'node.mjs')];
+  return withNodeCommand(scenario, command, undefined, scenario.definition.spec.open ? 'stdio' : 'nats');
+}
