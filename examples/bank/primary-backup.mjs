@@ -139,9 +139,11 @@ function apply({ tx, from, to, amount }) {
 
 function findError(body) {
   if (!Object.hasOwn(handlers, body.type)) return { code: 10, text: 'not supported' };
-  if (['from', 'to', 'account'].some((key) => key in body && !Object.hasOwn(balances, body[key])))
-    return { code: 20, text: 'no such account' };
-  return body.amount <= 0 ? { code: 12, text: 'the amount must be positive' } : undefined;
+  const { type, tx, from, to, amount, account } = body;
+  const accounts = { transfer: [from, to], balance: [account] }[type] ?? [];
+  if (!accounts.every((name) => Object.hasOwn(balances, name))) return { code: 20, text: 'no such account' };
+  const isWellFormed = typeof tx === 'string' && tx !== '' && Number.isInteger(amount) && amount > 0;
+  return type === 'transfer' && !isWellFormed ? { code: 12, text: 'expected a tx and a positive amount' } : undefined;
 }
 
 createInterface({ input: process.stdin }).on('line', (line) => {

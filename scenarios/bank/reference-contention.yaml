@@ -5,3 +5,4 @@ system: bank
 config: {accounts: 2}
 workload: {clients: 6, operations: 240, route: any, think: {uniform: [0ms, 100ms]}}
 network: {delay: {uniform: [1ms, 20ms]}}
+requirements: [consistency, atomic-read, money-conserved, true-order]

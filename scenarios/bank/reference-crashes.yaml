@@ -7,3 +7,4 @@ faults:
   - {at: 1000ms, for: 700ms, crash: n1}
   - {at: 2500ms, for: 700ms, crash: n2}
   - {at: 4000ms, for: 700ms, crash: n3}
+requirements: [durable]

@@ -5,3 +5,4 @@ system: bank
 workload: {clients: 4, operations: 100, route: any, think: {uniform: [0ms, 200ms]}}
 faults:
   - {at: 0ms, duplicate: 0.5}
+requirements: [tolerated-faults]

@@ -7,6 +7,7 @@ requirements: [large-integers]
 nodes: {count: 3}
 config: {initialBalance: 100000000000010}
 steps:
+  - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 40000000000004, tx: t1}}
   - {until: settled}
   - {at: n1, transfer: {from: a1, to: a2, amount: 70000000000007, tx: t2}}

@@ -6,5 +6,5 @@ system: bank
 requirements: [no-exit]
 nodes: {count: 3}
 config: {initialBalance: 1000}
-workload: {clients: 3, operations: 300}
+workload: {clients: 3, operations: 300, route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 3ms}}

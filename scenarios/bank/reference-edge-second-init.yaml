@@ -7,6 +7,7 @@ requirements: [init-once]
 nodes: {count: 3}
 config: {initialBalance: 10}
 steps:
+  - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 4, tx: t1}}
   - {until: settled}
   - {probe: n1, requirement: init-once}

@@ -7,6 +7,7 @@ requirements: [unknown-fields]
 nodes: {count: 3}
 config: {initialBalance: 10}
 steps:
+  - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 4, tx: t1}}
   - {until: settled}
   - {client: r1, at: n1, raw: {type: transfer, tx: t2, from: a1, to: a2, amount: 1, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: {anyOf: [ok, {code: 11}]}, requirement: unknown-fields}

@@ -5,3 +5,4 @@ system: bank
 workload: {clients: 4, operations: 120, route: any, think: {uniform: [0ms, 200ms]}}
 faults:
   - {at: 500ms, for: 2s, loss: 0.2}
+requirements: [tolerated-faults]

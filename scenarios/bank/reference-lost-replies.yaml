@@ -37,3 +37,4 @@ steps:
       - {client: c1, at: n1, do: read}
       - {client: c2, at: n2, do: read}
       - {client: c3, at: n3, do: read}
+requirements: [forwarded-errors]

@@ -3,3 +3,4 @@
 scenario: random operations, no faults
 system: bank
 workload: {clients: 3, operations: 90, route: any, think: {uniform: [0ms, 200ms]}}
+requirements: [within-limits, json-messages, well-formed, reply-id, one-answer, true-envelope, true-evidence, progress]

@@ -14,3 +14,4 @@ steps:
   - {client: c1, at: n3, do: {transfer: {from: a3, to: a4, amount: 7}}}
   - {client: c1, at: n1, do: {balance: {account: a4}}}
   - {client: c1, at: n2, do: read}
+requirements: [any-node, consistency, true-order]

@@ -10,3 +10,4 @@ faults:
       every: {uniform: [200ms, 600ms]}
       of: {crash: 2, partition: 3, loss: 1, duplicate: 1, delay: 1, pause: 1}
       for: {uniform: [200ms, 1200ms]}
+requirements: [tolerated-faults]

@@ -18,3 +18,4 @@ steps:
       - {client: c1, at: n1, do: read}
       - {client: c2, at: n2, do: read}
       - {client: c3, at: n3, do: read}
+requirements: [retry]

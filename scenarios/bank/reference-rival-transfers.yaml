@@ -44,3 +44,4 @@ steps:
       - {client: c5, at: n1, do: read}
       - {client: c6, at: n2, do: read}
       - {client: c7, at: n3, do: read}
+requirements: [tolerated-faults]

@@ -30,6 +30,8 @@ export interface EdgeProfile {
   read(account: string): Call;
   /** Set if a correct node may fail any request, so that only the checkers can judge its results. */
   mayFail?: boolean;
+  /** How long a script waits before its first request, so that the nodes can elect a leader. */
+  warmUp?: string;
   /** The number of accounts that `n1` holds, if the bank has `dump`. */
   dumpSize?: number;
   /** The `workload` of the scenarios that have one, without its size. */

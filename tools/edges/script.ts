@@ -20,7 +20,7 @@ export function createScript(profile: EdgeProfile, initialBalance: number): Scri
   const { setup, accounts, mayFail } = profile;
   const balances = Object.fromEntries(accounts.flatMap((name) => (name === undefined ? [] : [[name, initialBalance]])));
   const results = new Map<string | undefined, string>();
-  const steps: Fields[] = [];
+  const steps: Fields[] = profile.warmUp === undefined ? [] : [{ wait: profile.warmUp }];
   const expecting = (expect: Fields, requirement?: string) =>
     mayFail ? {} : { expect, ...(requirement && { requirement }) };
 

@@ -57,7 +57,10 @@ func main() {
 		if err == io.EOF {
 			return
 		}
-		must(err)
+		// A field of the wrong type stays empty, and execute then rejects the request.
+		if _, isMistyped := err.(*json.UnmarshalTypeError); !isMistyped {
+			must(err)
+		}
 		switch {
 		case m.Body.Type == "init":
 			b = &bank{id: m.Dest, primary: m.Body.NodeIDs[0], balances: m.Body.Config.Balances, results: map[string]string{}}
@@ -102,15 +105,16 @@ func (b *bank) serve(client string, r request) {
 func (b *bank) execute(r request) fields {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	for _, account := range []string{r.From, r.To, r.Account} {
-		if _, exists := b.balances[account]; account != "" && !exists {
+	accounts := map[string][]string{"transfer": {r.From, r.To}, "balance": {r.Account}}
+	for _, account := range accounts[r.Type] {
+		if _, exists := b.balances[account]; !exists {
 			return fields{"type": "error", "code": 20, "text": "no such account"}
 		}
 	}
 	switch r.Type {
 	case "transfer":
-		if r.Amount <= 0 {
-			return fields{"type": "error", "code": 12, "text": "the amount must be positive"}
+		if r.Tx == "" || r.Amount <= 0 {
+			return fields{"type": "error", "code": 12, "text": "expected a tx and a positive amount"}
 		}
 		if b.results[r.Tx] == "" {
 			// If the sync fails, the node exits before it replies.

@@ -46,11 +46,13 @@ class Bank:
             self.send(self.primary, {'type': 'forward', 'client': src, 'request': body})
 
     def execute(self, request):
-        if any(request[key] not in self.balances for key in ('from', 'to', 'account') if key in request):
+        account_fields = {'transfer': ['from', 'to'], 'balance': ['account']}.get(request['type'], [])
+        if any(request.get(field) not in self.balances for field in account_fields):
             return {'type': 'error', 'code': 20, 'text': 'no such account'}
         if request['type'] == 'transfer':
-            if request['amount'] <= 0:
-                return {'type': 'error', 'code': 12, 'text': 'the amount must be positive'}
+            tx, amount = request.get('tx'), request.get('amount')
+            if not (isinstance(tx, str) and tx and isinstance(amount, int) and amount > 0):
+                return {'type': 'error', 'code': 12, 'text': 'expected a tx and a positive amount'}
             if request['tx'] not in self.results:
                 self.save(request)
                 self.apply(request)

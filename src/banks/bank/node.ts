@@ -31,12 +31,14 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
     storage.whenDurable(() => attempt(id, request, 1));
   }
 
-  function findError({ type, from, to, amount, account }: Body): Body | undefined {
+  function findError({ type, tx, from, to, amount, account }: Body): Body | undefined {
     const accounts = type === 'transfer' ? [from, to] : type === 'balance' ? [account] : [];
     if (accounts.some((name) => !ledger.balances.has(name as string)))
       return errorBody('keyDoesNotExist', 'no such account');
     if (type === 'transfer' && !(Number.isSafeInteger(amount) && (amount as number) > 0))
       return errorBody('malformedRequest', 'the amount must be a positive integer');
+    if (type === 'transfer' && (typeof tx !== 'string' || tx === ''))
+      return errorBody('malformedRequest', 'a transfer needs a tx');
     return undefined;
   }
 

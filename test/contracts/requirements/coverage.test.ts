@@ -29,6 +29,8 @@ const BUGS: Record<string, RequirementBugs> = {
 
 /** These keys only change how Touchstone prints an assignment's output. */
 const KEYS_FOR_OUTPUT = ['decimals', 'original', 'labels', 'accountLetters'];
+/** With these, the author of a `bank` describes it. No scenario may choose them for every bank. */
+const KEYS_OF_THE_AUTHOR = ['consistency', 'negativeBalances', 'node'];
 
 /** A sentence that several banks share needs a bug in only one of them. */
 const LINKS_WITH_BUGS = Object.entries(BANK_SYSTEMS).flatMap(([name, bank]) =>
@@ -97,6 +99,8 @@ describe.each(Object.entries(BANK_SYSTEMS))('%s', (name, bank) => {
   test('a scenario sets each key of the configuration', () => {
     const set = scenarios.flatMap(({ source }) => Object.keys(Object(source).config ?? {}));
     const keys = Object.keys(Object(bank.configSchema).properties);
-    expect(keys.filter((key) => !set.includes(key) && !KEYS_FOR_OUTPUT.includes(key))).toEqual([]);
+    expect(
+      keys.filter((key) => !set.includes(key) && ![...KEYS_FOR_OUTPUT, ...KEYS_OF_THE_AUTHOR].includes(key)),
+    ).toEqual([]);
   });
 });

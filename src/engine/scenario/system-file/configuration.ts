@@ -46,7 +46,10 @@ export function compileConfiguration(
     ),
     configure(given, nodes) {
       const isOverridden = ACCOUNT_KEYS.some((key) => key in given && (base !== undefined || key === 'balances'));
-      const config = { ...defaults, ...(accounts && !isOverridden && { balances: balancesOf(nodes) }), ...given };
+      // A scenario's `balances` cannot be combined with the other ways to choose accounts.
+      const replaced = base !== undefined && 'balances' in given ? ACCOUNT_KEYS : [];
+      const kept = Object.fromEntries(Object.entries(defaults).filter(([key]) => !replaced.includes(key)));
+      const config = { ...kept, ...(accounts && !isOverridden && { balances: balancesOf(nodes) }), ...given };
       return { ...pick(config, false), ...base?.configure(pick(config, true), nodes) };
     },
     accounts:
