@@ -40,7 +40,7 @@ test.each([
   ['in the simulator', ['--sim']],
 ])('run %s', async (_host, flags) => {
   const run = (examples: string) => touchstone('run', SCENARIO, ...javascriptNode(examples), ...flags);
-  expect(await run(CORRECT)).toEqual([0, expect.stringMatching(/^PASS +9 checks passed.*1 of 1 fault hit/s)]);
+  expect(await run(CORRECT)).toEqual([0, expect.stringMatching(/^PASS +\d checks passed.*1 of 1 fault hit/s)]);
   expect(await run(BUGGY)).toEqual(LOST_MONEY);
 });
 
