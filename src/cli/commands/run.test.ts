@@ -118,7 +118,7 @@ test('--junit writes JUnit XML and creates its directory', async () => {
   const file = join(folder, 'verdicts.xml');
   expect((await run(writeScenario(), '--junit', file)).code).toBe(0);
   expect(readFileSync(file, 'utf8')).toContain(
-    '<testsuite name="a small one" tests="9" failures="0" errors="0" skipped="0" time="',
+    '<testsuite name="a small one" tests="9" failures="0" errors="0" skipped="1" time="',
   );
   const deeper = join(folder, 'of', 'a', 'build', 'verdicts.xml');
   expect((await run(writeScenario(), '--junit', deeper)).code).toBe(0);

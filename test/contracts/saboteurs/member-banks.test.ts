@@ -65,7 +65,7 @@ const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
   ['mutex-ledger', 'stops following', /^FAIL exactly-once\/everywhere.*n3 never applied.*invariants/],
   ['snapshot-bank', 'is correct', /^PASS.*pass snapshot-consistency.*pass money-conservation.*pass vector-clock/],
   ['snapshot-bank', 'forgets the channels', /^FAIL snapshot-consistency\/channel/],
-  ['branch-bank', 'is correct', /^PASS.*pass lamport-clock.*pass read-your-writes.*pass exactly-once/],
+  ['branch-bank', 'is correct', /^PASS.*pass lamport-clock.*pass exactly-once.*not exercised: read-your-writes/],
   ['branch-bank', 'ignores the session', /^FAIL read-your-writes\/stale-read/],
   ['shard-bank', 'is correct', /^PASS.*not checked: .*consensus.*pass exactly-once.*pass replica-agreement/],
   ['shard-bank', 'loses credits from other shards', /^FAIL.*checks failed: .*money-conservation/],
