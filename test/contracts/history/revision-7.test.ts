@@ -14,5 +14,5 @@ describe.each(['partition', 'staying-customers'])('the stored history %s', (name
 
 test('a named check that a stored run could not have broken is listed as not exercised', async () => {
   const { out } = await runCli(['check', pathOf('staying-customers'), '--json']);
-  expect(out).toMatch(/"notExercised": ?\[\s*"read-your-writes"/);
+  expect(out).toMatch(/"notExercised": ?\[[^\]]*"read-your-writes"/);
 });
