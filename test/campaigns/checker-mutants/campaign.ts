@@ -16,6 +16,7 @@ const SURVIVED = 'a surviving mutant';
 /** Some mutants change no behavior, or only the speed of a search, so survivors are a problem only if there are many. */
 const MAX_SURVIVING_SHARE = 1 / 3;
 const MIN_SAMPLE = 30;
+const COSTLIEST_TESTS = 'test/contracts/checkers/variants.test.ts';
 const PROPERTIES = Object.keys(PROPERTY_FOLDERS);
 
 /** A run is one mutant, and it passes if a test fails. The first seed chooses the sample, which more seeds extend. */
@@ -34,9 +35,9 @@ export const checkerMutantsCampaign: Campaign = {
   },
   async runRange(name, seed, count) {
     const mutants = shuffleMutants(listSourceMutants(name), seed).slice(0, count);
-    const survivors: string[] = [];
-    for await (const outcome of tryMutants(PACKAGE_ROOT, mutants, selectPropertyTests(name)))
-      if (outcome.killedBy === undefined) survivors.push(formatSurvivor(outcome));
+    const survivors = (await findSurvivors(mutants, selectPropertyTests(name))).map(formatSurvivor);
+    // A sample takes minutes.
+    process.stderr.write(survivors.map((survivor) => `survives: ${survivor}\n`).join(''));
     const tally = { ...createSeedTally(), runs: mutants.length, pass: mutants.length - survivors.length };
     if (survivors.length > 0)
       tally.rules[SURVIVED] = { runs: survivors.length, seeds: [seed], summary: survivors.join('\n') };
@@ -55,9 +56,27 @@ export const checkerMutantsCampaign: Campaign = {
   },
 };
 
+/** The costliest file need not run at all if the others kill every mutant. */
+async function findSurvivors(mutants: readonly SourceMutant[], selections: readonly TestSelection[]) {
+  let survivors: MutantOutcome[] = mutants.map((mutant) => ({ mutant, tests: 0, killedBy: undefined }));
+  for (const isLast of [false, true]) {
+    if (survivors.length === 0) break;
+    const round = selections.filter(({ file }) => (file === COSTLIEST_TESTS) === isLast);
+    const outcomes: MutantOutcome[] = [];
+    for await (const outcome of tryMutants(
+      PACKAGE_ROOT,
+      survivors.map(({ mutant }) => mutant),
+      round,
+    ))
+      outcomes.push({ ...outcome, tests: outcome.tests + survivors[outcomes.length].tests });
+    survivors = outcomes.filter(({ killedBy }) => killedBy === undefined);
+  }
+  return survivors;
+}
+
 const mutantsByProperty: Record<string, SourceMutant[]> = {};
 
-export function listSourceMutants(property: string): SourceMutant[] {
+function listSourceMutants(property: string): SourceMutant[] {
   const patterns = PROPERTY_FOLDERS[property].map((folder) => `checkers/${folder}/**/*.ts`);
   mutantsByProperty[property] ??= globSync(patterns, { cwd: PACKAGE_ROOT, ignore: '**/*.test.ts' }).flatMap((file) =>
     findMutationSites(readFileSync(join(PACKAGE_ROOT, file), 'utf8'), 'typescript').map((site) => ({ file, ...site })),
@@ -66,7 +85,7 @@ export function listSourceMutants(property: string): SourceMutant[] {
 }
 
 /** A mutant's rank does not depend on other files, so a sample stays the same while tests are added. */
-export function shuffleMutants(mutants: readonly SourceMutant[], seed: number): SourceMutant[] {
+function shuffleMutants(mutants: readonly SourceMutant[], seed: number): SourceMutant[] {
   const rankOf = ({ file, start, to }: SourceMutant) =>
     createHash('sha256').update(`${seed} ${file} ${start} ${to}`).digest().readUIntBE(0, 6);
   return mutants
@@ -75,7 +94,7 @@ export function shuffleMutants(mutants: readonly SourceMutant[], seed: number): 
     .map(({ mutant }) => mutant);
 }
 
-export function selectPropertyTests(property: string): TestSelection[] {
+function selectPropertyTests(property: string): TestSelection[] {
   const ownTitles = new RegExp(PROPERTY_FOLDERS[property].join('|'));
   return listPropertyTests(PACKAGE_ROOT, property, FIXED_PARTS).map((file) => ({
     file,
@@ -83,7 +102,7 @@ export function selectPropertyTests(property: string): TestSelection[] {
   }));
 }
 
-export function formatSurvivor({ mutant: { file, line, from, to }, tests }: MutantOutcome): string {
+function formatSurvivor({ mutant: { file, line, from, to }, tests }: MutantOutcome): string {
   const oneLine = (code: string) => code.replace(/\s+/g, ' ');
   return `${file}:${line}  ${oneLine(from)}  →  ${oneLine(to)}${tests === 0 ? '  (no test reaches it)' : ''}`;
 }

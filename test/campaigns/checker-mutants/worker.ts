@@ -12,6 +12,7 @@ export interface MeasuredTest {
   /** The position within its file. */
   index: number;
   title: string;
+  /** This includes the loading of its file. */
   ms: number;
   /** How often the test, with the loading of its file, reaches each mutant's site. */
   visits: Uint32Array;
@@ -63,10 +64,12 @@ function instantiate(isActive: (mutant: number) => boolean): (file: string) => C
 
 async function measure(file: string, titles: RegExp): Promise<WorkerReply> {
   let visits = new Uint32Array(mutantCount);
+  const startOfFile = performance.now();
   const collected = instantiate((mutant) => {
     visits[mutant]++;
     return false;
   })(file);
+  const loadingMs = performance.now() - startOfFile;
   const whileLoading = visits;
   const tests: MeasuredTest[] = [];
   for (const [index, { title, run }] of collected.entries()) {
@@ -78,7 +81,7 @@ async function measure(file: string, titles: RegExp): Promise<WorkerReply> {
     } catch (error) {
       return { failure: `${file}: ${title}: ${error}` };
     }
-    tests.push({ file, index, title, ms: performance.now() - start, visits });
+    tests.push({ file, index, title, ms: loadingMs + performance.now() - start, visits });
   }
   return { tests };
 }
