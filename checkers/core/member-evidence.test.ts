@@ -1,22 +1,17 @@
 import type { SystemSpec } from '../../src/history/header.js';
-import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { minimalHeader } from '../../src/history/io/hand-written.js';
+import {
+  inTimeOrder,
+  MEMBER_SECTIONS,
+  memberHistoryOf,
+  type MemberReport as Report,
+} from '../../test/support/checkers/member-histories.js';
 import { CHECKERS } from '../registry.js';
 import { adaptCustomChecker } from './custom-checker.js';
 import { warnUnusedMemberEvents } from './member-evidence.js';
 import { runChecker } from './run-checker.js';
 
-const MS = 1e6;
-const SECTIONS = {
-  mutualExclusion: { enter: 'enter', leave: 'leave' },
-  lamportClock: { ticks: [] },
-  delivery: { order: 'causal', messages: ['write'] },
-  transit: { message: 'pay', debit: 'debit', credit: 'credit' },
-  snapshots: { begin: 'snapshot', marker: 'marker', record: 'record', channel: 'channel' },
-} satisfies Partial<SystemSpec>;
-const RECORD = { required: ['snapshot', 'balance'], properties: { snapshot: { type: 'string' } } };
-
-/** An event at a time in ms. `n1'` is the second incarnation of n1. `printed` is how many ms before that its action may have happened. */
-type Report = [ms: number, member: string, kind: string, fields?: object, printed?: number];
+const LOSSY = { scenario: null, conditions: { ...minimalHeader().conditions, loss: true } };
 
 function historyOf(
   reports: readonly Report[],
@@ -24,49 +19,7 @@ function historyOf(
   nodes = ['n1', 'n2', 'n3'],
   loss = false,
 ) {
-  const lines = reports.map(([ms, member, kind, fields, printed]) => {
-    const t = ms * MS;
-    if (kind === 'crashes') return { t, v: 'run', k: 'member-loss', body: { member, cause: 'crash' } };
-    if (kind === 'settled') return { t, v: 'run', k: 'settled' };
-    if (kind === 'is asked')
-      return { t, v: 'relay', k: 'send', node: 'c1', to: member, type: 'snapshot', body: fields };
-    const timing = printed === undefined ? { notBefore: t } : { notBefore: t - printed * MS, printed: true };
-    return {
-      t,
-      v: 'run',
-      k: 'member-event',
-      body: {
-        member: member.replace(/'$/, ''),
-        life: member.endsWith("'") ? 2 : 1,
-        ...timing,
-        event: { kind, ...fields },
-      },
-    };
-  });
-  const kinds = {
-    enter: {},
-    leave: {},
-    record: RECORD,
-    channel: { properties: RECORD.properties },
-    other: {},
-    block: {},
-    post: {},
-  };
-  const events = Object.fromEntries(Object.entries(kinds).map(([kind, fields]) => [kind, { says: kind, fields }]));
-  const members = { count: nodes.length, others: [] };
-  const full = { ...minimalHeader().spec, open: true, checks: ['protocol'], members, events, ...SECTIONS, ...spec };
-  const accounts = Object.fromEntries(nodes.map((node) => [node, 10]));
-  return historyFromEvents(
-    {
-      spec: full,
-      nodes,
-      clients: ['c1'],
-      accounts,
-      scenario: loss ? null : {},
-      conditions: { ...minimalHeader().conditions, loss },
-    },
-    lines.map((line) => ({ ...line, body: JSON.stringify(line.body ?? {}) })) as never,
-  );
+  return memberHistoryOf(reports, spec, { nodes, ...(loss && LOSSY) });
 }
 
 function check(checker: string, ...history: Parameters<typeof historyOf>): string {
@@ -78,45 +31,51 @@ const section = (member: string, from: number, to: number, printed?: number): Re
   [from, member, 'enter', {}, printed && 5],
   [to, member, 'leave', {}, printed],
 ];
-const inOrder = (...reports: Report[][]) => reports.flat().sort(([a], [b]) => a - b);
 const TOLERANT = { tolerates: { loss: true, duplication: true, reordering: true, crashes: true } };
-const RELEASES = { ...SECTIONS.mutualExclusion, messages: { request: 'request', reply: 'reply', release: 'release' } };
+const RELEASES = {
+  ...MEMBER_SECTIONS.mutualExclusion,
+  messages: { request: 'request', reply: 'reply', release: 'release' },
+};
 
 test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
-  ['sections that time orders', inOrder(section('n1', 0, 10), section('n2', 11, 20)), /^pass/],
+  ['sections that time orders', inTimeOrder(section('n1', 0, 10), section('n2', 11, 20)), /^pass/],
   [
     "sections without a course bank's optional request",
-    inOrder(section('n1', 0, 10), section('n2', 11, 20)),
+    inTimeOrder(section('n1', 0, 10), section('n2', 11, 20)),
     /^pass/,
-    { mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' } },
+    { mutualExclusion: { ...MEMBER_SECTIONS.mutualExclusion, request: 'request' } },
   ],
   [
     "sections without the request that the user's own section names",
-    inOrder(section('n1', 0, 10), section('n2', 11, 20)),
+    inTimeOrder(section('n1', 0, 10), section('n2', 11, 20)),
     /^unknown/,
     {
-      mutualExclusion: { ...SECTIONS.mutualExclusion, request: 'request' },
+      mutualExclusion: { ...MEMBER_SECTIONS.mutualExclusion, request: 'request' },
       definedAt: { mutualExclusion: 'a.yaml:1' },
     },
   ],
   [
     'an overlap of 1 ms in the event files',
-    inOrder(section('n1', 0, 10), section('n2', 9, 20)),
+    inTimeOrder(section('n1', 0, 10), section('n2', 9, 20)),
     /^fail physical-overlap/,
   ],
   [
     'a long overlap of printed lines',
-    inOrder(section('n1', 0, 900, 5), section('n2', 9, 990, 5)),
+    inTimeOrder(section('n1', 0, 900, 5), section('n2', 9, 990, 5)),
     /^fail physical-overlap/,
   ],
   [
     'a leave that may be printed late',
-    inOrder(section('n1', 0, 90, 40), section('n2', 60, 990, 5)),
+    inTimeOrder(section('n1', 0, 90, 40), section('n2', 60, 990, 5)),
     /^unknown n1 printed/,
   ],
   [
     'a leave that is printed long after the release message',
-    inOrder(section('n1', 0, 900, 5), [[50, 'n1', 'send', { to: 2, type: 'release' }, 5]], section('n2', 60, 990, 5)),
+    inTimeOrder(
+      section('n1', 0, 900, 5),
+      [[50, 'n1', 'send', { to: 2, type: 'release' }, 5]],
+      section('n2', 60, 990, 5),
+    ),
     /^pass/,
     { mutualExclusion: RELEASES },
   ],
@@ -133,7 +92,7 @@ test.each<[string, Report[], RegExp, Partial<SystemSpec>?]>([
   ],
   [
     'a holder that restarted just before its first event',
-    [[0, 'n1', 'crashes'], ...inOrder(section("n1'", 2, 900, 5), section('n2', 9, 990, 5))],
+    [[0, 'n1', 'crashes'], ...inTimeOrder(section("n1'", 2, 900, 5), section('n2', 9, 990, 5))],
     /^fail physical-overlap/,
     TOLERANT,
   ],

@@ -16,10 +16,14 @@ export const PROPERTY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   'money-conservation': ['money-conservation'],
 };
 
-/** These files test the named histories of all checkers. The title of each test names its checker. */
-export const SHARED_CHECKER_TESTS = ['contract', 'explanations', 'golden'].map(
-  (name) => `test/contracts/checkers/${name}.test.ts`,
-);
+/** These files test many checkers. The title of each test names its checker. */
+export const SHARED_CHECKER_TESTS = [
+  'test/contracts/checkers/contract.test.ts',
+  'test/contracts/checkers/explanations.test.ts',
+  'test/contracts/checkers/golden.test.ts',
+  'test/contracts/checkers/variants.test.ts',
+  'test/contracts/verdicts/hazards.test.ts',
+];
 
 const MEMBER_TESTS = 'checkers/core/member-evidence.test.ts';
 const OTHER_TESTS: Readonly<Record<string, readonly string[]>> = {

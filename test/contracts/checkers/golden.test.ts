@@ -6,6 +6,7 @@ import { CHECKER_ALIASES, CHECKERS } from '../../../checkers/registry.js';
 import { HistoryError } from '../../../src/history/io/errors.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { formatWholeVerdict } from '../../support/checkers/format-verdict.js';
 import { expectGolden } from '../../support/golden.js';
 
 /**
@@ -39,7 +40,7 @@ test.each(CHECKED)('%s matches its golden file', (name) => {
       const [removed, swapped] = PERTURBATIONS.map((change) =>
         events.map((_, row) => verdictSymbol(() => checkLines(change(events, row)))).join(''),
       );
-      return `${fixture.replace('.jsonl', '')}\n${formatVerdict(checkLines(events))}  verdict with each event removed ${removed}, swapped with the next ${swapped}\n`;
+      return `${fixture.replace('.jsonl', '')}\n${formatWholeVerdict(checkLines(events))}  verdict with each event removed ${removed}, swapped with the next ${swapped}\n`;
     })
     .join('\n');
   expectGolden(goldenFileOf(name), actual);
@@ -58,25 +59,4 @@ function verdictSymbol(checkLines: () => Verdict): string {
     if (error instanceof HistoryError) return '-';
     throw error;
   }
-}
-
-function formatVerdict({ violations, coverage, why: unknown, remedy }: Verdict): string {
-  const counts = Object.entries(coverage.counts).map(([counter, count]) => `${counter} ${count}`);
-  const notChecked = new Map<string, string[]>();
-  for (const { rule, reason, why } of coverage.unjudged) {
-    const because = `${reason}: ${why}`;
-    notChecked.set(because, [...(notChecked.get(because) ?? []), rule]);
-  }
-  const lines = [
-    counts.join(', '),
-    ...(unknown === undefined ? [] : [`unknown: ${unknown}`]),
-    ...(remedy === undefined ? [] : [`remedy: ${remedy}`]),
-    ...violations.flatMap(({ rule, summary, steps }) => [
-      `${rule}: ${summary}`,
-      ...steps.map((step) => `  ${step.why} [${step.events}]`),
-    ]),
-    ...[...notChecked].map(([because, rules]) => `${rules.join(', ')} not checked, ${because}`),
-    ...coverage.warnings.map((warning) => `warning: ${warning}`),
-  ];
-  return lines.map((line) => `  ${line}\n`).join('');
 }

@@ -28,6 +28,32 @@ test('an earlier read of a lost element is a step', () => {
   expect(text).toContain('p1 reads a set that contains 1');
 });
 
+test.each([
+  [10, '1, 2, 3, 4, 5, 6, 7, 8, 9, 10.'],
+  [12, '1, 2, 3, 4, 5, 6, 7, 8, 9, 10 and 2 more.'],
+])('a read that lacks %d elements lists at most ten', (count, list) => {
+  const adds = Array.from({ length: count }, (_, i) => call(0, 'add', i + 1));
+  expect(explain([...adds.flat(), ...call(1, 'read', [])], STRICT)).toContain(`p1's read lacks elements ${list}`);
+});
+
+test('a later read of a lost element is named, and a pending or failed add is not missing', () => {
+  const others = [line(2, 'invoke', 'add', 2), line(3, 'invoke', 'add', 3), line(3, 'fail', 'add', 3)];
+  const log = [...call(0, 'add', 1), ...others, ...call(1, 'read', []), line(2, 'ok', 'add', 2)];
+  const summary = "p1's read lacks element 1. The add of 1 was acknowledged before that read began.";
+  expect(explain(log, STRICT)).toContain(`${summary} No read returned 1.`);
+  expect(explain([...log, ...call(4, 'read', [1, 2])], STRICT)).toContain(`${summary} Another read returned 1.`);
+});
+
+test('a cycle in the log of a set speaks of adds and elements', () => {
+  const log = [line(0, 'invoke', 'add', 1), ...call(1, 'read', [1]), ...call(2, 'read', []), line(0, 'ok', 'add', 1)];
+  expect(explain(log, STRICT).split('\n')).toEqual([
+    "p2's read (operation 1) missed element 1, missing the write of p0's add of 1. p1's read (operation 1) had observed that transaction's write of element 1 before the read began.",
+    "p1's read (operation 1) must precede p2's read (operation 1): the first completes before the second begins",
+    "p2's read (operation 1) must precede p0's add of 1: the first misses element 1 before the second adds element 1",
+    "p0's add of 1 must precede p1's read (operation 1): the first adds element 1, and the second sees element 1",
+  ]);
+});
+
 test('a long list is cut around the element of an aborted transaction', () => {
   const elements = [1, 2, 3, 4, 5, 6, 7, 8];
   const appends = elements.flatMap((element) => [
