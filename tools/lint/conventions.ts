@@ -196,7 +196,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'jest-light-runner': ['tools/jest/runner.ts'],
-  esbuild: ['src/support/typescript/compiler-main.ts', 'tools'],
+  esbuild: ['src/support/typescript/compiler-main.ts', 'test/campaigns/checker-mutants', 'tools'],
+  expect: ['test/campaigns/checker-mutants'],
   'get-tsconfig': ['src/support/typescript/project.ts'],
   'hdr-histogram-js': ['src/report/benchmark/tally.ts'],
   'iced-x86': ['src/runtime/hosts/sim/native/code/instructions.ts'],
@@ -212,6 +213,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   nanoid: ['src/engine/run', 'src/runtime/nats'],
   tinyglobby: [
     'src/runtime/members/setup-problems.ts',
+    'test/campaigns/checker-mutants',
     'tools/build',
     'tools/ci',
     'src/app',
