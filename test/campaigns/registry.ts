@@ -7,6 +7,7 @@ import { corruptedHistoriesCampaign } from './corrupted-histories.js';
 import { crashPointsCampaign } from './crash-points.js';
 import { diskCampaign } from './disk.js';
 import { distributedCampaign } from './distributed/campaign.js';
+import { exampleMutantsCampaign } from './example-mutants.js';
 import { examplesCampaign } from './examples.js';
 import { exploreCampaign } from './explore.js';
 import { generatedCampaign } from './generated.js';
@@ -43,6 +44,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'crash-points': crashPointsCampaign,
   disk: diskCampaign,
   distributed: distributedCampaign,
+  'example-mutants': exampleMutantsCampaign,
   examples: examplesCampaign,
   explore: exploreCampaign,
   generated: generatedCampaign,

@@ -162,7 +162,8 @@ function notSimulableError(message: string): UsageError {
 
 /** Returns the system's setups with the size and the settings that the request fixes, except those that these make invalid. */
 export function restrictSetups(system: System, request: RunRequest): readonly SearchSetup[] {
-  const all = searchSetupsOf(system);
+  const isFixed = request.nodes !== undefined || request.config !== undefined;
+  const all = searchSetupsOf(system).filter(({ isEdge }) => !(isEdge && isFixed));
   const adjust = (setup: SearchSetup): SearchSetup => {
     const { nodes, config } = applyDeploymentFlags(setup.nodes, setup.config ?? {}, request);
     return { ...setup, nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };

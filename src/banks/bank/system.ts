@@ -2,6 +2,7 @@ import { BANK_LEVELS, type BankGuarantees } from '../../history/bank-consistency
 import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
+import { withEdgeSetups } from '../common/edge-setups.js';
 import { BANK_CONFIG_SCHEMA, type BankConfig, resolveBankConfig } from './config.js';
 import { RAFT_BANK_MUTANTS } from './mutants.js';
 import { program } from './node.js';
@@ -24,12 +25,16 @@ export const bank: Bank<BankConfig> = {
   program,
   mutants: defineMutants('bank', RAFT_BANK_MUTANTS),
   operations: BANK_OPERATIONS,
-  searchSetups: [
-    // A lost or repeated transfer always shows if none is refused and no two have the same amount.
-    { ...SEARCH_LOAD, nodes: 3, weight: 6, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
-    { ...SEARCH_LOAD, nodes: 5, weight: 2, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
-    { ...SEARCH_LOAD, nodes: 3, config: { initialBalance: 200 }, amount: [1, 100] },
-  ],
+  // The specification does not require other sizes.
+  searchSetups: withEdgeSetups(
+    [
+      // A lost or repeated transfer always shows if none is refused and no two have the same amount.
+      { ...SEARCH_LOAD, nodes: 3, weight: 6, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+      { ...SEARCH_LOAD, nodes: 5, weight: 2, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+      { ...SEARCH_LOAD, nodes: 3, config: { initialBalance: 200 }, amount: [1, 100] },
+    ],
+    [],
+  ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   // Enough to overlap on five accounts, and few enough for the search for a linearization.
   defaultClients: 5,

@@ -2,6 +2,7 @@ import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { withEdgeSetups } from '../common/edge-setups.js';
 import { adaptBankToMembers } from '../common/members/variant.js';
 import { createCourseStarter } from '../common/starter.js';
 import { readBranchInput } from './assignment/input.js';
@@ -28,11 +29,14 @@ export const branchBank: Bank<BranchConfig> = {
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
   defaultRoute: 'any',
-  searchSetups: [
-    { nodes: 3, config: { initialBalance: 100 } },
-    { nodes: 3, config: { initialBalance: 10 } },
-    { nodes: 4, config: { initialBalance: 100 } },
-  ].map((size) => ({ ...size, anyNode: true, idempotent: ['deposit', 'withdraw'] })),
+  searchSetups: withEdgeSetups(
+    [
+      { nodes: 3, config: { initialBalance: 100 } },
+      { nodes: 3, config: { initialBalance: 10 } },
+      { nodes: 4, config: { initialBalance: 100 } },
+    ].map((size) => ({ ...size, anyNode: true, idempotent: ['deposit', 'withdraw'] })),
+    [{ nodes: 1 }, { nodes: 2, config: { initialBalance: 0 } }, { nodes: 11 }],
+  ),
   standardMix: { read: 'query', others: { deposit: 1, withdraw: 1 } },
   readInput: (text, file) => [readBranchInput(text, file)],
   prompt: BRANCH_PROMPT,

@@ -3,6 +3,7 @@ import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createPatternCompiler } from '../common/assignment/output-patterns.js';
 import { PLAIN_PATTERN_KINDS } from '../common/assignment/pattern-kinds.js';
+import { withEdgeSetups } from '../common/edge-setups.js';
 import { adaptBankToMembers } from '../common/members/variant.js';
 import { createCourseStarter } from '../common/starter.js';
 import { readLedgerInput } from './assignment/input.js';
@@ -29,15 +30,16 @@ export const mutexLedger: Bank<LedgerConfig> = {
   mutants: defineMutants('mutex-ledger', LEDGER_MUTANTS),
   peers: LEDGER_PEERS,
   operations: LEDGER_OPERATIONS,
-  searchSetups: [{ nodes: 3 }, { nodes: 2, config: { holdMs: 5 } }, { nodes: 4, config: { holdMs: 2 } }].map(
-    (size) => ({
+  searchSetups: withEdgeSetups(
+    [{ nodes: 3 }, { nodes: 2, config: { holdMs: 5 } }, { nodes: 4, config: { holdMs: 2 } }].map((size) => ({
       ...size,
       mix: { transfer: 3, balance: 1 },
       amount: [1, 6],
       anyNode: true,
       idempotent: ['transfer'],
       skew: true,
-    }),
+    })),
+    [{ nodes: 11 }],
   ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   readInput: (text, file, settings) => [readLedgerInput(text, file, settings)],

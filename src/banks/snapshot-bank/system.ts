@@ -3,6 +3,7 @@ import type { SearchSetup } from '../../systems/api/system.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createPatternCompiler } from '../common/assignment/output-patterns.js';
+import { withEdgeSetups } from '../common/edge-setups.js';
 import { adaptBankToMembers } from '../common/members/variant.js';
 import { createCourseStarter } from '../common/starter.js';
 import { readSnapshotInput, withoutLastCreations } from './assignment/input.js';
@@ -46,7 +47,10 @@ export const snapshotBank: Bank<SnapshotBankConfig> = {
     ...SNAPSHOT_TRANSFER_MUTANTS,
   }),
   operations: SNAPSHOT_OPERATIONS,
-  searchSetups: SETUPS.map((setup) => ({ ...setup, idempotent: ['send'] })),
+  searchSetups: withEdgeSetups(
+    SETUPS.map((setup) => ({ ...setup, idempotent: ['send'] })),
+    [{ nodes: 1, mix: { snapshot: 1, collect: 1, balance: 1 } }, { nodes: 2 }, { nodes: 11 }],
+  ),
   standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
   readInput: (text, file) => [readSnapshotInput(text, file)],
   inputGenerator: SNAPSHOT_INPUT_GENERATOR,

@@ -135,6 +135,8 @@ export interface SearchSetup {
   idempotent?: readonly string[];
   /** Whether the nodes must work with wrong clocks. */
   skew?: boolean;
+  /** An edge case, which only every tenth seed may choose, and none if the user fixes a size or a setting. */
+  isEdge?: boolean;
   /** How often it is chosen. The default is 1. */
   weight?: number;
 }

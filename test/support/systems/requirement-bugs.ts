@@ -44,13 +44,18 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
 }
 
 function withBuggyExample(scenario: Scenario, diff: string, parent: string): Scenario {
+  const command = [process.execPath, writeBuggyExample(scenario.system, diff, parent)];
+  return withNodeCommand(scenario, command, undefined, scenario.definition.spec.open ? 'stdio' : 'nats');
+}
+
+/** Copies a bank's JavaScript example into a new folder of `parent`, applies the diff, and returns the node's file. */
+export function writeBuggyExample(system: string, diff: string, parent: string): string {
   const examples = join(PACKAGE_ROOT, 'examples');
   const copy = mkdtempSync(join(parent, 'examples-'));
-  const isNeeded = (path: string) => path === examples || path.endsWith('.mjs') || path.includes(scenario.system);
+  const isNeeded = (path: string) => path === examples || path.endsWith('.mjs') || path.includes(system);
   cpSync(examples, copy, { recursive: true, filter: isNeeded });
   symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(copy, 'node_modules'));
   const changed = applyMutantDiff(diff, (file) => readFileSync(join(examples, file), 'utf8'));
   for (const [file, text] of changed) writeFileSync(join(copy, file), text);
-  const command = [process.execPath, join(copy, scenario.system, 'javascript', 'node.mjs')];
-  return withNodeCommand(scenario, command, undefined, scenario.definition.spec.open ? 'stdio' : 'nats');
+  return join(copy, system, 'javascript', 'node.mjs');
 }

@@ -8,6 +8,7 @@ import { parseScenario } from '../../scenario/parse.js';
 import { formatScenarioYaml } from '../shrink/yaml-writer.js';
 import { tallyRun } from '../tally.js';
 import type { ScenarioSpace } from './generate.js';
+import { drawRunBasis } from './generate.js';
 import { measureProfile } from './pilot.js';
 import { generateScenario } from './plans.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
@@ -42,6 +43,17 @@ describe.each(Object.values(SYSTEMS).filter(({ program }) => program !== undefin
     const runs = seedsUpTo(4).map((seed) => checkInSimulation(generateScenario(space, seed)));
     expect(runs.flatMap(({ checks }) => violatedRules(checks))).toEqual([]);
     expect(runs.map(({ verdict }) => verdict.verdict)).toContain('pass');
+  });
+
+  test('every tenth seed draws an edge case, and the reference implementation passes each of them', () => {
+    const edges = space.setups.filter(({ isEdge }) => isEdge);
+    const drawn = seedsUpTo(300).map((seed) => drawRunBasis(space, seed));
+    expect(drawn.filter(({ setup, seed }) => (setup.isEdge === true) !== (seed % 10 === 0))).toEqual([]);
+    for (const edge of edges) {
+      const { seed } = drawn.find(({ setup }) => setup.isEdge && setup.nodes === edge.nodes)!;
+      const { verdict } = checkInSimulation(generateScenario(space, seed));
+      expect({ seed, verdict: verdict.verdict }).toEqual({ seed, verdict: 'pass' });
+    }
   });
 });
 

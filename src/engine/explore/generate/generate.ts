@@ -151,7 +151,8 @@ export function generateContention(run: RunBasis, isInWaves: boolean): Generated
   const clients = setup.clients ?? setup.nodes * draw.pick([3, 5]);
   const load = drawWorkload(draw, pilot, setup, profile, scaleMs);
   const workload = restrictSerialOperations({ ...load, clients }, setup, false);
-  const { contentionOperations: operations = CONTENTION_OPERATIONS } = profile.shape;
+  const { contentionOperations = CONTENTION_OPERATIONS } = profile.shape;
+  const operations = setup.isEdge ? contentionOperations / 5 : contentionOperations;
   // Transfers must go on while slow markers travel, so clients neither finish early nor queue at the initiator's console.
   const hasSlowMarkers = pilot.definition.spec.snapshots !== undefined && profile.shape.minLimitsMs !== undefined;
   const think = thinkTimeFor(hasSlowMarkers ? scaleMs / 4 : (workload.clients * duration) / operations);
@@ -188,12 +189,16 @@ function configureSetup(definition: Scenario['definition'], setup: SearchSetup) 
   return { nodes, config: definition.configure(setup.config ?? {}, nodes) };
 }
 
+const SEEDS_PER_EDGE = 10;
+
 function drawDeployment({ pilot, setups, profile }: ScenarioSpace, seed: number): SearchSetup {
   const { operations, searchSettings } = pilot.definition;
   const supported = setups.filter(({ mix = {} }) =>
     Object.keys(mix).every((name) => [undefined, ...profile.features].includes(operations[name]?.feature)),
   );
-  const setup = createDraws(seed, 'setup').sample(supported, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
+  const wantsEdge = seed % SEEDS_PER_EDGE === 0 && supported.some(({ isEdge }) => isEdge);
+  const candidates = supported.filter(({ isEdge = false }) => isEdge === wantsEdge);
+  const setup = createDraws(seed, 'setup').sample(candidates, 1, ({ weight = 1 }) => weight)[0] ?? setups[0]!;
   if (searchSettings === undefined) return setup;
   const drawn = Object.entries(searchSettings).map(([key, values]) => [
     key,

@@ -30,8 +30,16 @@ interface RunPlan {
   generate(run: RunBasis): GeneratedScenario | undefined;
 }
 
+const MAX_STORM_NODES = 10;
+
 /** A seed gets the first plan that selects it and suits the system. */
 const RUN_PLANS: readonly RunPlan[] = [
+  {
+    // An edge case needs no long run. The pilot's costs do not hold for a much larger cluster, so that gets the shortest.
+    seeds: { nodes: (run) => run.setup.isEdge === true },
+    generate: (run) =>
+      run.setup.nodes > MAX_STORM_NODES ? generateContention(run, false) : generateWithFaults(run, { isShort: true }),
+  },
   {
     // One incident and no storm, whose restarts would repair a stuck worker. The first is the longest outage.
     seeds: { realMembers: isIncidentDue, simulatedMembers: isIncidentDue },

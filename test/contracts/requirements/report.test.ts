@@ -1,0 +1,84 @@
+/** What `conform` and `list` say about requirements, in each format. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { writeBuggyExample } from '../../support/systems/requirement-bugs.js';
+import { LEDGER_REQUIREMENT_BUGS } from '../mutex-ledger/requirement-bugs.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-requirements-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const pathOf = (name: string) => join(folder, name);
+const read = (name: string) => readFileSync(pathOf(name), 'utf8');
+
+/** Tests one requirement of a node that breaks it. */
+function conform(requirement: string, ...flags: string[]) {
+  const { diff } = LEDGER_REQUIREMENT_BUGS[requirement] as { diff: string };
+  const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
+  const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--only', requirement, '--out', folder];
+  return runCli(['conform', 'mutex-ledger', ...node, ...scope, ...flags]);
+}
+
+test('a gap quotes its sentence and links to it, in every format', async () => {
+  const files = ['--junit', pathOf('a.xml'), '--html', pathOf('a.html')];
+  const { code, out, err } = await conform('foreign-tx', '--json', ...files);
+  const sentence = 'If the ledger already contains that `tx` from another account, it replies with error 30.';
+  const link = 'specs/mutex-ledger/README.md#foreign-tx';
+  expect(code).toBe(1);
+  expect(err).toMatch(/Tested 1 of \d+ requirements; 0\s+passed/);
+  expect(err.slice(err.indexOf('Fix next'))).toContain(`Requirement foreign-tx: "${sentence}"`);
+  const failed = JSON.parse(out).conformance.requirements.filter(
+    ({ status }: { status: string }) => status !== 'not-tested',
+  );
+  expect(failed).toMatchObject([
+    { name: 'foreign-tx', status: 'broken', sentence, link: expect.stringContaining(link) },
+  ]);
+  expect(read('a.xml')).toContain(`<failure type="requirement" message="${sentence}">`);
+  expect(read('a.html')).toContain(sentence);
+  expect(read('a.html')).toMatch(new RegExp(`<a href="[^"]*${link}">`));
+});
+
+test('breaking a should gives a warning, and fails nothing', async () => {
+  const { code, out } = await conform(
+    'hold-time',
+    '--fail-fast',
+    '--junit',
+    pathOf('b.xml'),
+    '--baseline',
+    pathOf('b.txt'),
+  );
+  expect(code).toBe(0);
+  expect(out).toMatch(/1 {2}warning {2}the critical section lasts holdMs/);
+  expect(out).toMatch(/Warnings, which do not affect the exit code:\n- hold-time: "Inside the critical section/);
+  expect(read('b.xml')).toContain('failures="0" errors="0"');
+  expect(read('b.txt')).toBe('');
+});
+
+test('a baseline of an earlier release excuses a wrong result in a scenario that it could not know', async () => {
+  writeFileSync(pathOf('old.txt'), 'reference-reused-ids: exactly-once/twice\n');
+  expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
+  writeFileSync(pathOf('new.txt'), '# includes reference-must-*\nreference-reused-ids: exactly-once/twice\n');
+  expect((await conform('foreign-tx', '--baseline', pathOf('new.txt'))).code).toBe(1);
+});
+
+test('list requirements has one line for each, and the same as JSON', async () => {
+  const { out } = await runCli(['list', 'requirements', 'mutex-ledger']);
+  const { requirements } = JSON.parse((await runCli(['list', 'requirements', 'mutex-ledger', '--json'])).out);
+  expect(out.trimEnd().split('\n')).toHaveLength(requirements.length);
+  expect(out).toMatch(/^hold-time +should +Inside the critical section, .* \(should-hold-time\)$/m);
+  for (const { link } of requirements) {
+    const [file, anchor] = link.slice(link.indexOf('specs/')).split('#');
+    expect(readFileSync(join(PACKAGE_ROOT, file), 'utf8')).toContain(`id="${anchor}"`);
+  }
+});
+
+test.each([
+  [['list', 'requirements'], /name a system/],
+  [['list', 'requirements', 'echo'], /echo has no named requirements/],
+  [['conform', 'mutex-ledger', '--only', 'foriegn-tx'], /Did you mean the requirement foreign-tx\?/],
+  [['conform', 'mutex-ledger', '--only', 'data-dir'], /is a requirement that no scenario tests/],
+])('%j is a usage error', async (args, message) => {
+  expect(await runCli(args)).toMatchObject({ code: 2, err: expect.stringMatching(message) });
+});

@@ -1,0 +1,89 @@
+/** The steps that send what no operation would: `raw` and `probe`, and the expectations on their replies. */
+
+import { SCENARIO_CONTEXT } from '../../../src/engine/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/engine/run/simulate.js';
+import { withMutant } from '../../../src/engine/scenario/overrides.js';
+import { parseScenario } from '../../../src/engine/scenario/parse.js';
+
+const PAYMENT = { at: 'n1', transfer: { to: 'n2', amount: 1 } };
+
+function parse(steps: object[], more: object = {}) {
+  return parseScenario(JSON.stringify({ system: 'mutex-ledger', steps, ...more }), 'steps.yaml', SCENARIO_CONTEXT);
+}
+
+function run(steps: object[], more: object = {}) {
+  const { verdict, unmet } = checkInSimulation(parse([PAYMENT, ...steps], more));
+  return { verdict: verdict.verdict, unmet: unmet.map(({ summary }) => summary) };
+}
+
+const PASSED = { verdict: 'pass', unmet: [] };
+
+test('a step can expect the code of an error, also with a name that does not exist', () => {
+  const invalid = { at: 'n1', transfer: { to: 'n9', amount: 1 } };
+  expect(run([{ ...invalid, expect: { code: 12 } }])).toEqual(PASSED);
+  expect(run([{ ...invalid, expect: { code: 14 } }]).unmet).toEqual([
+    expect.stringMatching(/with code 12; expected code: 14$/),
+  ]);
+  expect(run([{ ...PAYMENT, expect: { code: 12 } }]).unmet).toEqual([
+    expect.stringMatching(/returned ok .*; expected code: 12$/),
+  ]);
+});
+
+test('a step can expect a value within a field', () => {
+  expect(run([{ ...PAYMENT, expect: { 'legs.1.balance': 12, 'legs.length': 2 } }])).toEqual(PASSED);
+  expect(run([{ ...PAYMENT, expect: { 'legs.1.balance': 11 } }]).unmet).toEqual([
+    expect.stringContaining('legs.1.balance 12'),
+  ]);
+});
+
+test('a raw request that is rejected, or only reads, leaves the checks as they are', () => {
+  const steps = [
+    { raw: { type: 'nonsense' }, expect: { code: 10 } },
+    { raw: { type: 'transfer', to: 'n2', amount: 1.5, tx: 'a' }, expect: 'fail' },
+    { together: [{ raw: { type: 'outcome', tx: 'c1-1' }, expect: { outcome: 'applied' } }] },
+  ];
+  expect(run(steps)).toEqual(PASSED);
+});
+
+test('an acknowledged raw request of an operation may have taken effect', () => {
+  const step = { raw: { type: 'transfer', to: 'n3', amount: 2, tx: 'a' }, expect: { result: 'applied' } };
+  expect(run([step], { finally: { balances: { n1: 7 } } })).toEqual(PASSED);
+});
+
+test('any other raw request that is acknowledged leads to neither a pass nor an accusation', () => {
+  // The node does not mind that `clock` is missing, but no operation sends such a body.
+  const steps = [
+    { deposit: 1 },
+    { raw: { type: 'deposit', tx: 'a', amount: 5, seen: {} }, client: 'r1', expect: 'ok' },
+  ];
+  const { verdict, checks } = checkInSimulation(parse(steps, { system: 'branch-bank' }));
+  expect(verdict.verdict).toBe('unknown');
+  expect(checks.find(({ checker }) => checker === 'money-conservation')?.why).toMatch(
+    /n1 did not reject a raw request/,
+  );
+});
+
+test('a probe sends init again', () => {
+  const count = (steps: object[]) => {
+    const { log, asExpected } = checkInSimulation(parse([PAYMENT, ...steps]));
+    expect(asExpected).toBe(true);
+    return log!.type.filter((type) => type === log!.typeOf('init_ok')).length;
+  };
+  expect(count([{ probe: 'n2' }])).toBeGreaterThan(count([]));
+});
+
+test('a mutant replaces every node but the peers', () => {
+  const scenario = parse([PAYMENT], { nodes: { count: 2, n2: { run: { peer: 'sparse' } } } });
+  const { nodes, source } = withMutant(scenario, 'funds-unchecked');
+  expect(nodes.map(({ run }) => run)).toEqual([{ mutant: 'funds-unchecked' }, { reference: true, peer: 'sparse' }]);
+  expect(parseScenario(JSON.stringify(source), 'steps.yaml', SCENARIO_CONTEXT).nodes).toEqual(nodes);
+});
+
+test.each([
+  [[{ raw: { amount: 1 } }], {}, /type/],
+  [[{ probe: 'n7' }], {}, /n7/],
+  [[{ ...PAYMENT, requirement: 'retyr' }], {}, /retyr[\s\S]*retry/],
+  [[PAYMENT], { nodes: { n2: { run: { peer: 'sparce' } } } }, /sparce[\s\S]*sparse/],
+])('%j with %j is rejected', (steps, more, message) => {
+  expect(() => parse(steps, more)).toThrow(message);
+});
