@@ -14,6 +14,8 @@ function participantTraits(hasMembers: boolean) {
     recordsTestedProcesses: !hasMembers,
     /** Whether a request may be served by another server than the one that it names, which the reply then says. */
     redirectsRequests: hasMembers,
+    /** Whether a request can have any body. An adapter knows only the system's operations. */
+    acceptsRawRequests: !hasMembers,
     /** Whether an error may come from an adapter's exception, and so say nothing about the system. */
     hasAdapterErrors: hasMembers,
     /** Whether only the operations of the workload are known to be implemented. */

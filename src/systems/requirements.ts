@@ -6,12 +6,10 @@
  * Scenarios name the requirements that they test. CONTRIBUTING.md describes the attributes.
  */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Requirement } from '../history/requirement.js';
 import { getOrCreate } from '../support/collections.js';
-import { PACKAGE_ROOT } from '../support/package-root.js';
 import type { System } from './api/system.js';
+import { readSpecFile } from './spec-file.js';
 
 const NODE_PROTOCOL = 'specs/README.md';
 
@@ -21,18 +19,17 @@ const requirementsByBank = new Map<string, Requirement[]>();
 export function requirementsOf({ specifications }: Pick<System, 'specifications'>): readonly Requirement[] {
   if (specifications === undefined) return [];
   const bank = specifications.at(-1)!;
-  const read = (file: string) => readFileSync(join(PACKAGE_ROOT, file), 'utf8');
   return getOrCreate(requirementsByBank, bank, () => [
-    ...parseRequirements(read(NODE_PROTOCOL), NODE_PROTOCOL, bank, bank),
+    ...parseRequirements(readSpecFile(NODE_PROTOCOL), NODE_PROTOCOL, bank, bank),
     ...specifications.flatMap((owner) => {
       const file = `specs/${owner}/README.md`;
-      return parseRequirements(read(file), file, bank, owner);
+      return parseRequirements(readSpecFile(file), file, bank, owner);
     }),
   ]);
 }
 
 /** Returns the requirements in a Markdown text that apply to `system`. One without `data-systems` applies to `owner`. */
-export function parseRequirements(text: string, file: string, system: string, owner: string): Requirement[] {
+function parseRequirements(text: string, file: string, system: string, owner: string): Requirement[] {
   return [...text.matchAll(/<span\s([^>]*)>(.*?)<\/span>/gs)].flatMap(([, attributeText, markdown]) => {
     const pairs = [...attributeText.matchAll(/([\w-]+)="([^"]*)"/g)].map(([, key, value]) => [key, value]);
     const attributes: Record<string, string | undefined> = Object.fromEntries(pairs);

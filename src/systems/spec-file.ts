@@ -5,5 +5,10 @@ import { PACKAGE_ROOT } from '../support/package-root.js';
 
 /** Reads a system's machine-readable contract, specs/<system>/spec.json, from this installation. */
 export function readSystemSpec(system: string): SystemSpec {
-  return JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs', system, 'spec.json'), 'utf8')) as SystemSpec;
+  return JSON.parse(readSpecFile(`specs/${system}/spec.json`)) as SystemSpec;
+}
+
+/** Reads a file of this installation, given by its path in the package. */
+export function readSpecFile(path: string): string {
+  return readFileSync(join(PACKAGE_ROOT, path), 'utf8');
 }

@@ -16,7 +16,7 @@ import { readAdapterFeatures } from '../../runtime/members/adapter/adapter-proce
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { beginActivity, withActivity } from '../../support/activity.js';
 import type { AppContext } from '../context.js';
-import { type RunRequest, requirementsOf } from '../options/run-request.js';
+import { type RunRequest, runRequirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { withNativeFallback } from '../run/native-fallback.js';
@@ -224,6 +224,6 @@ function runPilotAsSeed(
   request: RunRequest,
   simulate?: Parameters<typeof runFirstSeed>[3],
 ): FirstSeed {
-  const options = { requirements: requirementsOf(request), failFast: true, keepsRuns: true };
+  const options = { requirements: runRequirementsOf(request), failFast: true, keepsRuns: true };
   return runFirstSeed(scenario, scenario.seed, options, simulate);
 }

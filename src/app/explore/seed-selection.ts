@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { ExploreOptions } from '../../engine/explore/exploration.js';
 import { type ExplorationShard, type SeedRange, seedRangeOfShard } from '../../engine/explore/seed-range.js';
-import { type RunRequest, requirementsOf } from '../options/run-request.js';
+import { type RunRequest, runRequirementsOf } from '../options/run-request.js';
 import type { HostChoice } from '../run/host-choice.js';
 import { MAX_PLANNED_RUNS } from '../run/plan-runs.js';
 import { UsageError } from '../usage-error.js';
@@ -38,7 +38,7 @@ export function selectSeeds(request: RunRequest, host: HostChoice, shard?: Explo
         `${nameOf('--seeds')} must be at most ${MAX_PLANNED_RUNS * shards} with ${nameOf('--nats')}, but got ${whole.count}.`,
     );
   const { jobs, for: durationMs, failFast } = request;
-  const requirements = requirementsOf(request);
+  const requirements = runRequirementsOf(request);
   return {
     whole,
     options: {

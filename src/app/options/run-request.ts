@@ -70,13 +70,13 @@ export async function parseRunRequest(flags: object): Promise<RunRequest> {
 }
 
 /** Returns the requirements among some options, as plain JSON. A switch that is off counts as absent. */
-export function requirementsOf(options: Requirements): Requirements {
+export function runRequirementsOf(options: Requirements): Requirements {
   const given = VERDICT_OPTIONS.filter((name) => options[name] !== undefined && options[name] !== false);
   return Object.fromEntries(given.map((name) => [name, options[name]]));
 }
 
 export function checkOverridesOf(request: RunRequest): CheckOverrides {
-  return { ...requirementsOf(request), checkers: request.checkers };
+  return { ...runRequirementsOf(request), checkers: request.checkers };
 }
 
 /** Converts options back to command-line arguments, without the logins of any URLs. By default, those that affect every run. */

@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import { excerptDifference } from '../../app/explore/early-stop.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
-import { formatOptions, type OptionFlags, parseRunRequest, requirementsOf } from '../../app/options/run-request.js';
+import { formatOptions, type OptionFlags, parseRunRequest, runRequirementsOf } from '../../app/options/run-request.js';
 import { type InspectionFlags, inspectRun } from '../../app/run/inspect-run.js';
 import { noSocketsError } from '../../app/run/pcap-option.js';
 import {
@@ -117,7 +117,7 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
   }
   const reports = openReports(options, console);
   const { bytes, history } = openRecordedRun(file, system);
-  const selection = { ...requirementsOf(request), ...(system && { system }) };
+  const selection = { ...runRequirementsOf(request), ...(system && { system }) };
   const checked = buildHistoryReport(history, file, runSelectedChecks(history, selection), selection, console.program);
   const recorded: RecordedRun = { file, bytes, history, checks: checked.checks, system };
   const hasPrograms = hasNamedPrograms || runsSystemCommand(recorded);

@@ -33,7 +33,7 @@ test("a baseline excuses its problems in a bank's added scenario, unless it has 
   const isNew = (header: string, problem: string) =>
     isNewGap(
       `reference-lock-waits: ${problem}`,
-      parseBaseline(`${header}reference-payments: unknown`, 'paxos-bank', []),
+      parseBaseline(`${header}reference-payments: unknown`, 'paxos-bank', ['reference-lock-waits']),
     );
   expect(isNew('', 'unknown')).toBe(false);
   expect(isNew('', 'protocol/died')).toBe(true);

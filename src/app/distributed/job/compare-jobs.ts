@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { flagOfOption, optionSpecOf, VERDICT_OPTIONS } from '../../options/option-table.js';
 import { OPTION_VALUES } from '../../options/option-values.js';
-import { requirementsOf } from '../../options/run-request.js';
+import { runRequirementsOf } from '../../options/run-request.js';
 import { sha256Of } from './digests.js';
 import type { FileDigests, JobDescription, ProgramDigest } from './job-description.js';
 
@@ -25,7 +25,7 @@ export function jobDigest({
   requirements,
 }: JobDescription): string {
   const code = programs.map(({ words, files, nodes, transport = 'nats' }) => [words, files, nodes, transport]);
-  const required = VERDICT_OPTIONS.map((name) => requirementsOf(requirements)[name]);
+  const required = VERDICT_OPTIONS.map((name) => runRequirementsOf(requirements)[name]);
   return sha256Of(
     JSON.stringify([version, build, system, scenario.digest, code, client, required, generator, ...known]),
   );
@@ -55,7 +55,7 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
   if (!isDeepStrictEqual(a.known ?? [], b.known ?? []))
     return `${first} and ${second} differ in the findings of --known`;
   const option = VERDICT_OPTIONS.find(
-    (name) => requirementsOf(a.requirements)[name] !== requirementsOf(b.requirements)[name],
+    (name) => runRequirementsOf(a.requirements)[name] !== runRequirementsOf(b.requirements)[name],
   );
   if (option === undefined) return undefined;
   return optionSpecOf(option).value === OPTION_VALUES.switch

@@ -5,7 +5,7 @@ import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js'
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { locatedPartsOf } from '../../../engine/scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
-import { type Requirements, requirementsOf } from '../../options/run-request.js';
+import { type Requirements, runRequirementsOf } from '../../options/run-request.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
 import type { JobDescription } from './job-description.js';
 import { digestScenario, findRefusedKey } from './scenario-data.js';
@@ -30,7 +30,7 @@ export function describeJob(scenario: ScenarioSource, options: Requirements = {}
     ...(known && { known }),
     programs: describePrograms(scenario),
     ...(client && { client: digestProgram(client.command) }),
-    requirements: requirementsOf(options),
+    requirements: runRequirementsOf(options),
   };
 }
 

@@ -2,6 +2,7 @@
  * Advice on the errors in one entry of `steps`, `together` or `faults`. If the entry is of no known kind, the schema can only guess
  * which kind was meant, so its errors are replaced by one that names the unknown word.
  */
+import { traitsOf } from '../../../history/traits.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import { joinWithAnd, joinWithOr } from '../../../support/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
@@ -48,6 +49,8 @@ export function adviseOnEntry(path: FieldPath, errors: readonly FieldError[], co
     if (!isKnown) return [adviseOnUnknownStep([...path, 'do'], topics.operations, context)];
     return adviseOnOtherOperation([...path, 'do', names[0]!], context) ?? adviseOnParts(topics.operations, names);
   }
+  // The schema explains the mistakes in these steps.
+  if (traitsOf(system.spec).acceptsRawRequests && (keys.includes('raw') || keys.includes('probe'))) return [];
   const isOtherStep = keys.some((key) => STEP_TAGS.includes(key));
   if (path.length > 2 && isOtherStep) {
     const expected = 'this as a step of its own, before or after "together"';

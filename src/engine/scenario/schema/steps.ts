@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../history/traits.js';
 import type { System } from '../../../systems/api/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
 import { triggerPatternSchema } from './faults.js';
@@ -150,12 +151,13 @@ const untilStep = recordSchema(
 export function stepsSchema(system: System<any> | undefined): GrammarSchema {
   const operation = operationStep(system, { background });
   const concurrent = operationStep(system, { after });
+  const { acceptsRawRequests } = traitsOf(system?.spec);
   const items = {
     title: 'step',
     anyOf: [
       operation,
       recordSchema(
-        { together: listSchema(system?.spec.members ? concurrent : { anyOf: [concurrent, rawStep({ after })] }) },
+        { together: listSchema(acceptsRawRequests ? { anyOf: [concurrent, rawStep({ after })] } : concurrent) },
         ['together'],
         'Runs operations concurrently. The next step waits for all of them.',
       ),
@@ -172,8 +174,7 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
       recordSchema({ heal: schemaRef('id') }, ['heal'], 'Ends the fault that an earlier step started under this name.'),
       MOVE_STEP,
       RESHARD_STEP,
-      // Members get their requests from an adapter, which knows only the system's operations.
-      ...(system?.spec.members ? [] : [rawStep({ background }), probeStep]),
+      ...(acceptsRawRequests ? [rawStep({ background }), probeStep] : []),
     ],
     examples: [
       '{client: c1, at: n1, do: OPERATION}',
