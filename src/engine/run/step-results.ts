@@ -6,7 +6,7 @@ import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 
-export interface StepResult {
+export interface StepObservation {
   /** `ok`, `refused`, `fail` or `info`. */
   outcome: string;
   /** The fields of the result, or the `code` of the error. */
@@ -15,7 +15,7 @@ export interface StepResult {
 }
 
 /** `end` is the completion event. It has neither the code of an error nor the reply to a `raw` step, so those come from the reply. */
-export function observeStep(step: OperationStep, end: number, history: History): StepResult {
+export function observeStep(step: OperationStep, end: number, history: History): StepObservation {
   const { k: ending } = history.kinds[history.kind[end]];
   const recorded = { outcome: ending, fields: history.body(end), why: history.why(end) };
   const lastReply = ending === 'ok' && step.raw === undefined ? undefined : lastRepliesOf(history).get(end);
@@ -28,7 +28,7 @@ export function observeStep(step: OperationStep, end: number, history: History):
   return observed.fields.result === 'refused' ? { ...observed, outcome: 'refused' } : observed;
 }
 
-export function meets(allowed: AllowedOutcome, { outcome, fields }: StepResult): boolean {
+export function meets(allowed: AllowedOutcome, { outcome, fields }: StepObservation): boolean {
   if ('outcome' in allowed) return allowed.outcome === outcome;
   return Object.entries(allowed.values).every(([name, rule]) => matchesValueRule(rule, readField(fields, name)));
 }
@@ -47,7 +47,7 @@ function listExpectedFields(allowed: readonly AllowedOutcome[]): string[] {
 /** Says what can be expected instead, if the scenario seems to have mistaken the form of the result. */
 export function explainMismatch(
   allowed: readonly AllowedOutcome[],
-  { outcome, fields }: StepResult,
+  { outcome, fields }: StepObservation,
 ): string | undefined {
   if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
     return '"fail" means an error. For a refusal, write "expect: refused"';
@@ -59,7 +59,7 @@ export function explainMismatch(
 }
 
 /** Lists the scalar fields, and the nested values that are expected. */
-export function formatObserved({ outcome, fields, why }: StepResult, allowed: readonly AllowedOutcome[]): string {
+export function formatObserved({ outcome, fields, why }: StepObservation, allowed: readonly AllowedOutcome[]): string {
   const values = [...new Set([...Object.keys(fields), ...listExpectedFields(allowed)])].flatMap((name) => {
     const value = readField(fields, name);
     return value === undefined || typeof value === 'object' || value === why ? [] : `${name} ${value}`;

@@ -49,8 +49,8 @@ export function adviseOnEntry(path: FieldPath, errors: readonly FieldError[], co
     if (!isKnown) return [adviseOnUnknownStep([...path, 'do'], topics.operations, context)];
     return adviseOnOtherOperation([...path, 'do', names[0]!], context) ?? adviseOnParts(topics.operations, names);
   }
-  // The schema explains the mistakes in these steps.
-  if (traitsOf(system.spec).acceptsRawRequests && (keys.includes('raw') || keys.includes('probe'))) return [];
+  if (traitsOf(system.spec).acceptsRawRequests && (keys.includes('raw') || keys.includes('probe')))
+    return adviseOnParts([], keys);
   const isOtherStep = keys.some((key) => STEP_TAGS.includes(key));
   if (path.length > 2 && isOtherStep) {
     const expected = 'this as a step of its own, before or after "together"';
