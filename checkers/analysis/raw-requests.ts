@@ -2,6 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { isHarnessRead, RAW_BODY_FIELD, RAW_OPERATION } from '../../src/history/raw-requests.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_INFO, PENDING } from './operations.js';
+import { clientRepliesOf, isDefiniteErrorReply } from './replies.js';
 
 /** Describes the first request of a `raw` step that may have had any effect: no operation has it, and no node rejected it. */
 export const findUnexplainedRequest = oncePerHistory((history: History): string | undefined => {
@@ -15,3 +16,13 @@ export const findUnexplainedRequest = oncePerHistory((history: History): string 
   }
   return undefined;
 });
+
+/** Returns the events that send a request which no operation has, and which got a definite error. Such a request has no effect. */
+export function findRejectedRawRequests(history: History): Set<number> {
+  const { args } = clientOperationsOf(history);
+  const rejections = clientRepliesOf(history).filter(
+    (reply) =>
+      isDefiniteErrorReply(history, reply) && reply.operation >= 0 && args(reply.operation).do === RAW_OPERATION,
+  );
+  return new Set(rejections.map(({ request }) => request));
+}

@@ -8,6 +8,7 @@ import { migrationRequestsOf } from '../analysis/migration-requests.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { type AccountAction, accountActionsOf } from '../analysis/postings.js';
+import { findRejectedRawRequests } from '../analysis/raw-requests.js';
 import { clientRepliesOf, isDefiniteErrorReply } from '../analysis/replies.js';
 import { involvedGroupsOf, isPlacementKnown, mayHaveMovedAccounts } from '../analysis/transfer-groups.js';
 import { transferRequestsOf } from '../analysis/transfer-requests.js';
@@ -81,9 +82,10 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
     }
     const messages = new Map(MESSAGES.map((kind) => [history.typeOf(atomicCommit[kind] ?? ''), kind]));
     messages.delete(-1);
+    const rejected = findRejectedRawRequests(history);
     for (const row of rowsOfKind(history, 'relay', 'send')) {
       const kind = messages.get(history.type[row]);
-      if (kind === undefined) continue;
+      if (kind === undefined || rejected.has(row)) continue;
       const { tx, command } = history.body(row) as { tx?: unknown; command?: { tx?: unknown } };
       const name = tx ?? command?.tx;
       const node = nodeAt(history, row);

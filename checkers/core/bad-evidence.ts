@@ -31,7 +31,8 @@ export function checkOnSoundEvidence(
     checker.needsCompleteResults && hasContract(history) ? findIncompleteReply(recordedOf(history)) : undefined;
   if (incomplete !== undefined) return uncheckedFindings(checker, 'bad-evidence', incomplete);
   const unexplained = checker.readsRecordedEvents ? undefined : findUnexplainedRequest(history);
-  if (unexplained !== undefined) return uncheckedFindings(checker, 'bad-evidence', unexplained);
+  const passesAnyway = () => checker.passesDespiteUnknownEffects === true && check(history).violations.length === 0;
+  if (unexplained !== undefined && !passesAnyway()) return uncheckedFindings(checker, 'bad-evidence', unexplained);
   const bad = checker.readsRecordedEvents ? undefined : badEvidenceOf(history);
   if (bad === undefined) return check(history);
   let why: string | undefined;

@@ -30,6 +30,8 @@ export interface Checker {
   isCustom?: boolean;
   /** True if the checker validates the events itself. It gets the history as it was recorded, whatever is wrong with it. */
   readsRecordedEvents?: boolean;
+  /** True if its pass holds whatever a `raw` request has done. Such a request may still excuse a violation. */
+  passesDespiteUnknownEffects?: boolean;
   /** It holds a member to what its earlier incarnations reported, so it cannot check a run in which one was wiped. */
   assumesStableStorage?: boolean;
   /** True if a result that omits one of its changes, such as a leg of a transfer, would cause false violations. */

@@ -44,6 +44,7 @@ export const progress: Checker = {
     },
   },
   needs: { operations: 'a client operation' },
+  passesDespiteUnknownEffects: true,
   check,
 };
 
