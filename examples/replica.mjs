@@ -29,8 +29,8 @@ export const changesOf = ({ from, to, amount }) =>
 export const wouldOverdraw = (transfer) =>
   changesOf(transfer).some(([account, change]) => accounts.get(account).balance + change < 0);
 
-export function isValidRequest({ type, account, tx, from, to, amount }) {
-  if (type === 'balance') return accounts.has(account);
+export function isValidRequest({ type, account, read, tx, from, to, amount }, readModes) {
+  if (type === 'balance') return accounts.has(account) && readModes.includes(read);
   const hasValidAccounts = from !== to && groupByAccount.has(from) && groupByAccount.has(to);
   return hasValidAccounts && typeof tx === 'string' && tx !== '' && Number.isInteger(amount) && amount > 0;
 }

@@ -1,6 +1,6 @@
 """A replica of one cluster's accounts, shared by paxos-bank and shard-bank.
 
-A subclass implements on_message(src, body), after_message() and on_applied(transfer).
+A subclass sets read_modes, and implements on_message(src, body), after_message() and on_applied(transfer).
 """
 import itertools, json, os, zlib
 import link, paxos
@@ -52,7 +52,7 @@ class Replica(link.Node):
     # Inspecting requests.
     def is_valid_request(self, body):
         if body['type'] == 'balance':
-            return body['account'] in self.accounts
+            return body.get('account') in self.accounts and body.get('read') in self.read_modes
         tx, sender, receiver, amount = map(body.get, TRANSFER_FIELDS)
         has_valid_accounts = sender != receiver and sender in self.group_of and receiver in self.group_of
         return has_valid_accounts and type(tx) is str and tx != '' and type(amount) is int and amount > 0

@@ -8,5 +8,6 @@ nodes: {count: 3}
 config: {initialBalance: 10}
 workload: {clients: 3, operations: 24, route: any, think: {uniform: [0ms, 40ms]}, amount: [4, 12]}
 faults:
+  - {when: {message: transfer_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: transfer_ok}}
 limits: {timeout: 1s}

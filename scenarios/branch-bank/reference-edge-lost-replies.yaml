@@ -8,5 +8,6 @@ nodes: {count: 3}
 config: {initialBalance: 10}
 workload: {clients: 3, operations: 24, mix: {deposit: 2, withdraw: 2, query: 2}, amount: [4, 12]}
 faults:
+  - {when: {message: withdraw_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: withdraw_ok}}
 limits: {timeout: 1s}

@@ -19,3 +19,4 @@ steps:
   - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}, expect: {result: applied}}
 finally: {anyOf: [{balances: {1: 9, 11: 11}}, {balances: {1: 5, 11: 15}}]}
 limits: {timeout: 10s, start: 30s}
+requirements: [participant-decision, posts-after-restart, locks]

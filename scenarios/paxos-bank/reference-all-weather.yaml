@@ -16,3 +16,4 @@ faults:
       for: {uniform: [20ms, 300ms]}
   - {at: 200ms, for: 150ms, crash: leader of g1}
 limits: {settle: 60s}
+requirements: [tolerated-faults, failed-sync, damaged-log, durable-votes, one-value]

@@ -21,3 +21,4 @@ steps:
   - {until: leader of g1, as: third-leader}
   - {client: c1, at: third-leader, do: {balance-linearizable: {account: 6}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [durable-votes, posts-after-restart, restored-events, replicas-agree]

@@ -13,3 +13,4 @@ faults:
   - {when: {message: 2PC-ABORT, nth: 1}, for: 5s, delay: {exponential: 1s}, overtake: true, only: {message: 2PC-PREPARE}}
   - {at: 4500ms, for: 3100ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
 limits: {timeout: 10s, start: 30s}
+requirements: [decision, locks, atomic-commit]

@@ -21,3 +21,4 @@ steps:
       - {client: c3, at: participant, do: {transfer: {from: 12, to: 13, amount: 7}}}
 finally: {balances: {1: {oneOf: [3, 10]}, 4: {oneOf: [3, 10]}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [locks, refusal, money-conserved]

@@ -20,3 +20,4 @@ steps:
   - {client: c1, at: n5, do: {balance: {account: 11}}, expect: {balance: {oneOf: [10, 14]}}}
 finally: {anyOf: [{balances: {1: 6, 11: 14}}, {balances: {1: 10, 11: 10}}]}
 limits: {timeout: 10s, start: 30s}
+requirements: [elected-by-quorum, participant-decision, atomic-commit, progress]

@@ -15,3 +15,4 @@ steps:
   - {until: leader of g1}
   - {heal: lost}
 limits: {timeout: 10s, start: 30s}
+requirements: [decision, atomic-commit]

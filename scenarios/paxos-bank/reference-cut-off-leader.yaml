@@ -20,3 +20,4 @@ steps:
       - {client: c1, at: old, do: {balance-own-writes: {account: 1}}}
 checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
 limits: {timeout: 10s, start: 30s}
+requirements: [elected-by-quorum]

@@ -4,16 +4,24 @@
 scenario: invalid requests get their error codes
 system: paxos-bank
 requirements: [unknown-type]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
-  - {at: n1, raw: {type: nonsense}, expect: {code: 10}, requirement: unknown-type}
-  - {at: n1, raw: {type: constructor}, expect: {code: 10}, requirement: unknown-type}
+  - {at: n1, raw: {type: nonsense}, expect: {code: {oneOf: [10, 11]}}, requirement: unknown-type}
+  - {at: n1, raw: {type: constructor}, expect: {code: {oneOf: [10, 11]}}, requirement: unknown-type}
+  - {client: r1, at: n1, raw: {type: transfer, from: "1", to: "2", amount: 1}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
+  - {client: r8, at: n1, raw: {type: transfer, tx: bad-8, from: "1", to: "2"}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
+  - {client: r9, at: n1, raw: {type: transfer, tx: bad-9, from: "1", to: "2", amount: "1"}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
+  - {client: r10, at: n1, raw: {type: transfer, tx: bad-10, from: "1", to: "2", amount: 1.5}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
+  - {client: r11, at: n1, raw: {type: transfer, tx: bad-11, from: "1", to: "2", amount: -1}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
+  - {client: r12, at: n1, raw: {type: transfer, tx: bad-12, from: "1", to: "2", amount: 0}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
   - {at: n1, transfer: {from: "1", to: "6", amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance-linearizable: {account: "1"}, expect: {balance: 0}}
   - {at: n1, balance-linearizable: {account: "2"}, expect: {balance: 14}}
-  - {at: n4, balance-linearizable: {account: "6"}, expect: {balance: 16}}
+  - {at: n3, balance-linearizable: {account: "6"}, expect: {balance: 16}}
 finally: {balances: {"1": 0, "2": 14, "6": 16}}

@@ -4,18 +4,20 @@
 scenario: large amounts
 system: paxos-bank
 requirements: [large-integers]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 100000000000010}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 100000000000010}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 40000000000004, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, transfer: {from: "1", to: "2", amount: 70000000000007, tx: t2}, expect: {result: refused}}
   - {until: settled}
   - {at: n1, transfer: {from: "1", to: "6", amount: 60000000000006, tx: t3}, expect: {result: applied}}
   - {until: settled}
-  - {at: n4, transfer: {from: "6", to: "1", amount: 90000000000009, tx: t4}, expect: {result: applied}}
+  - {at: n3, transfer: {from: "6", to: "1", amount: 90000000000009, tx: t4}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance-linearizable: {account: "1"}, expect: {balance: 90000000000009}}
   - {at: n1, balance-linearizable: {account: "2"}, expect: {balance: 140000000000014}}
-  - {at: n4, balance-linearizable: {account: "6"}, expect: {balance: 70000000000007}}
+  - {at: n3, balance-linearizable: {account: "6"}, expect: {balance: 70000000000007}}
 finally: {balances: {"1": 90000000000009, "2": 140000000000014, "6": 70000000000007}}

@@ -4,9 +4,10 @@
 scenario: replies and refusals are lost
 system: paxos-bank
 requirements: [definite-errors, outcome-truthful]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 1s, start: 30s}
 workload: {clients: 3, operations: 24, mix: {transfer: 3, balance-linearizable: 1}, amount: [4, 12]}
 faults:
+  - {when: {message: transfer_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: transfer_ok}}
-limits: {timeout: 1s}

@@ -4,9 +4,11 @@
 scenario: init arrives again
 system: paxos-bank
 requirements: [init-once]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {probe: n1, requirement: init-once}
@@ -15,9 +17,9 @@ steps:
   - {until: settled}
   - {at: n1, transfer: {from: "1", to: "6", amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
-  - {at: n4, transfer: {from: "6", to: "1", amount: 9, tx: t4}, expect: {result: applied}}
+  - {at: n3, transfer: {from: "6", to: "1", amount: 9, tx: t4}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance-linearizable: {account: "1"}, expect: {balance: 9}}
   - {at: n1, balance-linearizable: {account: "2"}, expect: {balance: 14}}
-  - {at: n4, balance-linearizable: {account: "6"}, expect: {balance: 7}}
+  - {at: n3, balance-linearizable: {account: "6"}, expect: {balance: 7}}
 finally: {balances: {"1": 9, "2": 14, "6": 7}}

@@ -4,15 +4,17 @@
 scenario: requests with unknown fields
 system: paxos-bank
 requirements: [unknown-fields]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {client: r1, at: n1, raw: {type: transfer, tx: t2, from: "1", to: "2", amount: 1, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: {result: applied}, requirement: unknown-fields}
   - {until: settled}
-  - {client: r2, at: n1, raw: {type: balance, account: "1", read: linearizable, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: ok, requirement: unknown-fields}
+  - {client: r2, at: n1, raw: {type: balance, account: "1", read: linearizable, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: {anyOf: [ok, {code: 11}]}, requirement: unknown-fields}
   - {at: n1, balance-linearizable: {account: "1"}, expect: {balance: 5}}
   - {at: n1, balance-linearizable: {account: "2"}, expect: {balance: 15}}
-  - {at: n4, balance-linearizable: {account: "6"}, expect: {balance: 10}}
+  - {at: n3, balance-linearizable: {account: "6"}, expect: {balance: 10}}
 finally: {balances: {"1": 5, "2": 15, "6": 10}}

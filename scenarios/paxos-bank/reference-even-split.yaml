@@ -14,3 +14,4 @@ steps:
   - {until: {message: PREPARE, from: b}}
   - {client: c2, at: b, do: {transfer: {from: 3, to: 4, amount: 2}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [elected-by-quorum]

@@ -23,3 +23,4 @@ steps:
   - {heal: no-catch-up}
   - {client: c2, at: voter, do: {balance-linearizable: {account: 3}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [new-view]

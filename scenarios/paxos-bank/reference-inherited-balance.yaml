@@ -18,3 +18,4 @@ steps:
   - {client: c2, at: new, do: {transfer: {from: 2, to: 3, amount: 12}}}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {timeout: 10s, start: 30s}
+requirements: [serve-after-view, new-view, promise, one-value, catch-up]

@@ -18,3 +18,4 @@ steps:
   - {until: leader of g1, as: new}
   - {client: c2, at: new, do: {balance-linearizable: {account: 1}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [new-view, decision]

@@ -13,3 +13,4 @@ steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 10}}, expect: {result: applied}}
 finally: {balances: {1: 0, 11: 20}}
 limits: {timeout: 10s, start: 30s}
+requirements: [invalid-transfer]

@@ -18,3 +18,4 @@ steps:
       - {client: c3, at: a, do: {balance-linearizable: {account: 1}}}
 checks: [default, read-your-writes]
 limits: {timeout: 10s, start: 30s}
+requirements: [own-writes-read, linearizable-read]

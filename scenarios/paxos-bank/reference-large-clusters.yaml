@@ -17,3 +17,4 @@ steps:
   - {client: c2, at: second, do: {transfer: {from: 11, to: 12, amount: 11}}, expect: {result: applied}}
 finally: {balances: {1: 8, 2: 11, 11: 0, 12: 21}}
 limits: {timeout: 10s, start: 30s}
+requirements: [chosen-by-quorum]

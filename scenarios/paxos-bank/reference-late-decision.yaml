@@ -18,3 +18,4 @@ steps:
   - {wait: 7s}
   - {heal: lost}
 limits: {timeout: 10s, start: 30s}
+requirements: [participant-decision, repeat-vote, linearizable-read]

@@ -34,3 +34,4 @@ steps:
   - {client: c2, at: old, do: {balance-linearizable: {account: 1}}}
 checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
 limits: {timeout: 10s, start: 30s}
+requirements: [linearizable-read]

@@ -18,3 +18,4 @@ steps:
   - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
 finally: {balances: {1: 8, 11: 12}}
 limits: {timeout: 10s, start: 30s}
+requirements: [vote-to-abort, locks]

@@ -21,3 +21,4 @@ steps:
   - {until: leader of g1, among: [a, b], as: new}
   - {client: c2, at: new, do: {transfer: {from: 3, to: 4, amount: 2}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [elected-by-quorum]

@@ -15,3 +15,4 @@ steps:
   - {client: c2, at: new, do: {transfer: {from: 3, to: 4, amount: 2}}}
   - {heal: split}
 limits: {timeout: 10s, start: 30s}
+requirements: [promise]

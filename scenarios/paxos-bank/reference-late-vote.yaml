@@ -28,3 +28,4 @@ steps:
   - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
 finally: {anyOf: [{balances: {1: 8, 11: 12}}, {balances: {1: 7, 11: 13}}]}
 limits: {timeout: 10s, start: 30s}
+requirements: [decision, hidden-holds, one-value, atomic-commit]

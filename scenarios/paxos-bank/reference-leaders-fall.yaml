@@ -14,3 +14,4 @@ faults:
   - {when: {event: accepted, nth: 14}, for: 1s, crash: leader of g1}
   - {when: {event: accepted, nth: 22}, for: 1s, crash: leader of g1}
 limits: {timeout: 10s, start: 30s}
+requirements: [slot-order, exactly-once, tolerated-faults]

@@ -15,3 +15,4 @@ faults:
   - {when: {message: balance_ok, nth: 34}, for: 1500ms, crash: leader of g2}
 checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
 limits: {timeout: 10s, start: 30s}
+requirements: [linearizable-read, serializable]

@@ -17,3 +17,4 @@ steps:
   - {until: settled}
   - {client: c1, at: n1, do: {transfer: {from: 3, to: 13, amount: 1}}, expect: {result: applied}}
 limits: {timeout: 10s, start: 30s}
+requirements: [locks, refusal]

@@ -18,3 +18,4 @@ steps:
   - {wait: 1500ms}
   - {heal: slow}
 limits: {timeout: 10s, start: 30s}
+requirements: [forwarding, retry]

@@ -23,3 +23,4 @@ steps:
   - {client: c3, at: a, do: {transfer: {from: 5, to: 6, amount: 1}}, expect: {result: applied}}
 finally: {balances: {5: 9, 6: 11}}
 limits: {timeout: 10s, start: 30s}
+requirements: [no-ops]

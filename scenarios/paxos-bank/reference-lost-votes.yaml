@@ -22,3 +22,4 @@ steps:
   - {until: settled}
   - {client: c2, at: n1, do: {transfer: {from: 1, to: 2, amount: 2}}, expect: {result: applied}}
 limits: {timeout: 10s, start: 30s}
+requirements: [progress]

@@ -16,3 +16,4 @@ steps:
   - {client: c1, do: {transfer: {from: 2, to: 12, amount: 1}}}
   - {heal: down}
 limits: {timeout: 10s, start: 30s}
+requirements: [migration-checkpoint]

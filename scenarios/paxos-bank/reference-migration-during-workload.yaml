@@ -8,3 +8,4 @@ nodes: {count: 9}
 config: {items: 12, heartbeatMs: 100, patienceMs: 500, migrationBatch: 2}
 workload: {clients: 4, operations: 60, mix: {transfer: 8, balance-linearizable: 2, migrate: 2}, amount: [1, 4], route: any}
 limits: {timeout: 10s, start: 30s}
+requirements: [migration-atomic, single-owner, migration-state]

@@ -15,3 +15,4 @@ steps:
   - {heal: lost}
 finally: {anyOf: [{balances: {1: 6, 11: 14}}, {balances: {1: 10, 11: 10}}]}
 limits: {timeout: 10s, start: 30s}
+requirements: [freeze, migration-state]

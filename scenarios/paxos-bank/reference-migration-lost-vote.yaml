@@ -18,3 +18,4 @@ steps:
   - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}}
   - {move: {accounts: [1], to: g2}, expect: ok}
 limits: {timeout: 10s, start: 30s, settle: 20s}
+requirements: [rollback, freeze, migration-atomic]

@@ -15,3 +15,4 @@ faults:
       of: {crash: 6, partition: 2, loss: 1, duplicate: 1, delay: 1, pause: 2, failed-sync: 1}
       for: {exponential: 25ms}
 limits: {settle: 60s}
+requirements: [migration-atomic, single-owner, migration-state]

@@ -14,3 +14,4 @@ steps:
   - {heal: lost}
 finally: {balances: {1: 6, 11: 14}}
 limits: {timeout: 10s, start: 30s}
+requirements: [migration-commit]

@@ -17,3 +17,4 @@ steps:
   - {move: {accounts: [1], to: g2}, expect: ok}
 finally: {balances: {1: 7, 2: 13}}
 limits: {timeout: 10s, start: 30s, settle: 20s}
+requirements: [rollback, migration-aborted, migration-retry]

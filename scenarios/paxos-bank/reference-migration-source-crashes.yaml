@@ -18,3 +18,4 @@ steps:
   - {client: c1, do: {transfer: {from: 2, to: 3, amount: 13}}, expect: {result: applied}}
 finally: {balances: {1: 7, 2: 0, 3: 23}}
 limits: {timeout: 10s, start: 30s}
+requirements: [migration-atomic]

@@ -19,3 +19,4 @@ steps:
   - {client: c1, do: {transfer: {from: 1, to: 4, amount: 5}}, expect: {result: applied}}
 finally: {balances: {1: 0, 3: 10, 4: 15, 11: 12, 22: 9}}
 limits: {timeout: 10s, start: 30s}
+requirements: [redirect, single-owner, migration-state]

@@ -25,3 +25,4 @@ steps:
   - {heal: no-catch-up}
   - {client: c2, at: new, do: {balance-linearizable: {account: 1}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [decision, catch-up]

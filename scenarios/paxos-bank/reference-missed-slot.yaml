@@ -17,3 +17,4 @@ steps:
   - {client: c1, at: old, do: {transfer: {from: 2, to: 3, amount: 12}}}
   - {client: c2, at: a, do: {balance-eventual: {account: 3}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [slot-order]

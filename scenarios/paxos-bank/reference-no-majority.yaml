@@ -17,3 +17,4 @@ finally:
     - {balances: {3: 10, 4: 10, 11: 7, 12: 13}}
     - {balances: {3: 8, 4: 12, 11: 7, 12: 13}}
 limits: {timeout: 10s, start: 30s}
+requirements: [chosen-by-quorum, durable-votes, progress]

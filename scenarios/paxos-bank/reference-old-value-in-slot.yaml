@@ -18,3 +18,4 @@ steps:
   - {client: c2, at: new, do: {transfer: {from: 3, to: 4, amount: 2}}}
   - {client: c2, at: new, do: {transfer: {from: 5, to: 6, amount: 3}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [chosen-by-quorum, one-value]

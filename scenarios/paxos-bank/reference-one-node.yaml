@@ -15,3 +15,4 @@ steps:
   - {client: c1, at: n1, do: {balance: {account: 2}}, expect: {balance: 7}}
 finally: {balances: {1: 1, 2: 7, 3: 13, 4: 13, 5: 13, 6: 13}}
 limits: {timeout: 10s, start: 30s}
+requirements: [money-conserved, refusal, exactly-once, progress]

@@ -19,3 +19,4 @@ finally:
     - {balances: {1: 12, 11: 8}}
     - {balances: {1: 8, 11: 12}}
 limits: {timeout: 10s, start: 30s}
+requirements: [locks, vote, same-terms, vote-to-abort]

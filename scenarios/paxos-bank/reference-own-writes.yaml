@@ -10,3 +10,4 @@ workload: {clients: 4, operations: 80, mix: {transfer: 2, balance-own-writes: 3}
 network: {delay: {exponential: 10ms}}
 checks: [default, read-your-writes, monotonic-reads]
 limits: {timeout: 10s, start: 30s}
+requirements: [own-writes-read, hidden-holds, serializable]

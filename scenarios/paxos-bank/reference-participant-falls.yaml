@@ -18,3 +18,4 @@ steps:
   - {client: c3, at: new, do: {transfer: {from: 11, to: 12, amount: 3}}}
   - {heal: lost}
 limits: {timeout: 10s, start: 30s}
+requirements: [vote, repeat-vote, atomic-commit]

@@ -23,3 +23,4 @@ steps:
   - {client: c2, at: n2, do: {transfer: {from: 11, to: 12, amount: 3}}}
   - {heal: lost}
 limits: {timeout: 10s, start: 30s}
+requirements: [participant-decision, posts-after-restart, locks]

@@ -17,3 +17,4 @@ steps:
   - {heal: paused}
   - {wait: 1s}
 limits: {timeout: 10s, start: 30s}
+requirements: [promise, chosen-by-quorum, durable-votes]

@@ -8,3 +8,4 @@ nodes: {count: 9}
 config: {items: 30, heartbeatMs: 100, patienceMs: 500}
 workload: {clients: 4, operations: 60, mix: {transfer: 4, balance: 1}, amount: [1, 6], route: any}
 limits: {timeout: 10s, start: 30s}
+requirements: [money-conserved, atomic-commit, vote, replicas-agree, serializable]

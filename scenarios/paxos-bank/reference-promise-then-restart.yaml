@@ -21,3 +21,4 @@ steps:
   - {heal: no-view}
   - {wait: 500ms}
 limits: {timeout: 10s, start: 30s}
+requirements: [promise]

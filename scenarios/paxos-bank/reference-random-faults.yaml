@@ -14,3 +14,4 @@ faults:
       of: {crash: 2, partition: 2, loss: 2, duplicate: 2, delay: 1, pause: 1}
       for: {uniform: [200ms, 1200ms]}
 limits: {timeout: 10s, start: 30s}
+requirements: [tolerated-faults, serializable]

@@ -17,3 +17,4 @@ steps:
   - {heal: paused}
 checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
 limits: {timeout: 10s, start: 30s}
+requirements: [linearizable-read]

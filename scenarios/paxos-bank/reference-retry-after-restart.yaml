@@ -21,3 +21,4 @@ steps:
   - {heal: slow}
 finally: {balances: {1: {oneOf: [9, 10]}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [retry]

@@ -14,3 +14,4 @@ steps:
   - {client: c1, at: n6, do: {balance: {account: 3006}}, expect: {balance: 19}}
 finally: {balances: {3001: 9, 3002: 11, 3004: 0, 3005: 11, 3006: 19, 7: 10}}
 limits: {timeout: 10s, start: 30s}
+requirements: [refusal]

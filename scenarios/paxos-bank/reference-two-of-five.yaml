@@ -18,3 +18,4 @@ steps:
   - {client: c3, at: old, do: {balance-linearizable: {account: 3}}}
   - {wait: 1s}
 limits: {timeout: 10s, start: 30s}
+requirements: [chosen-by-quorum]

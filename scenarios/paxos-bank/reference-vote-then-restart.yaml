@@ -24,3 +24,4 @@ steps:
   - {client: c2, at: new, do: {transfer: {from: 3, to: 4, amount: 2}}}
   - {client: c2, at: new, do: {balance-linearizable: {account: 1}}}
 limits: {timeout: 10s, start: 30s}
+requirements: [durable-votes]

@@ -16,3 +16,4 @@ steps:
   - {client: c1, at: n4, do: {transfer: {from: 11, to: 3, amount: 21}}, expect: refused}
 finally: {balances: {1: 0, 2: 20, 3: 0, 11: 20}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [refusal]

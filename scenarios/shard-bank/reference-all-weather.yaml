@@ -16,3 +16,4 @@ faults:
       for: {uniform: [20ms, 300ms]}
   - {when: {event: post, nth: 30}, for: 150ms, crash: leader of g1}
 limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}
+requirements: [tolerated-faults, one-value]

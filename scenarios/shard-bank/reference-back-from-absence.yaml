@@ -16,3 +16,4 @@ steps:
   - {client: c2, at: absent, do: {balance: {account: 1}}, expect: {balance: 8}}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [latest-read, serve-after-view]

@@ -27,3 +27,4 @@ steps:
   - {client: c4, at: first, do: {balance: {account: 5}}, expect: {balance: 18}}
 finally: {balances: {3: 2, 4: 10, 5: 18}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [new-view]

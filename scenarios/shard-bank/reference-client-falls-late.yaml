@@ -18,3 +18,4 @@ steps:
   - {client: c2, at: receiver, do: {transfer: {from: 11, to: 12, amount: 14}}, expect: {result: applied}}
 finally: {balances: {1: 6, 11: 0, 12: 24}}
 limits: {timeout: 20s, start: 30s}
+requirements: [ask-for-decision, pass-on-decision, atomic-commit]

@@ -14,3 +14,4 @@ faults:
   - {when: {message: 2PC-ACK, to: c4, nth: 5}, for: 10ms, crash: c4}
   - {for: 3s, random: {every: {uniform: [50ms, 200ms]}, of: {crash: 2, loss: 2, partition: 1}, for: {uniform: [10ms, 100ms]}}}
 limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}
+requirements: [atomic-commit, locks, tolerated-faults]

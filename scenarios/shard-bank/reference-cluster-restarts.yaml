@@ -20,3 +20,4 @@ steps:
   - {client: c1, at: third-leader, do: {balance: {account: 6}}, expect: {balance: 24}}
 finally: {balances: {1: 9, 2: 9, 3: 9, 4: 9, 5: 0, 6: 24}}
 limits: {timeout: 20s, start: 30s}
+requirements: [durable-votes, posts-after-restart, restored-events]

@@ -13,3 +13,4 @@ steps:
 faults:
   - {when: {message: transfer, nth: 2, after: 5ms}, for: 100ms, pause: n1}
 limits: {quiet: 500ms, settle: 30s, timeout: 20s, start: 30s}
+requirements: [rejected-for-good]

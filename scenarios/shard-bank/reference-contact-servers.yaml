@@ -17,3 +17,4 @@ steps:
   - {client: c2, at: n2, do: {balance: {account: 1}}, expect: {balance: 8}}
 finally: {balances: {1: 8, 2: 13, 21: 13, 41: 6}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [contact-leads, elected-by-quorum]

@@ -17,3 +17,4 @@ steps:
   - {client: c1, at: sender, do: {balance: {account: 1}}}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {timeout: 20s, start: 30s}
+requirements: [retry, exactly-once, tolerated-faults]

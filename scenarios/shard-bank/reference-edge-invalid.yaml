@@ -4,16 +4,30 @@
 scenario: invalid requests get their error codes
 system: shard-bank
 requirements: [unknown-type]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, raw: {type: nonsense}, expect: {code: 10}, requirement: unknown-type}
   - {at: n1, raw: {type: constructor}, expect: {code: 10}, requirement: unknown-type}
+  - {client: r1, at: n1, raw: {type: transfer, from: "1", to: "2", amount: 1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r8, at: n1, raw: {type: transfer, tx: bad-8, from: "1", to: "2"}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r9, at: n1, raw: {type: transfer, tx: bad-9, from: "1", to: "2", amount: "1"}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r10, at: n1, raw: {type: transfer, tx: bad-10, from: "1", to: "2", amount: 1.5}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r11, at: n1, raw: {type: transfer, tx: bad-11, from: "1", to: "2", amount: -1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r12, at: n1, raw: {type: transfer, tx: bad-12, from: "1", to: "2", amount: 0}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r13, at: n1, raw: {type: 2PC-PREPARE, from: "1", to: "6", amount: 1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r20, at: n1, raw: {type: 2PC-PREPARE, tx: bad-20, from: "1", to: "6"}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r21, at: n1, raw: {type: 2PC-PREPARE, tx: bad-21, from: "1", to: "6", amount: "1"}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r22, at: n1, raw: {type: 2PC-PREPARE, tx: bad-22, from: "1", to: "6", amount: 1.5}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r23, at: n1, raw: {type: 2PC-PREPARE, tx: bad-23, from: "1", to: "6", amount: -1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r24, at: n1, raw: {type: 2PC-PREPARE, tx: bad-24, from: "1", to: "6", amount: 0}, expect: {code: 12}, requirement: invalid-request}
   - {at: n1, transfer: {from: "1", to: "6", amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance: {account: "1"}, expect: {balance: 0}}
   - {at: n1, balance: {account: "2"}, expect: {balance: 14}}
-  - {at: n4, balance: {account: "6"}, expect: {balance: 16}}
+  - {at: n3, balance: {account: "6"}, expect: {balance: 16}}
 finally: {balances: {"1": 0, "2": 14, "6": 16}}

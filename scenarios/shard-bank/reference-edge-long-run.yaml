@@ -4,7 +4,8 @@
 scenario: a long run
 system: shard-bank
 requirements: [no-exit, no-time-travel]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 1000}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 1000}
+limits: {timeout: 10s, start: 30s}
 workload: {clients: 3, operations: 300, mix: {transfer: 3, balance: 1}, amount: [1, 6]}
 network: {delay: {exponential: 3ms}}

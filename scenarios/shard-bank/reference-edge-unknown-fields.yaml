@@ -4,9 +4,11 @@
 scenario: requests with unknown fields
 system: shard-bank
 requirements: [unknown-fields]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {client: r1, at: n1, raw: {type: transfer, tx: t2, from: "1", to: "2", amount: 1, confirm_within_ms: 50, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: {result: applied}, requirement: unknown-fields}
@@ -14,5 +16,5 @@ steps:
   - {client: r2, at: n1, raw: {type: balance, account: "1", read: latest, x_trace: {span: "\u00e9-1", hops: [1, null, true]}}, expect: ok, requirement: unknown-fields}
   - {at: n1, balance: {account: "1"}, expect: {balance: 5}}
   - {at: n1, balance: {account: "2"}, expect: {balance: 15}}
-  - {at: n4, balance: {account: "6"}, expect: {balance: 10}}
+  - {at: n3, balance: {account: "6"}, expect: {balance: 10}}
 finally: {balances: {"1": 5, "2": 15, "6": 10}}

@@ -16,3 +16,4 @@ faults:
       of: {crash: 6, partition: 2, loss: 1, duplicate: 1, delay: 1, pause: 2}
       for: {exponential: 15ms}
 limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}
+requirements: [atomic-commit, in-doubt, promise, tolerated-faults]

@@ -16,3 +16,4 @@ faults:
       of: {crash: 6, partition: 2, loss: 1, duplicate: 1, delay: 1, pause: 2, failed-sync: 1}
       for: {exponential: 15ms}
 limits: {settle: 60s}
+requirements: [durable-votes, failed-sync, no-ops, new-view, tolerated-faults]

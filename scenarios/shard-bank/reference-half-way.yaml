@@ -20,3 +20,4 @@ steps:
   - {heal: split}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {timeout: 20s, start: 30s}
+requirements: [latest-read, locked-read, serializable]

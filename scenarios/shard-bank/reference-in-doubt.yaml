@@ -17,3 +17,4 @@ steps:
   - {client: c2, at: sender, do: {transfer: {from: 3, to: 12, amount: 1, via: receiver}}, expect: {result: applied}}
 finally: {balances: {1: 10, 2: 10, 3: 9, 11: 10, 12: 11, 13: 10}}
 limits: {timeout: 20s, start: 30s}
+requirements: [in-doubt, locks, acknowledgment]

@@ -18,3 +18,4 @@ steps:
   - {heal: first-split}
   - {heal: second-split}
 limits: {timeout: 20s, start: 30s}
+requirements: [pass-on-decision, abort-unknown]

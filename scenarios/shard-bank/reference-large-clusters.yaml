@@ -19,3 +19,4 @@ steps:
   - {client: c2, at: receiver, do: {transfer: {from: 11, to: 12, amount: 11}}, expect: {result: applied}}
 finally: {balances: {1: 8, 2: 11, 11: 0, 12: 21}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [chosen-by-quorum, catch-up]

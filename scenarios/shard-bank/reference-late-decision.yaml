@@ -17,3 +17,4 @@ steps:
   - {heal: decision-lost}
 finally: {balances: {1: 6, 11: 14}}
 limits: {quiet: 1s, timeout: 20s, start: 30s}
+requirements: [in-doubt, atomic-commit]

@@ -21,3 +21,4 @@ steps:
   - {heal: held}
 finally: {balances: {1: 10, 2: 10, 11: 9, 12: 10, 13: 11}}
 limits: {timeout: 20s, start: 30s}
+requirements: [locks, atomic-commit]

@@ -28,3 +28,4 @@ steps:
   - {heal: voter-cut-off}
 finally: {balances: {1: 8, 2: 12}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [elected-by-quorum]

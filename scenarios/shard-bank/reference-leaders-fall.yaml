@@ -15,3 +15,4 @@ faults:
   - {when: {event: accepted, nth: 14}, for: 200ms, crash: leader of g1}
   - {when: {event: accepted, nth: 22}, for: 200ms, crash: leader of g1}
 limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}
+requirements: [slot-order, exactly-once, progress]

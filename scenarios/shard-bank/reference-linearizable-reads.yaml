@@ -15,3 +15,4 @@ faults:
   - {when: {message: balance_ok, nth: 35}, for: 800ms, crash: leader of g2}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {timeout: 20s, start: 30s}
+requirements: [latest-read, serializable]

@@ -10,3 +10,4 @@ workload: {clients: 2, operations: 30, mix: {transfer: 1}, amount: [1, 3]}
 faults:
   - {when: {event: execute, nth: 3}, crash: leader of g1}
 limits: {timeout: 20s, start: 30s}
+requirements: [catch-up, restored-events, replicas-agree]

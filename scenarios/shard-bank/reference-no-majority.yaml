@@ -20,3 +20,4 @@ steps:
   - {wait: 2s}
   - {heal: down}
 limits: {timeout: 20s, start: 30s}
+requirements: [no-quorum, rejected-for-good, progress]

@@ -19,3 +19,4 @@ steps:
   - {client: c3, at: old, do: {transfer: {from: 3, to: 5, amount: 8, waitForQuorum: true}}}
 finally: {balances: {3: 2, 4: 18, 5: 10}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [promise]

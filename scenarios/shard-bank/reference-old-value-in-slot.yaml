@@ -22,3 +22,4 @@ steps:
   - {wait: 300ms}
 finally: {balances: {3: 2, 4: 10, 5: 18}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [chosen-by-quorum, one-value]

@@ -13,3 +13,4 @@ steps:
   - {client: c1, at: n1, do: {transfer: {from: 2, to: 6, amount: 3}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {balance: {account: 2}}, expect: {balance: 7}}
 finally: {balances: {1: 1, 2: 7, 3: 13, 4: 13, 5: 13, 6: 13}}
+requirements: [money-conserved, refusal, exactly-once, progress]

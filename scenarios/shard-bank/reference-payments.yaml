@@ -8,3 +8,4 @@ config: {items: 60, heartbeatMs: 150, patienceMs: 750}
 workload: {clients: 4, operations: 80, mix: {transfer: 3, balance: 1, balance-copy: 1}, amount: [1, 6]}
 expect: pass
 limits: {timeout: 20s, start: 30s}
+requirements: [money-conserved, atomic-commit, replicas-agree, serializable]

@@ -23,3 +23,4 @@ steps:
   - {heal: decision-held}
 finally: {balances: {1: 2, 2: 10, 11: 18, 12: 10}}
 limits: {timeout: 20s, start: 30s}
+requirements: [durable-votes, locks]

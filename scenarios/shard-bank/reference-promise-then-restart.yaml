@@ -24,3 +24,4 @@ steps:
   - {heal: new-isolated}
   - {client: c2, at: new, do: {transfer: {from: 3, to: 5, amount: 8}}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [promise]

@@ -16,3 +16,4 @@ steps:
   - {client: c1, at: sender, do: {transfer: {from: 2, to: 12, amount: 1, via: receiver, waitForQuorum: true}}, expect: ok}
 finally: {balances: {2: 9, 12: 11}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [unknown-decision]

@@ -19,3 +19,4 @@ steps:
   - {heal: second-retry-held}
 finally: {balances: {1: 9, 2: 11, 3: 20, 4: 10}}
 limits: {timeout: 20s, start: 30s}
+requirements: [retry]

@@ -13,3 +13,4 @@ steps:
       - {client: c4, at: n7, do: {transfer: {from: 42, to: 1, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
       - {client: c5, at: n7, do: {transfer: {from: 43, to: 44, amount: 1}}, expect: {result: applied}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [locks, lock-conflict]

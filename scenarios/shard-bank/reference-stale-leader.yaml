@@ -23,3 +23,4 @@ steps:
   - {heal: split}
   - {heal: heartbeats-held}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [latest-read]

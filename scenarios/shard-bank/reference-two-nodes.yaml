@@ -12,3 +12,4 @@ steps:
   - {client: c1, at: n2, do: {transfer: {from: 11, to: 1, amount: 13}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {balance: {account: 1}}, expect: {balance: 17}}
 finally: {balances: {1: 17, 2: 13, 11: 0}}
+requirements: [vote, atomic-commit, refusal]

@@ -23,3 +23,4 @@ steps:
   - {client: c3, at: n2, do: {transfer: {from: 11, to: 12, amount: 14}}, expect: {result: applied}}
 finally: {balances: {1: 6, 2: 10, 11: 0, 12: 24}}
 limits: {timeout: 20s, start: 30s}
+requirements: [ask-for-decision, pass-on-decision, atomic-commit]

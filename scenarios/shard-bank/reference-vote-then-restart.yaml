@@ -24,3 +24,4 @@ steps:
   - {client: c2, at: new, do: {transfer: {from: 3, to: 5, amount: 8}}, expect: refused}
 finally: {balances: {3: 2, 4: 18, 5: 10}}
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
+requirements: [durable-votes]

@@ -15,3 +15,4 @@ steps:
   - {client: c2, at: next-receiver, do: {transfer: {from: 11, to: 12, amount: 10}}, expect: {result: applied}}
 finally: {balances: {1: 0, 2: 20, 11: 0, 12: 20}}
 limits: {timeout: 20s, start: 30s}
+requirements: [acknowledgment, atomic-commit]

@@ -4,13 +4,15 @@
 scenario: a later page of a dump
 system: shard-bank
 requirements: [dump-after]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
   - {client: r1, at: n1, raw: {type: dump, after: "1"}, expect: {anyOf: [{accounts.length: {between: [0, 4]}}, {code: 10}]}, requirement: dump-after}
   - {at: n1, balance: {account: "1"}, expect: {balance: 6}}
   - {at: n1, balance: {account: "2"}, expect: {balance: 14}}
-  - {at: n4, balance: {account: "6"}, expect: {balance: 10}}
+  - {at: n3, balance: {account: "6"}, expect: {balance: 10}}
 finally: {balances: {"1": 6, "2": 14, "6": 10}}

@@ -4,30 +4,32 @@
 scenario: malformed requests get error 12
 system: shard-bank
 requirements: [malformed-request]
-nodes: {count: 6}
-config: {items: 10, initialBalance: 10}
+nodes: {count: 4}
+config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
+limits: {timeout: 10s, start: 30s}
 steps:
+  - {wait: 4s}
   - {at: n1, transfer: {from: "1", to: "2", amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
-  - {client: r1, at: n1, raw: {type: transfer, from: "1", to: "2", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r2, at: n1, raw: {type: transfer, tx: 7, from: "1", to: "2", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r3, at: n1, raw: {type: transfer, tx: "", from: "1", to: "2", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r4, at: n1, raw: {type: transfer, tx: bad-4, to: "2", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r5, at: n1, raw: {type: transfer, tx: bad-5, from: 7, to: "2", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r6, at: n1, raw: {type: transfer, tx: bad-6, from: "1", amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r7, at: n1, raw: {type: transfer, tx: bad-7, from: "1", to: 7, amount: 1}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r8, at: n1, raw: {type: transfer, tx: bad-8, from: "1", to: "2"}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r9, at: n1, raw: {type: transfer, tx: bad-9, from: "1", to: "2", amount: "1"}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r10, at: n1, raw: {type: transfer, tx: bad-10, from: "1", to: "2", amount: 1.5}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r11, at: n1, raw: {type: transfer, tx: bad-11, from: "1", to: "2", amount: -1}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r12, at: n1, raw: {type: transfer, tx: bad-12, from: "1", to: "2", amount: 0}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r13, at: n1, raw: {type: balance, read: latest}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r14, at: n1, raw: {type: balance, account: 7, read: latest}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r15, at: n1, raw: {type: balance, account: "1"}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r16, at: n1, raw: {type: balance, account: "1", read: nonsense}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r14, at: n1, raw: {type: 2PC-PREPARE, tx: 7, from: "1", to: "6", amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r15, at: n1, raw: {type: 2PC-PREPARE, tx: "", from: "1", to: "6", amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r16, at: n1, raw: {type: 2PC-PREPARE, tx: bad-16, to: "6", amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r17, at: n1, raw: {type: 2PC-PREPARE, tx: bad-17, from: 7, to: "6", amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r18, at: n1, raw: {type: 2PC-PREPARE, tx: bad-18, from: "1", amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r19, at: n1, raw: {type: 2PC-PREPARE, tx: bad-19, from: "1", to: 7, amount: 1}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r25, at: n1, raw: {type: balance, read: latest}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r26, at: n1, raw: {type: balance, account: 7, read: latest}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r27, at: n1, raw: {type: balance, account: "1"}, expect: {code: 12}, requirement: malformed-request}
+  - {client: r28, at: n1, raw: {type: balance, account: "1", read: nonsense}, expect: {code: 12}, requirement: malformed-request}
   - {at: n1, transfer: {from: "1", to: "6", amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance: {account: "1"}, expect: {balance: 0}}
   - {at: n1, balance: {account: "2"}, expect: {balance: 14}}
-  - {at: n4, balance: {account: "6"}, expect: {balance: 16}}
+  - {at: n3, balance: {account: "6"}, expect: {balance: 16}}
 finally: {balances: {"1": 0, "2": 14, "6": 16}}

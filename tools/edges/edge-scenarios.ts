@@ -256,6 +256,7 @@ function varyLoad(profile: EdgeProfile): Edge[] {
     requirement: requirements.sizes,
     others: count === 2 ? BASIC_REQUIREMENTS : [],
     keys: {
+      ...setup,
       nodes: { count },
       config: { ...config, ...profile.configFor?.(count) },
       workload: { clients: count, operations: Math.max(12, 2 * count), ...load, ...(count === 1 && profile.loneLoad) },
@@ -273,8 +274,12 @@ function varyLoad(profile: EdgeProfile): Edge[] {
       ...setup,
       config,
       workload: { clients: 3, operations: 24, ...load, amount: [4, 12] },
-      faults: [{ at: '0ms', loss: 0.3, only: { message: replyType } }],
-      limits: { timeout: '1s' },
+      // A run in which chance loses nothing would be undecided.
+      faults: [
+        { when: { message: replyType, nth: 1 }, loss: 1 },
+        { at: '0ms', loss: 0.3, only: { message: replyType } },
+      ],
+      limits: { ...setup.limits, timeout: '1s' },
     },
   };
   const longRun: Edge = {

@@ -22,7 +22,7 @@ export interface EdgeProfile {
   // biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type.
   system: System<any>;
   /** The top-level keys of a small bank, without `config.initialBalance`. */
-  setup: { nodes: { count: number }; config?: Fields };
+  setup: { nodes: { count: number }; config?: Fields; limits?: Fields };
   /** Three accounts. One node, or one cluster, serves the first two. A bank with a single account leaves the others undefined. */
   accounts: readonly [string, string | undefined, string | undefined];
   move(move: Move): Call;

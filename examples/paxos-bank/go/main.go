@@ -3,6 +3,7 @@ package main
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"example.com/node/internal/cluster"
@@ -13,6 +14,8 @@ type fields = stdio.Fields
 
 // maxPrepareAttempts is how often a coordinator asks for a vote before it aborts.
 const maxPrepareAttempts = 10
+
+var readModes = []string{"leader", "linearizable", "eventual", "own-writes"}
 
 type requestID struct {
 	client string
@@ -82,7 +85,7 @@ func (n *node) onMessage(src string, body json.RawMessage) error {
 func (n *node) onRequest(client string, body json.RawMessage, forwardedBy string) {
 	r := request{requestID: requestID{client: client}, forwardedBy: forwardedBy}
 	err := json.Unmarshal(body, &r)
-	isValid := n.Accounts[r.Account] != nil
+	isValid := n.Accounts[r.Account] != nil && slices.Contains(readModes, r.Read)
 	if r.Type == "transfer" {
 		isValid = n.IsValid(r.Transfer) && n.Accounts[r.From] != nil
 	}

@@ -15,6 +15,7 @@ import {
 } from '../../replica.mjs';
 
 const MAX_PREPARE_ATTEMPTS = 10; // a coordinator aborts after this many requests for a vote
+const READ_MODES = ['leader', 'linearizable', 'eventual', 'own-writes'];
 
 /** Client requests that are waiting: for a transfer (by tx), for an account's lock, and for the leader's reply. */
 const waiting = new Map();
@@ -41,7 +42,7 @@ function onRequest(request) {
   const [, leader] = paxos.ballot();
   // A duplicate of a FORWARD must not apply a transfer that was rejected.
   if (forwardedBy && body.type === 'transfer' && !paxos.recordRequest({ client, msgId: body.msg_id })) return;
-  if (!isValidRequest(body) || !accounts.has(body.from ?? body.account))
+  if (!isValidRequest(body, READ_MODES) || !accounts.has(body.from ?? body.account))
     return fail(request, 12, 'expected valid accounts (the sender in this cluster), a positive amount and a tx');
   const isNewEnough = body.read === 'own-writes' && accounts.get(body.account).version >= body.since;
   if (body.read === 'eventual' || isNewEnough) return replyWithBalance(request);

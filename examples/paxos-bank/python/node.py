@@ -7,6 +7,8 @@ from replica import Replica, transfer_of
 MAX_PREPARE_ATTEMPTS = 10  # a coordinator aborts after this many requests for a vote
 
 class Node(Replica):
+    read_modes = ['leader', 'linearizable', 'eventual', 'own-writes']
+
     def __init__(self):
         super().__init__()
         self.waiting = collections.defaultdict(list)  # client requests, by the tx that they are waiting for

@@ -66,7 +66,7 @@ func (n *node) onMessage(src string, body json.RawMessage) error {
 
 func (n *node) isValid(r *request) bool {
 	if r.Type == "balance" {
-		return n.Accounts[r.Account] != nil
+		return n.Accounts[r.Account] != nil && (r.Read == "latest" || r.Read == "copy")
 	}
 	localAccounts := 1 // The client coordinates a transfer between clusters.
 	if r.Type == "transfer" {

@@ -5,6 +5,8 @@ import link
 from replica import Replica, transfer_of
 
 class Node(Replica):
+    read_modes = ['latest', 'copy']
+
     def __init__(self):
         super().__init__()
         self.requests = {}  # by (client, msg_id)

@@ -19,6 +19,8 @@ import type { PaxosBankReadMode } from './operations.js';
 /** The coordinator aborts after this many requests for a vote. */
 const MAX_PREPARE_ATTEMPTS = 10;
 
+const READ_MODES: readonly PaxosBankReadMode[] = ['leader', 'linearizable', 'eventual', 'own-writes'];
+
 /** A client's request. `forwardedBy` is the follower that forwarded it, if any. */
 interface ClientRequest extends Message {
   forwardedBy?: string;
@@ -179,7 +181,8 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
   function checkRequest(body: Body): string | undefined {
     if (body.type === 'transfer') return validator.checkTransfer(body);
     if (body.type === 'migrate') return checkMigrateRequest(body, accounts.cluster, config);
-    return clusterOf(String(body.account)) === undefined ? validator.checkAccount(body.account) : undefined;
+    if (clusterOf(String(body.account)) === undefined) return validator.checkAccount(body.account);
+    return validator.checkRead(body, READ_MODES);
   }
 
   function handleRequest(request: ClientRequest): void {

@@ -14,6 +14,7 @@ import { MIGRATION_BUGS } from './mutants/migration.js';
 import { PAXOS_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
 import { PAXOS_BANK_OPERATIONS } from './operations.js';
+import { PAXOS_BANK_PEERS } from './peers.js';
 
 const ASSIGNMENT: AssignmentVariant = {
   items: 9000,
@@ -41,6 +42,7 @@ export const paxosBank: Bank<ClusterBankConfig> = {
     ...CLIENT_REPLY_BUGS,
     ...MIGRATION_BUGS,
   }),
+  peers: PAXOS_BANK_PEERS,
   operations: PAXOS_BANK_OPERATIONS,
   searchSetups: [
     ...createClusterSetups({ transfer: 6, balance: 1, 'balance-linearizable': 1, 'balance-own-writes': 1 }),

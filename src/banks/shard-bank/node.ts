@@ -202,7 +202,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     },
     balance(message) {
       const { account, read } = message.body as Body & { account: string; read: 'latest' | 'copy' };
-      const problem = validator.checkAccount(account);
+      const problem = validator.checkRead(message.body, ['latest', 'copy']) ?? validator.checkAccount(account);
       if (problem !== undefined) return node.reply(message, errorBody('malformedRequest', problem));
       const replyWithBalance = (): void => {
         const result = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };

@@ -1,5 +1,6 @@
 import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
+import { createSparsePeer } from '../../systems/peers.js';
 import type { AssignmentVariant } from '../common/cluster/assignment/input.js';
 import { createClusterPrinter } from '../common/cluster/assignment/printer.js';
 import { CLUSTER_BANK_CONFIG_SCHEMA, type ClusterBankConfig, createClusterSetups } from '../common/cluster/config.js';
@@ -27,6 +28,7 @@ export const shardBank: Bank<ClusterBankConfig> = {
   configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
   program,
   mutants: defineMutants('shard-bank', { ...SHARD_BANK_INHERITED_BUGS, ...SHARD_BANK_COMMIT_BUGS }),
+  peers: { sparse: createSparsePeer(program) },
   operations: SHARD_BANK_OPERATIONS,
   searchSetups: createClusterSetups({ transfer: 6, balance: 2, 'balance-copy': 1 }),
   createPrinter: createClusterPrinter('S'),

@@ -9,15 +9,22 @@ import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { scenarioNameOf } from '../../../src/report/conformance/conformance-run.js';
 import { hasFailed } from '../../../src/report/conformance/render-requirements.js';
 import { assessRequirements } from '../../../src/report/conformance/requirements.js';
+import type { Body } from '../../../src/runtime/node-api/message.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/systems/api/system.js';
 import { applyMutantDiff } from '../../../src/systems/mutant-diff.js';
+import { interceptProgram } from '../../../src/systems/peers.js';
 
 /**
  * A node that breaks a requirement: a mutant of the reference implementation, or a `diff` against the JavaScript example, with paths
- * below `examples/`. `scenario` is the one of the requirement's scenarios that detects it. The default is the first.
+ * below `examples/`. For a feature that the example lacks, `changeReply` alters the replies of the reference implementation. `scenario`
+ * is the one of the requirement's scenarios that detects it. The default is the first.
  */
-export type RequirementBug = ({ mutant: string } | { diff: string }) & { scenario?: string };
+export type RequirementBug = ({ mutant: string } | { diff: string } | { changeReply: ChangeReply }) & {
+  scenario?: string;
+};
+
+type ChangeReply = (reply: Body, request: Body) => Body;
 
 /** The bugs of one bank, by the name of the requirement that each breaks. */
 export type RequirementBugs = Readonly<Record<string, RequirementBug>>;
@@ -35,12 +42,21 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
     const wanted = bug.scenario ?? own[0];
     expect(own).toContain(wanted);
     const scenario = scenarios.find(({ file }) => scenarioNameOf(file) === wanted)!;
-    const buggy = 'mutant' in bug ? withMutant(scenario, bug.mutant) : withBuggyExample(scenario, bug.diff, folder);
+    const buggy = plantBug(scenario, bug, folder);
     const { asExpected, checks, unmet, verdict } = checkInSimulation(buggy);
     const results = assessRequirements(planned, [{ file: scenario.file, asExpected, checks, unmet }]);
     const named = results.filter(hasFailed).map((one) => one.name);
     if (!named.includes(name)) throw new Error(`${wanted} shows [${named}] instead of ${name}: ${verdict.because}`);
   });
+}
+
+function plantBug(scenario: Scenario, bug: RequirementBug, folder: string): Scenario {
+  if ('mutant' in bug) return withMutant(scenario, bug.mutant);
+  if ('diff' in bug) return withBuggyExample(scenario, bug.diff, folder);
+  const program = interceptProgram(scenario.definition.program!, (node) => ({
+    reply: (request, body) => node.reply(request, bug.changeReply(body, request.body)),
+  }));
+  return { ...scenario, definition: { ...scenario.definition, program } };
 }
 
 function withBuggyExample(scenario: Scenario, diff: string, parent: string): Scenario {

@@ -65,7 +65,14 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       const missing = files
         .filter((file) => file.startsWith('reference-'))
         .flatMap((file) => {
-          const { checks, features, config } = open(file);
+          const { checks, features, config, steps = [] } = open(file);
+          // No checker can explain a transaction that raw steps coordinate.
+          if (
+            steps.some(
+              (step) => 'raw' in step && step.raw !== undefined && step.raw.type === system.spec.atomicCommit?.commit,
+            )
+          )
+            return [];
           const names = checks.map(({ name }) => name);
           const expected = system.spec.checks.filter(
             (name) =>
