@@ -87,3 +87,15 @@ test.each([
 ])('%j with %j is rejected', (steps, more, message) => {
   expect(() => parse(steps, more)).toThrow(message);
 });
+
+test('raw messages of two-phase commit accuse nobody', () => {
+  const terms = { tx: 'a', from: '1', to: '6', amount: 1 };
+  const transfer = { at: 'n1', transfer: terms };
+  const runAfterCommit = (raw: object, expected: object, checks = ['default']) => {
+    const bank = { system: 'shard-bank', nodes: 2, config: { items: 10, clusters: 2 }, checks };
+    return checkInSimulation(parse([transfer, { at: 'n1', raw, expect: expected }], bank)).asExpected;
+  };
+  expect(runAfterCommit({ ...terms, type: '2PC-ABORT' }, { code: 22 })).toBe(true);
+  expect(runAfterCommit({ ...terms, type: '2PC-COMMIT' }, { type: '2PC-ACK' }, ['protocol'])).toBe(true);
+  expect(runAfterCommit({ ...terms, type: '2PC-COMMIT' }, { type: '2PC-ACK' })).toBe(false);
+});
