@@ -118,6 +118,7 @@ function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[
   const listScenarios = (entries: readonly { scenario: string; runs: number }[], what: string) => {
     const names = abridgeNames(
       entries.map(({ scenario, runs }) => `${scenario}${share(runs, seedsOfScenario(summary, scenario))}`),
+      isAbridged ? MAX_NAMES : Infinity,
     );
     return entries.length === 0 ? [] : [`${pluralize(entries.length, 'scenario')} ${what}: ${names}.`];
   };
@@ -168,10 +169,14 @@ function describeUntested(subject: string, { status, why }: UntestedItem): strin
 }
 
 const MAX_DERIVED_NAMES = 4;
+/** In a terminal, unless `--verbose` is given. */
+const MAX_NAMES = 10;
 
-/** Lists the names of scenarios, but only the first few derived ones, which are many and long. */
-function abridgeNames(names: readonly string[]): string {
+/** Lists at most `max` names of scenarios, and only the first few derived ones, which are many and long. */
+function abridgeNames(names: readonly string[], max: number): string {
   const hidden = names.filter((name) => name.startsWith(DERIVED_PREFIX)).slice(MAX_DERIVED_NAMES);
-  const shown = names.filter((name) => !hidden.includes(name)).join(', ');
-  return hidden.length === 0 ? shown : `${shown} and ${hidden.length} more`;
+  const shown = names.filter((name) => !hidden.includes(name)).slice(0, max);
+  return shown.length === names.length
+    ? shown.join(', ')
+    : `${shown.join(', ')} and ${names.length - shown.length} more`;
 }

@@ -109,10 +109,10 @@ function describeProblems(problems: readonly Problem[]): Pick<RequirementResult,
 
 function whyNotTested({ whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
   if (whyUntested !== undefined) return whyUntested;
-  if (own.length === 0) return 'no scenario for it ran';
-  if (own.some(({ asExpected }) => !asExpected)) return 'a scenario for it did not pass';
+  if (own.length === 0) return 'no matching scenario ran';
+  if (own.some(({ asExpected }) => !asExpected)) return 'a matching scenario did not pass';
   const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
-  return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check its rules';
+  return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check the rules';
 }
 
 /** `name` is a rule as `checker/rule`, or a whole checker. */
