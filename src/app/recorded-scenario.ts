@@ -50,10 +50,10 @@ function parseForChecking(history: Pick<History, 'header'>, file: string, system
 
 /** Keeps the size of a workload and what is expected of it. Its mix and its faults may be valid only for the real system. */
 function reduceToPlan(source: Record<string, unknown>): object {
-  const { scenario, system, stalls, targets, finally: finalStates } = source;
+  const { scenario, system, stalls, targets, emits, finally: finalStates } = source;
   const { clients, operations, duration, warmup, rate, reshard } = { ...(source.workload as Record<string, unknown>) };
   const workload = { clients, operations, duration, warmup, rate, reshard };
-  return { scenario, system, workload, stalls, targets, finally: finalStates };
+  return { scenario, system, workload, stalls, targets, emits, finally: finalStates };
 }
 
 /** Labels steps by number, because a history does not keep the line numbers of the scenario file. */
@@ -65,9 +65,11 @@ function withStepNumbers(scenario: Scenario): Scenario {
   });
   const finalStates = scenario.finally?.map((state) => ({ ...state, where: 'finally' }));
   const targets = scenario.targets?.map((target) => ({ ...target, where: 'targets' }));
+  const emits = scenario.emits?.map((entry, index) => ({ ...entry, where: `entry ${index + 1} of emits` }));
   return {
     ...scenario,
     ...(steps && { steps }),
+    ...(emits && { emits }),
     ...(targets && { targets }),
     ...(finalStates && { finally: finalStates }),
   };

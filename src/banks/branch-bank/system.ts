@@ -1,5 +1,6 @@
 import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
+import { createSparsePeer } from '../../systems/peers.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createPatternCompiler } from '../common/assignment/output-patterns.js';
 import { withEdgeSetups } from '../common/edge-setups.js';
@@ -26,6 +27,7 @@ export const branchBank: Bank<BranchConfig> = {
   configure: resolveBranchConfig,
   accounts: ({ initialBalance }) => ({ [JOINT_ACCOUNT]: initialBalance }),
   program,
+  peers: { sparse: createSparsePeer(program) },
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
   defaultRoute: 'any',

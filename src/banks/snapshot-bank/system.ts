@@ -1,6 +1,7 @@
 import type { Bank } from '../../systems/api/bank.js';
 import type { SearchSetup } from '../../systems/api/system.js';
 import { defineMutants } from '../../systems/mutant.js';
+import { createSparsePeer } from '../../systems/peers.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createPatternCompiler } from '../common/assignment/output-patterns.js';
 import { withEdgeSetups } from '../common/edge-setups.js';
@@ -41,6 +42,7 @@ export const snapshotBank: Bank<SnapshotBankConfig> = {
   configure: resolveSnapshotConfig,
   accounts: (config) => config.balances,
   program,
+  peers: { sparse: createSparsePeer(program) },
   mutants: defineMutants('snapshot-bank', {
     ...SNAPSHOT_RECORDING_MUTANTS,
     ...SNAPSHOT_CLOCK_MUTANTS,

@@ -7,13 +7,14 @@ import { findReshardings } from '../../history/reshardings.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { OperationStep, Scenario } from '../scenario/scenario.js';
 import { findUnmetBalances } from './expected-balances.js';
+import { findUnmetPublications } from './expected-publications.js';
 import { findMissedTargets } from './missed-targets.js';
 import type { UnmetExpectation } from './result.js';
 import { explainMismatch, formatAllowed, formatObserved, meets, observeStep, quoteRawBody } from './step-results.js';
 
 /**
- * Compares the history with the scenario's expectations for its steps, final balances and targets. If the run was `stopped` early,
- * steps that did not complete, balances that were not read and targets are not reported.
+ * Compares the history with the scenario's expectations for its steps, publications, final balances and targets. If the run was `stopped` early,
+ * steps that did not complete, publications, balances that were not read and targets are not reported.
  */
 export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
   // The expected final balances assume that every step has run.
@@ -22,6 +23,7 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
     ...findUnmetSteps(scenario, history, stopped),
     ...(stopped ? [] : findUnansweredProbes(scenario, history)),
     ...findUnmetReshardings(scenario, history),
+    ...(stopped ? [] : findUnmetPublications(scenario.emits ?? [], history)),
     ...findUnmetBalances(scenario.finally ?? [], history, stopped),
     ...(stopped ? [] : findMissedTargets(scenario.targets ?? [], history)),
   ];

@@ -222,15 +222,15 @@ export function violateExpectation({ where, summary }: Pick<UnmetExpectation, 'w
   return expectationAt(where).violated(summary);
 }
 
-/** Lists what the steps, `finally` and `targets` expect. A run that was stopped has not met it. */
+/** Lists what the steps, `emits`, `finally` and `targets` expect. A run that was stopped has not met it. */
 export function listExpectations(
-  { steps = [], finally: finalStates = [], targets = [] }: Partial<Scenario>,
+  { steps = [], emits = [], finally: finalStates = [], targets = [] }: Partial<Scenario>,
   unmet: readonly UnmetExpectation[],
   stopped: string | undefined,
 ): Obligation[] {
   const expecting = steps.flatMap(listStepOperations).filter(({ expect }) => expect !== undefined);
   // The final states are alternatives.
-  const places = new Set([...expecting, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
+  const places = new Set([...expecting, ...emits, ...finalStates.slice(0, 1), ...targets].map(({ where }) => where));
   for (const { where } of unmet) places.delete(where);
   const others = [...places].map(expectationAt);
   return [

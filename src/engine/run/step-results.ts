@@ -30,11 +30,11 @@ export function observeStep(step: OperationStep, end: number, history: History):
 
 export function meets(allowed: AllowedOutcome, { outcome, fields }: StepObservation): boolean {
   if ('outcome' in allowed) return allowed.outcome === outcome;
-  return Object.entries(allowed.values).every(([name, rule]) => matchesValueRule(rule, readField(fields, name)));
+  return Object.entries(allowed.values).every(([name, rule]) => matchesValueRule(rule, readBodyField(fields, name)));
 }
 
 /** Returns a field, or the part of one that a path such as `legs.0.balance` leads to. */
-function readField(fields: Record<string, unknown>, name: string): unknown {
+export function readBodyField(fields: Record<string, unknown>, name: string): unknown {
   const path = Object.hasOwn(fields, name) ? [name] : name.split('.');
   const readOwn = (value: unknown, key: string) => (Object.hasOwn(Object(value), key) ? Object(value)[key] : undefined);
   return path.reduce<unknown>(readOwn, fields);
@@ -52,7 +52,9 @@ export function explainMismatch(
   if (outcome === 'refused' && allowed.some((one) => 'outcome' in one && one.outcome === 'fail'))
     return '"fail" means an error. For a refusal, write "expect: refused"';
   // Only an error has a code.
-  const missing = listExpectedFields(allowed).find((name) => name !== 'code' && readField(fields, name) === undefined);
+  const missing = listExpectedFields(allowed).find(
+    (name) => name !== 'code' && readBodyField(fields, name) === undefined,
+  );
   if (outcome !== 'ok' || missing === undefined) return undefined;
   const names = Object.keys(fields);
   return `The result has no field "${missing}". A step can expect ok, refused, fail or info${names.length > 0 ? `, or values of ${joinWithAnd(names)}` : ''}`;
@@ -61,7 +63,7 @@ export function explainMismatch(
 /** Lists the scalar fields, and the nested values that are expected. */
 export function formatObserved({ outcome, fields, why }: StepObservation, allowed: readonly AllowedOutcome[]): string {
   const values = [...new Set([...Object.keys(fields), ...listExpectedFields(allowed)])].flatMap((name) => {
-    const value = readField(fields, name);
+    const value = readBodyField(fields, name);
     return value === undefined || typeof value === 'object' || value === why ? [] : `${name} ${value}`;
   });
   return `${outcome}${why === '' ? '' : ` (${why})`}${values.length === 0 ? '' : ` with ${values.join(', ')}`}`;

@@ -1,6 +1,6 @@
 import type { CheckRequest, FaultModel } from '../../history/header.js';
 import type { KeyDistribution } from '../../runtime/clients/account-sampler.js';
-import type { PlannedFault, WaitCondition } from '../../runtime/faults/fault.js';
+import type { PlannedFault, TriggerPattern, WaitCondition } from '../../runtime/faults/fault.js';
 import type { OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import type { MembersPlan } from '../../runtime/members/api/members.js';
 import type { DurationDistribution } from '../../runtime/node-api/duration.js';
@@ -54,6 +54,7 @@ export interface Scenario {
   features?: string[];
   /** The named requirements that it tests, including those of its steps. Absent if there are none. */
   requirements?: string[];
+  emits?: ExpectedPublications[];
   finally?: ExpectedFinalState[];
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
@@ -246,6 +247,17 @@ export interface ExpectedFinalState {
 }
 
 export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
+
+/** An entry of `emits`. `pattern` and `having` select messages or local events, and each of those must match `expect`. */
+export interface ExpectedPublications {
+  pattern: TriggerPattern;
+  having: Record<string, ValueRule>;
+  expect: Record<string, ValueRule>;
+  /** The default is at least one. */
+  count?: ValueRule;
+  requirement?: string;
+  where: string;
+}
 
 /** A figure that the run must reach. Availability must be at least `limit`, and the others must be below it. */
 export interface ScenarioTarget {

@@ -41,11 +41,14 @@ export function locateObligations(
 /** Returns the parts of a scenario that results refer to by their position in its file. */
 export function locatedPartsOf({
   steps = [],
+  emits = [],
   finally: states = [],
   targets = [],
   trials,
-}: Pick<Scenario, 'steps' | 'finally' | 'targets' | 'trials'>): { where: string }[] {
+}: Pick<Scenario, 'steps' | 'emits' | 'finally' | 'targets' | 'trials'>): { where: string }[] {
   const leaves = steps.flatMap((step): object[] => ('together' in step ? step.together : [step]));
   const requests = listTrialRequests(trials);
-  return [...leaves, ...requests, ...states, ...targets].filter((part): part is { where: string } => 'where' in part);
+  return [...leaves, ...requests, ...emits, ...states, ...targets].filter(
+    (part): part is { where: string } => 'where' in part,
+  );
 }

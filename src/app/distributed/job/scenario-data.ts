@@ -20,6 +20,7 @@ const FIELD_ORIGINS = {
   trials: 'job',
   features: 'job',
   requirements: 'job',
+  emits: 'job',
   finally: 'job',
   network: 'job',
   faults: 'job',
@@ -70,6 +71,7 @@ const DOCUMENT_KEYS = new Set([
   'generated',
   'digest',
   'requirements',
+  'emits',
 ]);
 
 /** Returns a top-level key of a scenario document that a worker does not accept. */

@@ -6,7 +6,7 @@ import { resolvePositiveDuration } from './durations.js';
 
 const DEFAULT_TIMEOUT = 120e9;
 /** The harness has no clients and sees no messages in such a run, and the reader of the output chooses the checks. */
-const EXCLUDED_KEYS = ['workload', 'steps', 'finally', 'faults', 'network', 'outside', 'targets', 'checks'];
+const EXCLUDED_KEYS = ['workload', 'steps', 'emits', 'finally', 'faults', 'network', 'outside', 'targets', 'checks'];
 
 interface ProgramSection extends Pick<InputSettings, 'sets'> {
   name: string;

@@ -7,7 +7,7 @@ import { unknownNameFields } from '../validate/unknown-name.js';
 
 type Mention = [name: unknown, path: FieldPath];
 
-/** Returns the requirements that the scenario and its steps name. They are checked against `system`, if it is given. */
+/** Returns the requirements that the scenario, its steps and its `emits` name. They are checked against `system`, if it is given. */
 export function resolveRequirements(
   document: ScenarioDocument,
   system: Pick<System, 'name' | 'specifications'> | undefined,
@@ -15,6 +15,7 @@ export function resolveRequirements(
   const mentions = [
     ...listOf(document.value.requirements).map((name, i): Mention => [name, ['requirements', i]]),
     ...listOf(document.value.steps).flatMap((step, i) => listMentions(step, ['steps', i])),
+    ...listOf(document.value.emits).flatMap((entry, i) => listMentions(entry, ['emits', i])),
   ].filter(([name]) => typeof name === 'string');
   if (mentions.length === 0) return {};
   if (system !== undefined) checkNames(document, mentions, system);

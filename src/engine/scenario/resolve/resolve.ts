@@ -17,6 +17,7 @@ import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
 import { withDefaultRoute } from './default-route.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
+import { resolveEmits } from './emits.js';
 import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
@@ -106,6 +107,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowUnknownNames: registries.allowUnknownNames === true,
   });
   requireWorkloadOrSteps(document);
+  const emits = resolveEmits(document, names);
   const finalStates = resolveFinally(document, accounts);
   // Migration is optional, so a scenario without it does not list its check as not exercised.
   const isRelevant = (check: string) =>
@@ -147,6 +149,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(program && { program }),
     ...(features.length > 0 && { features }),
     ...resolveRequirements(document, registries.allowUnknownNames ? undefined : system),
+    ...(emits && { emits }),
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults,

@@ -22,7 +22,9 @@ export function resolveTrials(
   if (system?.spec.checks.includes('compare'))
     reject(['trials'], 'your checker "compare" replaces the one for trials', 'another name for your checker');
   if (races.length + breaks.length === 0) reject(['trials'], 'there is nothing to try', '"races" or "breaks"');
-  for (const key of ['workload', 'program', 'faults', 'checks', 'finally', 'kept'].filter((one) => one in value))
+  for (const key of ['workload', 'program', 'faults', 'checks', 'emits', 'finally', 'kept'].filter(
+    (one) => one in value,
+  ))
     reject([key], `a scenario with trials cannot have "${key}"`, 'two scenarios');
   if (Array.isArray(value.steps) && value.steps.some(isFaultStep))
     reject(['steps'], 'trials inject their own faults', 'steps without faults');

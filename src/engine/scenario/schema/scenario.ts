@@ -5,6 +5,7 @@ import type { CompleteRegistries } from '../registries.js';
 import { SIMULATOR_CHOICES } from '../simulator-choice.js';
 import { checksSchema, expectationSchema } from './checks.js';
 import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from './definitions.js';
+import { EMITS_SCHEMA } from './emits.js';
 import { faultsSchema, stepFaultSchema } from './faults.js';
 import { limitsSchema, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
@@ -132,6 +133,7 @@ function topLevelSchema(
       enum: Object.keys(BANK_LEVEL_NAMES),
       default: 'linearizable',
     },
+    emits: EMITS_SCHEMA,
     finally: FINALLY_SCHEMA,
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,

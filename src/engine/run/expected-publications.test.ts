@@ -1,0 +1,47 @@
+import { parseScenario } from '../scenario/parse.js';
+import { SCENARIO_CONTEXT } from './open-scenario.js';
+import { checkInSimulation } from './simulate.js';
+
+function parse(entry: string, nodes = '{count: 2}') {
+  const text = `
+system: branch-bank
+nodes: ${nodes}
+steps:
+  - {at: n1, deposit: {amount: 5, tx: a}}
+  - {at: n1, deposit: {amount: 6, tx: b}}
+emits: [${entry}]`;
+  return parseScenario(text, 'x.yaml', SCENARIO_CONTEXT);
+}
+
+const listUnmet = (entry: string, nodes?: string) =>
+  checkInSimulation(parse(entry, nodes)).unmet.map(({ summary }) => summary);
+
+test.each([
+  ['{message: propagate_deposit, from: n1, to: n2, having: {tx: b}, expect: {amount: 6, seen.n1: 1}, count: 1}', []],
+  ['{event: apply, node: n2, count: 2}, {event: hold, count: 0}', []],
+  [
+    '{message: propagate_deposit, expect: {amount: 5}}',
+    ["n1's propagate_deposit message has amount 6; expected amount: 5"],
+  ],
+  [
+    '{event: apply, node: n2, having: {tx: a}, expect: {request: 1}}',
+    ['n2\'s "apply" event (tx: a) has no request; expected request: 1'],
+  ],
+  [
+    '{message: propagate_deposit, from: n2, to: n1}',
+    ['n2 sent 0 propagate_deposit messages to n1; expected at least 1'],
+  ],
+  ['{event: apply, count: 3}', ['the nodes reported 4 "apply" events; expected 3']],
+])('emits: %s', (entry, unmet) => expect(listUnmet(entry)).toEqual(unmet));
+
+test('a clock must have the expected value only if it is present', () => {
+  const entry = '{event: receive, node: n2, expect: {clock: 99}}';
+  expect(listUnmet(entry)).toHaveLength(1);
+  expect(listUnmet(entry, '{count: 2, n2: {run: {peer: sparse}}}')).toEqual([]);
+});
+
+test.each([
+  ['{count: 1}', 'the entry selects nothing'],
+  ['{message: propagate}', 'propagate'],
+  ['{event: apply, requirement: nonsense}', 'nonsense'],
+])('the entry %s is rejected', (entry, message) => expect(() => parse(entry)).toThrow(message));

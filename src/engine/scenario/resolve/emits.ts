@@ -1,0 +1,33 @@
+import type { ScenarioDocument } from '../document.js';
+import type { ExpectedPublications } from '../scenario.js';
+import { type KnownNames, resolveTriggerPattern } from './triggers.js';
+import { resolveValueRule } from './value-rules.js';
+
+export function resolveEmits(document: ScenarioDocument, names: KnownNames): ExpectedPublications[] | undefined {
+  if (document.value.emits === undefined || !document.isValid(['emits'])) return undefined;
+  if (names.traits?.recordsPeerMessages === false) {
+    const message = 'the messages of members are not recorded';
+    document.report({ path: ['emits'], key: true, message, expected: 'a system of nodes, or no "emits"' });
+    return undefined;
+  }
+  return (document.value.emits as Record<string, unknown>[]).map((entry, i) => {
+    const path = ['emits', i];
+    if (entry.message === undefined && entry.event === undefined)
+      document.report({ path, message: 'the entry selects nothing', expected: 'message: TYPE, or event: KIND' });
+    const resolveValues = (key: string) =>
+      Object.fromEntries(
+        Object.entries(entry[key] ?? {}).map(([field, rule]) => [
+          field,
+          resolveValueRule(document, [...path, key, field], rule),
+        ]),
+      );
+    return {
+      pattern: resolveTriggerPattern(document, names, entry, path),
+      having: resolveValues('having'),
+      expect: resolveValues('expect'),
+      ...(entry.count !== undefined && { count: resolveValueRule(document, [...path, 'count'], entry.count) }),
+      ...(typeof entry.requirement === 'string' && { requirement: entry.requirement }),
+      where: document.where(path),
+    };
+  });
+}

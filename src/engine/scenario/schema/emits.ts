@@ -1,0 +1,32 @@
+import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
+
+const name = (title: string, description: string): GrammarSchema => ({ title, type: 'string', description });
+
+const values = (description: string): GrammarSchema => ({
+  description,
+  type: 'object',
+  minProperties: 1,
+  additionalProperties: schemaRef('valueRule'),
+});
+
+export const EMITS_SCHEMA: GrammarSchema = {
+  ...listSchema(
+    recordSchema(
+      {
+        message: name('message type', 'Selects the messages of this type.'),
+        from: name('node', 'The sender of the messages. Default: any.'),
+        to: name('node or client', 'The receiver of the messages. Default: any.'),
+        event: name('local event', 'Selects the local events of this kind instead of messages.'),
+        node: name('node', 'The node that reports the events. Default: any.'),
+        having: values('Selects only those whose fields have these values.'),
+        expect: values('The values that each of them must have. A clock may be absent, because clocks are optional.'),
+        count: { ...schemaRef('valueRule'), description: 'How many there must be. Default: at least one.' },
+        requirement: name('requirement', 'The requirement that a node breaks if it fails this expectation.'),
+      },
+      [],
+    ),
+  ),
+  description:
+    'The messages and local events that the nodes must publish during the run. A node that reports no local events is exempt from the entries about them.',
+  examples: ['[{message: TYPE, from: n1, having: {tx: a}, expect: {amount: 5}}]'],
+};
