@@ -22,6 +22,9 @@ type channel struct {
 }
 
 func (n *node) startSnapshot(name string) fields {
+	if name == "" {
+		return stdio.Failure(12, "expected the name of a snapshot")
+	}
 	if n.snapshots[name] == nil {
 		n.record(name, true)
 	}

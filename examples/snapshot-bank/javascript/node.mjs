@@ -104,6 +104,7 @@ const REQUEST_HANDLERS = {
     return transfer.response;
   },
   snapshot(_, { snapshot }) {
+    if (typeof snapshot !== 'string' || snapshot === '') return error(12, 'expected the name of a snapshot');
     if (!snapshots.has(snapshot)) record(snapshot, true);
     if (!snapshots.get(snapshot).isInitiator) return error(21, `${snapshot} was started by another node`);
     return { type: 'snapshot_ok', result: 'begun', snapshot };

@@ -120,7 +120,9 @@ class Node(link.Node):
             case 'send':
                 return self.send_transfer(body.get('tx'), body.get('to'), body.get('amount'))
             case 'snapshot':
-                name = body['snapshot']
+                name = body.get('snapshot')
+                if type(name) is not str or not name:
+                    return error(12, 'expected the name of a snapshot')
                 if name not in self.snapshots:
                     self.record(name, is_initiator=True)
                 if not self.snapshots[name]['is_initiator']:

@@ -183,7 +183,10 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
       channels.stopDraining(() => node.reply(message, { type: 'keep_ok', result: 'kept' }));
     }),
     snapshot: whenMember((message) => {
-      const snapshot = message.body.snapshot as string;
+      const { snapshot } = message.body;
+      if (typeof snapshot !== 'string' || snapshot === '') {
+        return node.reply(message, errorBody('malformedRequest', 'a snapshot needs a name'));
+      }
       if (snapshots.begin(snapshot)) node.reply(message, { type: 'snapshot_ok', result: 'begun', snapshot });
       else node.reply(message, errorBody('keyAlreadyExists', `snapshot ${snapshot} already exists`));
     }),
