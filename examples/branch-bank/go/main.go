@@ -96,6 +96,10 @@ func (n *node) serveOrHold(m *message) {
 		event["by"], event["seq"] = m.By, m.Seq
 	}
 	n.Event(withRequestNumber(event, m))
+	if m.Type != "query" && (m.Tx == "" || m.Amount <= 0) {
+		n.Reply(m.src, m.MsgID, stdio.Failure(12, "expected a tx and a positive amount"))
+		return
+	}
 	n.waiting = append(n.waiting, m)
 	for i := slices.IndexFunc(n.waiting, n.isReady); i >= 0; i = slices.IndexFunc(n.waiting, n.isReady) {
 		ready := n.waiting[i]
@@ -123,9 +127,6 @@ func (n *node) isReady(m *message) bool {
 func (n *node) serveClient(m *message) fields {
 	if m.Type == "query" {
 		return stdio.Merge(fields{"type": "query_ok", "result": "read"}, n.account())
-	}
-	if m.Tx == "" || m.Amount <= 0 {
-		return stdio.Failure(12, "expected a tx and a positive amount")
 	}
 	if n.transactions[m.Tx] == nil {
 		if m.Type == "deposit" || m.Amount <= n.balance {

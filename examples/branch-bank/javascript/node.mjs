@@ -32,10 +32,11 @@ function apply({ by, seq, kind, tx, amount }) {
   event('apply', { by, seq, tx, account: 'joint', change, balance });
 }
 
+const isInvalid = ({ type, tx, amount }) =>
+  type !== 'query' && (typeof tx !== 'string' || tx === '' || !Number.isInteger(amount) || amount <= 0);
+
 function handleRequest({ type: kind, tx, amount, request }) {
   if (kind === 'query') return { type: 'query_ok', result: 'read', ...account() };
-  if (typeof tx !== 'string' || tx === '' || !Number.isInteger(amount) || amount <= 0)
-    return { type: 'error', code: 12, text: 'expected a tx and a positive amount' };
   if (!transactions.has(tx)) {
     if (kind === 'deposit' || amount <= balance) accept({ kind, tx, amount, request });
     else transactions.set(tx, { kind, amount, outcome: { result: 'refused' } });
@@ -75,9 +76,11 @@ const waiting = [];
 const nextReady = () => waiting.findIndex(({ body }) => hasApplied(body));
 function serveOrHold(src, body) {
   const { type, by, seq, request } = body;
+  const error = isInvalid(body) && { type: 'error', code: 12, text: 'expected a tx and a positive amount' };
   event('receive', { clock: tick(body.clock), interface: type, from: src, by, seq, request });
   const arrived = { src, body };
-  waiting.push(arrived);
+  if (error) reply(src, body, error);
+  else waiting.push(arrived);
   for (let next = nextReady(); next >= 0; next = nextReady()) {
     const [{ src, body }] = waiting.splice(next, 1);
     reply(src, body, names.includes(src) ? applyRemoteWrite(body) : handleRequest(body));

@@ -50,6 +50,9 @@ class Node(link.Node):
 
     # A client request or a remote write waits until all the writes that it depends on have been applied.
     def serve_or_hold(self, src, body):
+        tx, amount = body.get('tx'), body.get('amount')
+        if body['type'] != 'query' and (type(tx) is not str or not tx or type(amount) is not int or amount <= 0):
+            return self.reply(src, body, type='error', code=12, text='expected a tx and a positive amount')
         self.waiting.append((src, body))
         while ready := next((entry for entry in self.waiting if self.has_applied(**entry[1])), None):
             self.waiting.remove(ready)
@@ -69,9 +72,7 @@ class Node(link.Node):
                 self.reply(src, body, **self.handle_request(body))
 
     def handle_request(self, body):
-        kind, tx, amount = body['type'], body.get('tx'), body.get('amount')
-        if type(tx) is not str or not tx or type(amount) is not int or amount <= 0:
-            return {'type': 'error', 'code': 12, 'text': 'expected a tx and a positive amount'}
+        kind, tx, amount = body['type'], body['tx'], body['amount']
         if tx not in self.transactions:
             if kind == 'deposit' or amount <= self.balance:
                 self.accept(kind, tx, amount, {field: body[field] for field in ('request',) if field in body})
