@@ -10,3 +10,4 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 0ms, duplicate: 1, only: {from: c1}}
   - {at: 0ms, duplicate: 1, only: {from: c2}}
+requirements: [retry, every-copy, exactly-once]

@@ -22,3 +22,4 @@ steps:
   - {client: c2, at: n4, do: query, expect: {balance: 46}}
 finally: {balances: {joint: 46}}
 limits: {timeout: 10s}
+requirements: [buffer-writes, dependencies, duplicates, causal-order, writes-follow-reads]

@@ -7,3 +7,4 @@ seed: 1
 config: {initialBalance: 200}
 workload: {clients: 4, operations: 60, mix: {deposit: 2, withdraw: 1, query: 3}, amount: [1, 20], route: any}
 network: {delay: {exponential: 20ms}}
+requirements: [hold, read-your-writes, monotonic-reads, clocks-increase]

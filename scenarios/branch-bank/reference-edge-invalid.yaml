@@ -11,6 +11,18 @@ steps:
   - {until: settled}
   - {at: n1, raw: {type: nonsense}, expect: {code: 10}, requirement: unknown-type}
   - {at: n1, raw: {type: constructor}, expect: {code: 10}, requirement: unknown-type}
+  - {client: r1, at: n1, raw: {type: deposit, amount: 1, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r4, at: n1, raw: {type: deposit, tx: bad-4, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r5, at: n1, raw: {type: deposit, tx: bad-5, amount: "1", clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r6, at: n1, raw: {type: deposit, tx: bad-6, amount: 1.5, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r7, at: n1, raw: {type: deposit, tx: bad-7, amount: -1, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r8, at: n1, raw: {type: deposit, tx: bad-8, amount: 0, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r9, at: n1, raw: {type: withdraw, amount: 1, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r12, at: n1, raw: {type: withdraw, tx: bad-12, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r13, at: n1, raw: {type: withdraw, tx: bad-13, amount: "1", clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r14, at: n1, raw: {type: withdraw, tx: bad-14, amount: 1.5, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r15, at: n1, raw: {type: withdraw, tx: bad-15, amount: -1, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
+  - {client: r16, at: n1, raw: {type: withdraw, tx: bad-16, amount: 0, clock: 1, seen: {}}, expect: {code: 12}, requirement: invalid-write}
   - {at: n1, withdraw: {amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
   - {at: n2, query: {}, expect: {balance: 0}}

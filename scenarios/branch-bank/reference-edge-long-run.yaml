@@ -6,5 +6,5 @@ system: branch-bank
 requirements: [no-exit, no-time-travel]
 nodes: {count: 3}
 config: {initialBalance: 1000}
-workload: {clients: 3, operations: 300, mix: {deposit: 2, withdraw: 2, query: 2}, amount: [1, 6]}
+workload: {clients: 3, operations: 300, mix: {deposit: 3, withdraw: 4, query: 2}, amount: [1, 6], route: any}
 network: {delay: {exponential: 3ms}}

@@ -10,3 +10,4 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 30ms, for: 200ms, partition: [[n1, n2], [n3]]}
   - {at: 240ms, for: 60ms, partition: {oneWay: [[n1], [n2]]}}
+requirements: [tolerated-faults, progress]

@@ -19,3 +19,4 @@ steps:
   - {client: c1, at: n3, do: query, expect: {balance: 230}}
 finally: {balances: {joint: 230}}
 limits: {timeout: 10s}
+requirements: [retry, retry-elsewhere, reused-tx]

@@ -27,3 +27,4 @@ steps:
   - {client: c1, at: n3, do: query, expect: {balance: 135}}
 finally: {balances: {joint: 135}}
 limits: {timeout: 15s}
+requirements: [retransmit, replicas-agree]

@@ -17,3 +17,4 @@ steps:
       - {client: c3, at: n3, do: {deposit: {amount: 4}}, expect: ok}
 finally: {balances: {joint: 147}}
 limits: {timeout: 15s}
+requirements: [hold, retransmit, progress]

@@ -10,3 +10,4 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 20ms, for: 150ms, partition: [[n1], [n2], [n3]], drop: true}
   - {at: 250ms, for: 100ms, partition: {isolate: n2}, drop: true}
+requirements: [tolerated-faults, retransmit, replicas-agree]

@@ -11,3 +11,4 @@ faults:
   - {at: 0ms, loss: 0.3, only: {from: c1}}
   - {at: 0ms, loss: 0.3, only: {message: deposit_ok, to: c1}}
 limits: {timeout: 1s}
+requirements: [outcome-truthful, exactly-once]

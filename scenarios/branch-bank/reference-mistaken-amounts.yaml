@@ -12,3 +12,4 @@ steps:
   - {client: c1, at: n2, do: {withdraw: {amount: 100}}, expect: {result: applied, balance: 0}}
   - {client: c1, at: n3, do: query, expect: {balance: 0}}
 finally: {balances: {joint: 0}}
+requirements: [invalid-write, refusal, clock-on-receipt, clock-on-send, clocks-increase, money-conserved]

@@ -21,3 +21,4 @@ steps:
       - {client: c5, at: n3, do: query, expect: {balance: {between: [41, 43]}}}
 finally: {balances: {joint: 43}}
 limits: {timeout: 10s}
+requirements: [hold, monotonic-reads, writes-follow-reads]

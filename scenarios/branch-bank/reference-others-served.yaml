@@ -13,3 +13,4 @@ steps:
   - {heal: split}
 finally: {balances: {joint: 11}}
 limits: {timeout: 3s}
+requirements: [serve-others]

@@ -20,3 +20,4 @@ steps:
   - {client: c1, at: n3, do: query, expect: {balance: 30}}
 finally: {balances: {joint: 30}}
 limits: {timeout: 10s}
+requirements: [buffer-writes, dependencies, causal-order, monotonic-writes]

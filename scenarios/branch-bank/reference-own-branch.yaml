@@ -8,3 +8,4 @@ nodes: {count: 4}
 config: {initialBalance: 10}
 workload: {clients: 4, operations: 48, mix: {deposit: 3, withdraw: 4, query: 1}, amount: [1, 5], route: own}
 network: {delay: {exponential: 10ms}}
+requirements: [write-id, apply-remote, replicas-agree, money-conserved]

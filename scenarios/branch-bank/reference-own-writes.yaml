@@ -21,3 +21,4 @@ steps:
   - {client: c1, at: n1, do: {deposit: {amount: 40}}, expect: {balance: 45}}
 finally: {balances: {joint: 45}}
 limits: {timeout: 10s}
+requirements: [hold, read-your-writes, monotonic-writes]

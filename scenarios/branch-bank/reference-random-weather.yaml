@@ -9,3 +9,4 @@ workload: {clients: 4, operations: 60, mix: {deposit: 3, withdraw: 4, query: 2},
 network: {delay: {exponential: 3ms}}
 faults:
   - {random: {rate: 40/s, of: {partition: 3, delay: 1, pause: 1, duplicate: 1, loss: 1}, for: {uniform: [5ms, 60ms]}}}
+requirements: [tolerated-faults, progress]

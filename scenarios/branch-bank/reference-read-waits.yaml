@@ -14,3 +14,4 @@ steps:
   - {client: c1, at: n3, do: {withdraw: {amount: 140}}, expect: {result: applied, balance: 0}}
   - {client: c1, at: n2, do: {withdraw: {amount: 1}}, expect: refused}
 finally: {balances: {joint: 0}}
+requirements: [hold, read-your-writes]

@@ -19,3 +19,4 @@ steps:
       - {client: c4, at: n2, do: {withdraw: {amount: 90}}, expect: {anyOf: [ok, refused]}}
 finally: {balances: {joint: 55}}
 limits: {timeout: 10s}
+requirements: [retry, every-copy, refusal]

@@ -11,3 +11,4 @@ network: {delay: {exponential: 10ms}, order: any, loss: 0.1, duplicate: 0.1}
 faults:
   - {at: 40ms, for: 150ms, partition: [[n1, n2], [n3, n4]]}
   - {at: 250ms, for: 150ms, partition: [[n1], [n2, n3, n4]], drop: true}
+requirements: [tolerated-faults, causal-order]

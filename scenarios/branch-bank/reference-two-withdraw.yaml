@@ -16,3 +16,4 @@ steps:
   - {client: c3, at: n3, do: query, expect: {balance: -80}}
   - {client: c3, at: n1, do: {withdraw: {amount: 1}}, expect: refused}
 finally: {balances: {joint: -80}}
+requirements: [apply-remote, refusal]
