@@ -31,3 +31,4 @@ steps:
   - {client: observer, at: n3, do: {collect: {snapshot: s10}}, expect: {snapshot: s10}}
 finally: {balances: {n1: 89, n2: 105, n3: 106}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [concurrent-snapshots, record-transfer, collect, consistent-cut]

@@ -8,3 +8,4 @@ nodes: {count: 3}
 config: {initialBalance: 40}
 workload: {clients: 3, operations: 60, mix: {send: 8, snapshot: 1, collect: 1, balance: 1}, amount: [1, 30]}
 network: {delay: {exponential: 3ms}, duplicate: 0.5}
+requirements: [duplicates, tolerated-faults, credit]

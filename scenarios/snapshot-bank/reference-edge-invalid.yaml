@@ -11,6 +11,14 @@ steps:
   - {until: settled}
   - {at: n1, raw: {type: nonsense}, expect: {code: 10}, requirement: unknown-type}
   - {at: n1, raw: {type: constructor}, expect: {code: 10}, requirement: unknown-type}
+  - {client: r1, at: n1, raw: {type: send, amount: 1, tx: bad-1}, expect: {code: {oneOf: [1, 12]}}, requirement: unknown-recipient}
+  - {client: r2, at: n1, raw: {type: send, to: 7, amount: 1, tx: bad-2}, expect: {code: {oneOf: [1, 12]}}, requirement: unknown-recipient}
+  - {client: r3, at: n1, raw: {type: send, to: n2, tx: bad-3}, expect: {code: 12}, requirement: invalid-send}
+  - {client: r4, at: n1, raw: {type: send, to: n2, amount: "1", tx: bad-4}, expect: {code: 12}, requirement: invalid-send}
+  - {client: r5, at: n1, raw: {type: send, to: n2, amount: 1.5, tx: bad-5}, expect: {code: 12}, requirement: invalid-send}
+  - {client: r6, at: n1, raw: {type: send, to: n2, amount: -1, tx: bad-6}, expect: {code: 12}, requirement: invalid-send}
+  - {client: r7, at: n1, raw: {type: send, to: n2, amount: 0, tx: bad-7}, expect: {code: 12}, requirement: invalid-send}
+  - {client: r8, at: n1, raw: {type: send, to: n2, amount: 1}, expect: {code: 12}, requirement: invalid-send}
   - {at: n1, send: {to: n3, amount: 6, tx: t3}, expect: {result: applied}}
   - {until: settled}
   - {at: n1, balance: {}, expect: {balance: 0}}

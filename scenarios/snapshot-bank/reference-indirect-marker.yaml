@@ -24,3 +24,4 @@ steps:
   - {client: observer, at: n3, do: {collect: {snapshot: s1}}, expect: ok}
 finally: {balances: {n1: 91, n2: 98, n3: 111}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [first-token, close-channel, complete, duplicates]

@@ -34,3 +34,4 @@ steps:
   - {client: observer, at: n2, do: {collect: {snapshot: second}}, expect: {balance: 130}}
   - {client: observer, at: n3, do: {collect: {snapshot: second}}, expect: {balance: 65}}
 finally: {balances: {n1: 5, n2: 130, n3: 165}}
+requirements: [join, manual, receive-all, record-state]

@@ -28,3 +28,4 @@ steps:
   - {client: observer, at: n3, do: {collect: {snapshot: s1}}, expect: ok}
 finally: {balances: {n1: 12, n2: 16, n3: 2}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [retry, reused-tx, foreign-snapshot]

@@ -28,3 +28,4 @@ steps:
   - {client: observer, at: n1, do: {collect: {snapshot: b}}, expect: {snapshot: b, balance: 105}}
 finally: {balances: {n1: 105, n2: 95}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [collect-latest, collect-incomplete, collect]

@@ -35,3 +35,4 @@ steps:
   - {client: observer, at: n3, do: {collect: {snapshot: s1}}, expect: {balance: 86}}
 finally: {balances: {n1: 131, n2: 83, n3: 86}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [receive-duplicates, receive, keep, fifo]

@@ -16,3 +16,4 @@ steps:
   - {client: c2, at: n2, do: balance, expect: {balance: 20}}
   - {client: c2, at: n2, do: {snapshot: {snapshot: s1}}, expect: ok}
 finally: {balances: {n1: 0, n2: 20}}
+requirements: [invalid-send, unknown-recipient, refusal, debit, credit, start-snapshot, first-token, record-state, money-conserved, vector-clocks]

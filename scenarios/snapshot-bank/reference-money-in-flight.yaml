@@ -29,3 +29,4 @@ steps:
   - {client: observer, at: n3, do: {collect: {snapshot: s1}}, expect: ok}
 finally: {balances: {n1: 64, n2: 186, n3: 50}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [record-transfer, close-channel, consistent-cut, tolerated-faults]

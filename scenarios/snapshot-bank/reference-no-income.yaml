@@ -19,3 +19,4 @@ steps:
   - {until: settled}
   - {client: observer, at: n1, do: collect, expect: {snapshot: s2, balance: 65}}
 finally: {balances: {n1: 65, n2: 85, n3: 150}}
+requirements: [start-snapshot, collect, close-channel, merge-clocks]

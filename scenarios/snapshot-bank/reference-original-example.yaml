@@ -25,3 +25,4 @@ steps:
   - {client: observer, at: n1, do: {collect: {snapshot: s1}}, expect: {balance: 300}}
   - {client: observer, at: n2, do: {collect: {snapshot: s1}}, expect: {balance: 1100}}
 finally: {balances: {n1: 400, n2: 1100}}
+requirements: [manual, receive, record-transfer, fifo, initial-balance]

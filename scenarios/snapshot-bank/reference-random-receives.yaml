@@ -8,3 +8,4 @@ nodes: {count: 3}
 config: {initialBalance: 50, manual: true}
 workload: {clients: 3, operations: 180, mix: {send: 5, receive: 9, snapshot: 1, collect: 1, balance: 1}, amount: [1, 30]}
 network: {delay: {exponential: 2ms}}
+requirements: [receive, fifo, merge-clocks, progress]

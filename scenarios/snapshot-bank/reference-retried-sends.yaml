@@ -12,3 +12,4 @@ faults:
   - {at: 0ms, duplicate: 1, only: {from: c1}}
   - {at: 0ms, duplicate: 1, only: {from: c2}}
   - {at: 0ms, duplicate: 1, only: {from: c3}}
+requirements: [retry, debit]

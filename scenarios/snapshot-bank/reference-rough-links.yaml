@@ -12,3 +12,4 @@ faults:
   - {at: 20ms, for: 70ms, partition: [[n1, n2], [n3, n4]]}
   - {at: 110ms, for: 80ms, partition: {isolate: n2}}
 limits: {timeout: 2m, settle: 5m}
+requirements: [tolerated-faults, concurrent-snapshots, complete, progress]

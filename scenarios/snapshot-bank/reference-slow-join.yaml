@@ -26,3 +26,4 @@ steps:
   - {client: observer, at: n4, do: {snapshot: {snapshot: s3}}, expect: ok}
 finally: {balances: {n1: 107, n2: 95, n3: 100, n4: 98}}
 limits: {timeout: 10s, quiet: 1s}
+requirements: [join, create-waits, second-create]

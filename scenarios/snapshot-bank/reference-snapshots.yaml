@@ -8,3 +8,4 @@ nodes: {count: 5}
 config: {initialBalance: 100}
 workload: {clients: 5, operations: 100, mix: {send: 10, balance: 1, snapshot: 2, collect: 2}, amount: [1, 40]}
 network: {delay: {exponential: 3ms}}
+requirements: [consistent-cut, money-conserved, vector-clocks]

@@ -9,14 +9,6 @@ config: {initialBalance: 10}
 steps:
   - {at: n1, send: {to: n2, amount: 4, tx: t1}, expect: {result: applied}}
   - {until: settled}
-  - {client: r1, at: n1, raw: {type: send, amount: 1, tx: bad-1}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r2, at: n1, raw: {type: send, to: 7, amount: 1, tx: bad-2}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r3, at: n1, raw: {type: send, to: n2, tx: bad-3}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r4, at: n1, raw: {type: send, to: n2, amount: "1", tx: bad-4}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r5, at: n1, raw: {type: send, to: n2, amount: 1.5, tx: bad-5}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r6, at: n1, raw: {type: send, to: n2, amount: -1, tx: bad-6}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r7, at: n1, raw: {type: send, to: n2, amount: 0, tx: bad-7}, expect: {code: 12}, requirement: malformed-request}
-  - {client: r8, at: n1, raw: {type: send, to: n2, amount: 1}, expect: {code: 12}, requirement: malformed-request}
   - {client: r9, at: n1, raw: {type: send, to: n2, amount: 1, tx: 7}, expect: {code: 12}, requirement: malformed-request}
   - {client: r10, at: n1, raw: {type: send, to: n2, amount: 1, tx: ""}, expect: {code: 12}, requirement: malformed-request}
   - {client: r11, at: n1, raw: {type: snapshot}, expect: {code: 12}, requirement: malformed-request}
