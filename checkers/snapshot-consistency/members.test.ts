@@ -74,12 +74,15 @@ function algorithm(
 const closingEarly = (reports: MemberReport[]) =>
   inTimeOrder(reports.slice(0, -1), [reports.at(-1)!.with(0, 7.5) as MemberReport]);
 
+const MARKS_AGAIN: MemberReport = [11, 'n1', 'send', { to: 'n2', type: 'marker', snapshot: 's' }];
+
 const BY_TOTALS = /^pass the snapshots were checked by their totals/;
 
 const CASES: MemberCase[] = [
   // Totals
   ['states and channels with all the money pass', [...states(0, [10, 7]), channel(5, 'n1', 2, 3), END], BY_TOTALS],
   ['empty channels exercise less', [...states(0, [13, 7]), channel(5, 'n1', 2, 0), END], /^pass no transfer was/],
+  ['a channel without an amount is empty', [...states(0, [13, 7]), channel(5, 'n1', 2, undefined), END], /^pass/],
   ['missing money fails', [...states(0, [10, 7]), END], /^fail total/],
   ['extra money fails at once', [...states(0, [10, 7]), channel(2, 'n1', 2, 4)], /^fail total/],
   [
@@ -323,6 +326,11 @@ const CASES: MemberCase[] = [
   ],
   ['a snapshot that began but shows nothing is undecided', [STARTS, ...pays(1), ...asked(2), END], /^unknown/],
   ['so are markers alone', [[0, 'n1', 'send', { to: 'n2', type: 'marker', snapshot: 's' }], END], /^unknown/],
+  [
+    'so are markers that are sent twice, if no transfer is reported',
+    [...algorithm(undefined).filter(([, , , fields]) => Object(fields).type === 'marker'), MARKS_AGAIN, END],
+    /^unknown/,
+  ],
 
   // The steps of the algorithm
   ['written steps in the right order pass', [...algorithm(undefined), END], /^pass$/],
