@@ -14,6 +14,7 @@ import { noteLeaderlessClusters } from './elections.js';
 import { listErrorObligations } from './errors.js';
 import { listEvidenceObligations } from './evidence.js';
 import { listFaultObligations, noteSupervisedExits } from './faults.js';
+import { noteIdleTraffic } from './idle-traffic.js';
 import { decide, isNote, type Obligation, obligate, sortObligations } from './obligation.js';
 import { listOperationObligations } from './operations.js';
 import { listPropertyObligations } from './properties.js';
@@ -73,6 +74,7 @@ export function concludeRun(
         ...listRecoveryObligations(facts),
         ...listServingObligations(facts),
         ...noteLeaderlessClusters(history),
+        ...noteIdleTraffic(history),
         ...listErrorObligations(facts),
         ...listReplyObligations(facts),
         ...listPropertyObligations(facts),

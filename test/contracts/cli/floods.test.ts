@@ -61,3 +61,11 @@ test('a node may send a heartbeat every millisecond through a partition', async 
   const faults = [{ at: '100ms', for: '900ms', partition: { isolate: 'n1' } }];
   expect((await runProject(withScenario(withBug(CHATTER, 'heartbeats'), { faults }))).code).toBe(0);
 });
+
+test('nodes that answer each other for ever, below the limit, get a note', async () => {
+  const note = /kept sending without a pause after the last request: n\d sent n\d \d+ messages .* "ping"/;
+  const [bouncing, idle] = [await runProject(withBug(CHATTER, 'bounce')), await runProject(CHATTER)];
+  expect([bouncing.code, idle.code]).toEqual([0, 0]);
+  expect(bouncing.output.replace(/\s+/g, ' ')).toMatch(note);
+  expect(idle.output).not.toContain('kept sending');
+});

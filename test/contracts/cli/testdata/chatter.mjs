@@ -9,13 +9,8 @@ const ON_PING = {
   none() {},
   heartbeats: (src) => send(src, { type: 'pong' }),
   bounce: (src) => ping(src),
-  self: () => ping(me),
   large: (src) => ping(src, { fill: 'x'.repeat(200_000) }),
   double: () => peers.map((peer) => ping(peer)),
-  events(src) {
-    for (let i = 0; i < 100; i++) console.log(JSON.stringify({ kind: 'pinged' }));
-    ping(src);
-  },
 };
 
 createInterface({ input: process.stdin }).on('line', (line) => {
