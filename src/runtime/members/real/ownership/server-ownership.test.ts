@@ -67,9 +67,22 @@ for (const [name, list, missing] of [
 
 const { writeSystem, writeTrials, touchstone } = useStoreSystems();
 
-testUnlessMissing(probeProgram('Redis', '.', 'redis-server', '--version'))('a run refuses a forwarder', async () => {
-  const foreign = await startStoreServer('exec redis-server --bind 127.0.0.1 --port $PORT --save ""');
-  const system = writeSystem({ state: 'redis', url: 'redis://{address.db}', command: forwardTo(foreign.port) });
-  const result = await touchstone('run', writeTrials(system)).finally(foreign.stop);
-  expect(result).toEqual([2, expect.stringContaining(`listens on port ${foreign.port}, in a process that no member`)]);
+const testRedis = testUnlessMissing(probeProgram('Redis', '.', 'redis-server', '--version'));
+
+/** Returns the port of a Redis that no member has started, and the result of a run whose member forwards to it. */
+async function runBehindForwarder() {
+  const { port, stop } = await startStoreServer('exec redis-server --bind 127.0.0.1 --port $PORT --save ""');
+  const system = writeSystem({ state: 'redis', url: 'redis://{address.db}', command: forwardTo(port) });
+  return { port, result: await touchstone('run', writeTrials(system)).finally(stop) };
+}
+
+testRedis('a run refuses a forwarder', async () => {
+  const { port, result } = await runBehindForwarder();
+  expect(result).toEqual([2, expect.stringContaining(`listens on port ${port}, in a process that no member`)]);
+});
+
+testRedis('a run accepts it if the user has named its group as disposable', async () => {
+  process.env.TOUCHSTONE_DISPOSABLE_GROUPS = 'cache,db';
+  const { result } = await runBehindForwarder().finally(() => delete process.env.TOUCHSTONE_DISPOSABLE_GROUPS);
+  expect(result).toEqual([0, expect.stringContaining('PASS')]);
 });
