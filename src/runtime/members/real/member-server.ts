@@ -60,8 +60,9 @@ export interface MemberServer {
   tail(): string;
   /** Explains that the server listens elsewhere than its clients expect, if that can be seen. */
   explainAddress(): string | undefined;
-  /** `mayAnswer` is true once it is ready, or has no port that could show that. A store `isListening` only once it is proven. */
+  /** Whether the server is ready, or runs and has no port that could show that. */
   mayAnswer(): boolean;
+  /** A store counts as listening only once it is known to be the run's own. */
   isListening(): boolean;
   /** Returns the files that the server's processes execute now. */
   listExecutables(): Promise<string[]>;
