@@ -131,7 +131,7 @@ export const REVISION_CHANGES = {
     'Trials also lose requests, hold replies and outlast locks. They record the calls to stubs, and put ID counters back if a serial run fails.',
   ],
 
-  movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move between branches."],
+  movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
   unseenWrites: [8, 'Trials list the writes that no traffic shows, and between which they therefore try no crash.'],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;

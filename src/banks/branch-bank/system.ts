@@ -26,7 +26,7 @@ export const branchBank: Bank<BranchConfig> = {
   program,
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
-  defaultRoute: 'any',
+  movesClients: true,
   searchSetups: [
     { nodes: 3, config: { initialBalance: 100 } },
     { nodes: 3, config: { initialBalance: 10 } },

@@ -69,8 +69,8 @@ export interface System<Config = Record<string, unknown>> {
   defaultMix?: Record<string, number>;
   /** The number of clients of a workload that does not say. The default is one per node. */
   defaultClients?: number | ((nodeCount: number) => number);
-  /** The `route` of a workload that does not say, if the system's properties need clients that move between nodes. */
-  defaultRoute?: 'any';
+  /** Whether the clients of a workload move between nodes by default, because the system's properties need that. */
+  movesClients?: boolean;
   /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
   searchSetups?: readonly SearchSetup[];
   /** The values from which each generated scenario draws one for a key of the configuration, unless its setup has that key. */

@@ -30,7 +30,12 @@ test.each<[checker: string, when: string, scenario: Fields, lines: string[]]>([
   ['monotonic-reads', 'no client moves', STAYING, ['workload: {route: any}']],
   ['monotonic-writes', 'no client moves', STAYING, ['workload: {route: any}']],
   ['writes-follow-reads', 'no client moves', STAYING, ['workload: {route: any}']],
-  ['read-your-writes', 'writes arrive first', { system: 'branch-bank', workload: { operations: 30 } }, [DELAY]],
+  [
+    'read-your-writes',
+    'writes arrive first',
+    { system: 'branch-bank', workload: { operations: 30, route: 'any' } },
+    [DELAY],
+  ],
   [
     'read-your-writes',
     'clients pause for longer than the delay',
@@ -92,8 +97,8 @@ test.each<[checker: string, when: string, scenario: Fields, lines: string[]]>([
 });
 
 describe('a branch that does not hold reads', () => {
-  const scenario = { ...STAYING, nodes: { count: 3, run: { mutant: 'reads-not-held' } } };
-  const workload = { clients: 3, operations: 60 };
+  const scenario = { system: 'branch-bank', nodes: { count: 3, run: { mutant: 'reads-not-held' } } };
+  const workload = { clients: 3, operations: 30 };
 
   test('fails a default workload, because its customers move', () => {
     expect(simulate({ ...scenario, workload }, 'read-your-writes').check.verdict).toBe('fail');
@@ -108,7 +113,8 @@ describe('a branch that does not hold reads', () => {
 test('a fault that comes after the workload is reported with the time of that end, and fires with a duration', () => {
   const faults = [{ at: '50ms', for: '100ms', duplicate: { probability: 0.3 } }];
   const conclude = (workload: Fields) =>
-    simulate({ system: 'branch-bank', workload: { clients: 4, ...workload }, faults }, 'exactly-once').result.verdict;
+    simulate({ system: 'branch-bank', workload: { clients: 4, route: 'own', ...workload }, faults }, 'exactly-once')
+      .result.verdict;
   const { verdict, because } = conclude({ operations: 60 });
   expect(verdict).toBe('unknown');
   expect(because).toMatch(/never fired\. The workload ended after [1-4]\dms\. Give it a longer "duration" in place of/);
@@ -126,6 +132,7 @@ test.each<[route: string, when: string, fields: Fields]>([
   ['own', 'a long delay fault', { faults: [{ at: '0ms', for: '10ms', delay: { exponential: '1s' } }] }],
   ['own', 'a timeout below the delay', { network: { delay: '200ms' }, limits: { timeout: '100ms' } }],
   ['own', 'a lossy network', { network: { loss: 0.5 } }],
+  ['own', 'a benchmark', { workload: { rate: 100, duration: '1s' } }],
 ])('the default route of branch-bank is %s with %s', (route, _, fields) => {
   const text = JSON.stringify({ system: 'branch-bank', workload: {}, ...fields });
   expect(parseScenario(text, 'scenario.yaml', RECORDED_SCENARIO_CONTEXT).workload!.route).toBe(route);

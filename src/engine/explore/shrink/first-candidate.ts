@@ -39,7 +39,7 @@ export async function findFirstCandidate(
     nodes: scenario.nodes,
     operations: extractOperations(log),
     inSequence: false,
-    network: (source.network as ScenarioFields) ?? {},
+    network: readNetwork(scenario),
     // Faults that steps began and ended need explicit times, because the steps are replaced.
     faults: scenario.steps === undefined ? declaredFaults : freezeRandomFaults(declaredFaults, log),
     config: {
@@ -81,4 +81,11 @@ function limitsOfSteps(scenario: Scenario, { rule }: FailingRun['violation']): S
   return patience && rule === 'unrecovered'
     ? { ...limits, timeout: formatScenarioDuration(patience.firstTimeout) }
     : limits;
+}
+
+/** A candidate has steps, so it must state a delay that the workload had by default. */
+function readNetwork({ source, network: { delay } }: Scenario): ScenarioFields {
+  const written: ScenarioFields = Object(source).network ?? {};
+  const ns = written.delay === undefined && 'constant' in delay ? delay.constant : 0;
+  return ns > 0 ? { ...written, delay: formatScenarioDuration(ns) } : written;
 }

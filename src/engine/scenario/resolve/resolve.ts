@@ -15,11 +15,11 @@ import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';
 import { DEFAULT_PATIENCE } from '../scenario.js';
 import { resolveChecks, resolveExpectation } from './checks.js';
-import { withDefaultRoute } from './default-route.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
 import { checkFaultsInEpisodes, findUndeclaredFaults, resolveFaults } from './faults.js';
 import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
+import { withMovingClients } from './moving-clients.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutsideAndMembers } from './outside.js';
 import { resolveProgram } from './program.js';
@@ -131,7 +131,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
 
   // The title is recorded with the source, because a history does not keep the file's name.
   const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
-  return withDefaultRoute({
+  return withMovingClients({
     name,
     file: document.file,
     system: system?.name ?? String(value.system),

@@ -7,7 +7,8 @@ export const NETWORK_SCHEMA: GrammarSchema = {
     {
       delay: {
         ...schemaRef('span'),
-        description: 'The delay added to every message between nodes. Default: none.',
+        description:
+          'The delay added to every message between nodes. Default: none, or 10ms if the clients of branch-bank move by default.',
       },
       order: {
         description:
