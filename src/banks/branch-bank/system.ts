@@ -30,7 +30,7 @@ export const branchBank: Bank<BranchConfig> = {
   peers: { sparse: createSparsePeer(program) },
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
-  defaultRoute: 'any',
+  movesClients: true,
   searchSetups: withEdgeSetups(
     [
       { nodes: 3, config: { initialBalance: 100 } },
