@@ -49,10 +49,12 @@ export const transferRequestsOf: (history: History) => ReadonlyMap<string, Trans
       if (terms?.tx === '') terms.tx = history.txName(history.tx[operations.invoke[i]]);
       if (terms === undefined || terms.tx === '') continue;
       let request = requests.get(terms.tx);
-      if (request === undefined) {
-        const client = operations.client(i);
-        const row = operations.invoke[i];
-        requests.set(terms.tx, (request = Object.assign(terms, { client, row, appliedAt: '', write: undefined })));
+      const origin = { client: operations.client(i), row: operations.invoke[i] };
+      if (request === undefined)
+        requests.set(terms.tx, (request = Object.assign(terms, origin, { appliedAt: '', write: undefined })));
+      else if (!hasSameTerms(request, terms)) {
+        const earlier = operations.invoke.indexOf(request.row);
+        if (rankClaim(history, i) > rankClaim(history, earlier)) Object.assign(request, terms, origin);
       }
       requestOf[i] = request;
     }
@@ -71,6 +73,29 @@ export const transferRequestsOf: (history: History) => ReadonlyMap<string, Trans
     return requests;
   },
 );
+
+function hasSameTerms(a: TransferTerms, b: TransferTerms): boolean {
+  return a.operation === b.operation && a.amount === b.amount && a.account === b.account && a.to === b.to;
+}
+
+const answeredOperationsOf = oncePerHistory(
+  (history) =>
+    new Set(
+      clientRepliesOf(history).flatMap(({ row, operation }) =>
+        history.types[history.type[row]] === 'error' ? [] : operation,
+      ),
+    ),
+);
+
+/**
+ * If one ID is used for different transfers, it belongs to the request that reaches a node first, which need not be the one that
+ * was sent first. Returns how strongly the replies suggest that for an operation: a result most, and a definite error least.
+ */
+function rankClaim(history: History, operation: number): number {
+  const ending = clientOperationsOf(history).ending[operation];
+  if (ending === ENDED_OK || answeredOperationsOf(history).has(operation)) return 2;
+  return ending === ENDED_FAIL ? 0 : 1;
+}
 
 /** Returns the event at which the client learned that the transfer was definitely not applied, if there is one. */
 export function rejectedAt({ refused, failed, info }: TransferRequest): number | undefined {

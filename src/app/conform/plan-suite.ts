@@ -21,7 +21,7 @@ import { UsageError } from '../usage-error.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { type DerivationOptions, saveDerivedSuite } from './derived-scenarios.js';
 import { planRequirements } from './plan-requirements.js';
-import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
+import { openConformanceScenarios, selectScenarios, testsDetails } from './select-scenarios.js';
 
 /** The plan that reports describe, with all that is known about the derived scenarios. */
 interface SuitePlan extends ConformancePlan {
@@ -30,8 +30,8 @@ interface SuitePlan extends ConformancePlan {
 
 export interface PlannedSuite {
   plan: SuitePlan;
-  /** The scenarios that will run, in order. `derivedSeeds` is the number of runs of one that is derived. */
-  selected: (PlannedRun & { derivedSeeds: number | undefined })[];
+  /** The scenarios that will run, in order. `seeds` is the number of runs of one that is derived or tests details. */
+  selected: (PlannedRun & { isDerived: boolean; seeds: number | undefined })[];
   /** The titles of the scenarios that `--only` leaves out. */
   unselected: string[];
   baseline: Baseline | undefined;
@@ -64,7 +64,8 @@ export async function planSuite(
   const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, derivation) : undefined;
   const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
-  const derivedSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
+  // Derived scenarios and those for details vary the inputs, so further schedules add little to them.
+  const fewSeeds = isOnWorkers ? seeds : (request.seeds ?? 1);
   // After an interrupt or a failed trace, the suite may lack the scenarios that the user has named.
   const choice = derivation.signal.aborted || suite?.isDiagnostic ? { ...request, only: undefined } : request;
   const { selected, scenarios, unselected } = selectScenarios(
@@ -88,7 +89,9 @@ export async function planSuite(
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
   plan.requirements = planRequirements(system, written).filter((one) => (one.transport ?? transport) === transport);
   plan.comparison = planComparison(system, [...written, ...derived], unobserved);
-  if (suite !== undefined) plan.derived = { ...suite, seeds: derivedSeeds };
+  if (suite !== undefined) plan.derived = { ...suite, seeds: fewSeeds };
+  const details = written.filter(testsDetails);
+  if (details.length > 0 && fewSeeds < seeds) plan.oneSeed = details.map(({ file }) => scenarioNameOf(file));
   return {
     plan,
     unselected: [...unselected, ...unobserved.map(({ title }) => title)],
@@ -96,7 +99,8 @@ export async function planSuite(
     baseline: readBaseline(request.baseline, system, plan, suite),
     selected: runs.map((run, i) => ({
       ...run,
-      derivedSeeds: derived.includes(selected[i]) ? derivedSeeds : undefined,
+      isDerived: derived.includes(selected[i]),
+      seeds: derived.includes(selected[i]) || details.includes(selected[i]) ? fewSeeds : undefined,
     })),
   };
 }

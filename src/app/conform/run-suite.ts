@@ -66,7 +66,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const { request, context, hooks, sessions, signal, deadline } = options;
   const { plan, selected, baseline } = suite;
   const planned: SuiteRun[] = selected.flatMap((run, i) =>
-    planSeeds(run, run.derivedSeeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.derivedSeeds })),
+    planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.seeds })),
   );
   // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are
   // printed on one line, so runs may finish out of order only if each scenario has one seed.
@@ -145,8 +145,8 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
 
 /** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */
 function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean): RunGroup[] {
-  return selected.map(({ scenario, derivedSeeds }, id) =>
-    derivedSeeds === undefined
+  return selected.map(({ scenario, isDerived }, id) =>
+    !isDerived
       ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
       : { id: 'derived', isFragment: true, isUnordered },
   );

@@ -124,9 +124,15 @@ function rankOptional({ features = [], requirements = [], definition }: Scenario
   return features.length + (levels.length > 0 && !levels.includes('must') ? 2 : 0);
 }
 
-/** Short as they are, the scenarios for edge cases and peers test details, which a new node gets right after the basics. */
-function estimateEffort({ file, workload, steps = [], faults, nodes }: Scenario): number {
-  const details = /^reference-(edge|must|peer)-/.test(scenarioNameOf(file)) ? 30 : 0;
+/** Whether a scenario is one of a bank's tests of edge cases, exact replies, peers or a `should`. */
+export function testsDetails({ file, requirements }: Scenario): boolean {
+  return requirements !== undefined && /^(reference-(edge|must|peer)|should)-/.test(scenarioNameOf(file));
+}
+
+/** However short their scenarios are, a new node gets the details right after the basics. */
+function estimateEffort(scenario: Scenario): number {
+  const { workload, steps = [], faults, nodes } = scenario;
+  const details = testsDetails(scenario) ? 30 : 0;
   return details + (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
 }
 

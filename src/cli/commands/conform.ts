@@ -60,7 +60,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('for', 'start no further scenario after this time, such as 10m, and list the rest as not tested'),
     declareOption(
       'seeds',
-      `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived)`,
+      `run each scenario with this many seeds (default: 1, or ${DEFAULT_SIMULATED_SEEDS} with --sim unless it is derived or tests details)`,
       '--seeds <n>',
     ),
     'maxSteps',

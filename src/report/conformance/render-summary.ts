@@ -135,6 +135,7 @@ function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[
   ];
   if (schedules === 0) return [...scenarios, 'No guarantee or check was confirmed, because no run completed.'];
   const fewer = derived && derived.seeds !== seeds ? `, or ${derived.seeds} if it is derived` : '';
+  const details = summary.oneSeed ? ', or 1 if it tests details' : '';
   return [
     ...scenarios,
     ...listUntestedRequirements(summary.requirements ?? [], isAbridged),
@@ -149,7 +150,7 @@ function listUntested(summary: ConformanceSummary, isAbridged: boolean): string[
     ...(summary.host === 'sim' && !comparison?.isWholeSuite
       ? [derived ? 'Real time and a real network. Run without --sim too.' : NOT_SIMULATED]
       : []),
-    `Other schedules: each scenario got ${pluralize(seeds, 'seed')}${fewer}, and a rare race may need more (--seeds).`,
+    `Other schedules: each scenario got ${pluralize(seeds, 'seed')}${fewer}${details}, and a rare race may need more (--seeds).`,
   ];
 }
 

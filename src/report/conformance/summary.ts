@@ -44,6 +44,8 @@ export interface ConformancePlan {
   host: 'sim' | 'nats';
   seeds: number;
   scenarios: readonly ConformanceScenario[];
+  /** The scenarios that get one seed in place of `seeds`. */
+  oneSeed?: string[];
   requirements?: readonly PlannedRequirement[];
   comparison?: ComparisonPlan | undefined;
   /** The part of `scenarios` that is derived from a system file. `step` identifies the one of `steps` that a scenario breaks. */
@@ -67,7 +69,8 @@ export interface UntestedItem {
 }
 
 /** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
-export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds'> {
+export interface ConformanceSummary
+  extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed'> {
   /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those with a warning. */
   scenarios: { total: number; started: number; passed: number; warned?: number };
   /** Present if the system's specification names its requirements. */
@@ -107,7 +110,8 @@ export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'us
 }
 
 /** Returns the number of runs that were planned for a scenario. */
-export function seedsOfScenario({ seeds, derived }: ConformanceSummary, name: string): number {
+export function seedsOfScenario({ seeds, oneSeed, derived }: ConformanceSummary, name: string): number {
+  if (oneSeed?.includes(name)) return 1;
   return derived?.scenarios.includes(name) ? derived.seeds : seeds;
 }
 
@@ -116,7 +120,7 @@ export function seedsOfScenario({ seeds, derived }: ConformanceSummary, name: st
  * feature that it needs and the programs lack.
  */
 export function summarizeConformance(
-  { system, spec, userNodes, host, seeds, scenarios, requirements = [], derived, comparison }: ConformancePlan,
+  { system, spec, userNodes, host, seeds, oneSeed, scenarios, requirements = [], derived, comparison }: ConformancePlan,
   runs: readonly ConformanceRun[],
   stoppedBy: SkipReason,
   unsupported: ReadonlyMap<number, string> = new Map(),
@@ -134,7 +138,7 @@ export function summarizeConformance(
   const isDerived = (name: string) => derived?.scenarios.some((one) => one.name === name) === true;
   const results = scenarios.map((scenario) => ({
     scenario: scenario.name,
-    seeds: isDerived(scenario.name) ? derived!.seeds : seeds,
+    seeds: isDerived(scenario.name) ? derived!.seeds : oneSeed?.includes(scenario.name) ? 1 : seeds,
     reason: 'skipped' in scenario ? scenario.skipped : reasonFor(scenario.number),
     own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
   }));
@@ -152,6 +156,7 @@ export function summarizeConformance(
     userNodes,
     host,
     seeds,
+    ...(oneSeed && { oneSeed }),
     scenarios: {
       total: scenarios.length,
       started: results.filter(({ own }) => own.length > 0).length,

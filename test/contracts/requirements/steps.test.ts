@@ -99,3 +99,18 @@ test('raw messages of two-phase commit accuse nobody', () => {
   expect(runAfterCommit({ ...terms, type: '2PC-COMMIT' }, { type: '2PC-ACK' }, ['protocol'])).toBe(true);
   expect(runAfterCommit({ ...terms, type: '2PC-COMMIT' }, { type: '2PC-ACK' })).toBe(false);
 });
+
+test('of two transfers with one ID, the one that arrives first is the requested one', () => {
+  const steps = [
+    { fault: { delay: '50ms', only: { from: 'c2' } } },
+    {
+      together: [
+        { client: 'c2', at: 'n1', transfer: { to: 'n2', amount: 2, tx: 'a' }, expect: { code: 12 } },
+        { client: 'c3', at: 'n1', transfer: { to: 'n3', amount: 3, tx: 'a' }, expect: 'ok' },
+      ],
+    },
+    { at: 'n1', transfer: { to: 'n2', amount: 0, tx: 'b' }, expect: { code: 12 } },
+    { at: 'n1', transfer: { to: 'n2', amount: 1, tx: 'b' }, expect: 'ok' },
+  ];
+  expect(run(steps)).toEqual(PASSED);
+});
