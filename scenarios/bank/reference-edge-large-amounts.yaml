@@ -5,7 +5,7 @@ scenario: large amounts
 system: bank
 requirements: [large-integers]
 nodes: {count: 3}
-config: {initialBalance: 100000000000010}
+config: {accounts: 5, initialBalance: 100000000000010}
 steps:
   - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 40000000000004, tx: t1}}

@@ -5,7 +5,7 @@ scenario: retries after hundreds of other requests
 system: bank
 requirements: [retry]
 nodes: {count: 3}
-config: {initialBalance: 10000}
+config: {accounts: 5, initialBalance: 10000}
 steps:
   - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 4000, tx: t1}}

@@ -5,6 +5,6 @@ scenario: a long run
 system: bank
 requirements: [no-exit]
 nodes: {count: 3}
-config: {initialBalance: 1000}
+config: {accounts: 5, initialBalance: 1000}
 workload: {clients: 3, operations: 300, route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 3ms}}

@@ -5,7 +5,7 @@ scenario: replies and refusals are lost
 system: bank
 requirements: [definite-errors]
 nodes: {count: 3}
-config: {initialBalance: 10}
+config: {accounts: 5, initialBalance: 10}
 workload: {clients: 3, operations: 24, route: any, think: {uniform: [0ms, 40ms]}, amount: [4, 12]}
 faults:
   - {when: {message: transfer_ok, nth: 1}, loss: 1}

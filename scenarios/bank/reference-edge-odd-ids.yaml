@@ -5,7 +5,7 @@ scenario: unusual transaction IDs
 system: bank
 requirements: [any-tx]
 nodes: {count: 3}
-config: {initialBalance: 100}
+config: {accounts: 5, initialBalance: 100}
 steps:
   - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 1, tx: "\u00fcberweisung-\u20ac-\ud83d\ude00"}}

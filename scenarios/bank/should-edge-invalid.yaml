@@ -5,7 +5,7 @@ scenario: malformed requests get error 12
 system: bank
 requirements: [unknown-type]
 nodes: {count: 3}
-config: {initialBalance: 10}
+config: {accounts: 5, initialBalance: 10}
 steps:
   - {wait: 2s}
   - {at: n1, transfer: {from: a1, to: a2, amount: 4, tx: t1}}

@@ -5,6 +5,6 @@ scenario: a single node
 system: bank
 requirements: [any-size]
 nodes: {count: 1}
-config: {initialBalance: 10}
+config: {accounts: 5, initialBalance: 10}
 workload: {clients: 1, operations: 12, route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 3ms}}

@@ -5,6 +5,6 @@ scenario: eleven nodes
 system: bank
 requirements: [any-size]
 nodes: {count: 11}
-config: {initialBalance: 10}
+config: {accounts: 5, initialBalance: 10}
 workload: {clients: 11, operations: 22, route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 3ms}}

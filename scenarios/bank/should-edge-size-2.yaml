@@ -5,6 +5,6 @@ scenario: a pair of nodes
 system: bank
 requirements: [any-size]
 nodes: {count: 2}
-config: {initialBalance: 10}
+config: {accounts: 5, initialBalance: 10}
 workload: {clients: 2, operations: 12, route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 3ms}}

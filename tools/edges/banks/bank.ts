@@ -6,7 +6,8 @@ const NO_ACCOUNT = { requirement: 'malformed-request', codes: [12, 20] };
 
 export const BANK_EDGES: EdgeProfile = {
   system: bank,
-  setup: { nodes: { count: 3 } },
+  // A system file that inherits the scenarios may have other accounts by default.
+  setup: { nodes: { count: 3 }, config: { accounts: 5 } },
   accounts: ['a1', 'a2', 'a3'],
   move: (move) => ({ at: 'n1', operation: 'transfer', args: { ...move } }),
   read: (account) => ({ at: 'n2', operation: 'balance', args: { account } }),
