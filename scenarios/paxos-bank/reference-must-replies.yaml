@@ -49,7 +49,7 @@ steps:
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-4, from: "11", to: "1", amount: 1}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-5, from: "6", to: "7", amount: 1}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-6, from: "6", to: "1", amount: 1}, expect: {code: {oneOf: [12, 11]}}, requirement: invalid-transfer}
-  - {at: n1, balance: {account: 1}, expect: {account: "1", version: 2, balance: 18}}
+  - {at: n1, balance-linearizable: {account: 1}, expect: {account: "1", version: 2, balance: 18}}
 finally: {balances: {1: 18, 2: 20, 3: 0, 6: 2, 7: 10}}
 limits: {timeout: 10s, start: 30s}
 requirements: [posts-after-restart, restored-events, money-conserved, exactly-once]

@@ -38,10 +38,10 @@ steps:
   - {client: c2, at: n1, transfer: {from: 1, to: 2, amount: 3, tx: a}, expect: *local, requirement: retry}
   - {client: c2, at: n1, transfer: {from: 2, to: 6, amount: 12, tx: b}, expect: *cross, requirement: retry}
   - {client: c2, at: n1, transfer: {from: 1, to: 3, amount: 8, tx: c}, expect: *refused, requirement: retry}
-  - {at: n1, transfer: {from: 1, to: 1, amount: 1}, expect: {code: 12}, requirement: invalid-request}
-  - {at: n2, transfer: {from: 1, to: 1, amount: 99}, expect: {code: 12}, requirement: invalid-request}
-  - {at: n1, transfer: {from: 1, to: 2, amount: 0}, expect: {code: 12}, requirement: invalid-request}
-  - {at: n2, transfer: {from: 1, to: 2, amount: -1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r1, at: n1, transfer: {from: 1, to: 1, amount: 1}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r1, at: n2, transfer: {from: 1, to: 1, amount: 99}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r1, at: n1, transfer: {from: 1, to: 2, amount: 0}, expect: {code: 12}, requirement: invalid-request}
+  - {client: r1, at: n2, transfer: {from: 1, to: 2, amount: -1}, expect: {code: 12}, requirement: invalid-request}
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-1, from: "1", to: "11", amount: 1}, expect: {code: 12}, requirement: invalid-request}
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-2, from: "1", to: "0", amount: 1}, expect: {code: 12}, requirement: invalid-request}
   - {client: r1, at: n1, raw: {type: transfer, tx: bad-3, from: "1", to: "02", amount: 1}, expect: {code: 12}, requirement: invalid-request}
