@@ -120,7 +120,8 @@ const serversOf = oncePerHistory((history) => {
   return servers;
 });
 
-const isLeaderKnown = oncePerHistory((history) => {
+/** Whether the system declares or reports its leaders. */
+export const isLeaderKnown = oncePerHistory((history) => {
   const { definedAt, members } = history.header.spec;
   if (definedAt?.roles !== undefined || members?.shards !== undefined) return true;
   return (

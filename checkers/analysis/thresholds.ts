@@ -9,6 +9,9 @@ export const LONG_SILENCE = 30e9;
 /** Fewer failures prove nothing, because a request may be what makes a system notice its state and recover. */
 export const MIN_RECOVERY_ATTEMPTS = 3;
 
+/** An election or a stall may lose requests once or twice, but not this often between two faults. */
+export const MIN_LOSS_OCCASIONS = 3;
+
 /** Fewer failures than MIN_ATTEMPTS suffice if another node has just served the same kind of request. */
 export const MIN_FAILURES_OF_KIND = 4;
 

@@ -6,7 +6,8 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { classifyReply, isException } from '../../analysis/classify-reply.js';
 import { directFaultLookupOf, faultLookupOf, hasFaultOrLoss } from '../../analysis/fault-lookup.js';
-import { requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
+import { findRecurringLosses } from '../../analysis/lost-requests.js';
+import { isLeaderKnown, requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
 import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
@@ -63,7 +64,9 @@ function requireIntactNodes(history: History): Obligation[] {
 function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   const progress = checks.find(({ checker }) => checker === 'progress');
   if (progress?.verdict !== 'pass' || progress.options.everyNode === false) return [];
-  if (traitsOf(history.header.spec).toleratesErrors) return [];
+  const { toleratesErrors, hasAdapterErrors } = traitsOf(history.header.spec);
+  // Maelstrom lets its nodes ignore requests, but a member only borrows its workloads.
+  if (toleratesErrors && !hasAdapterErrors) return [];
   const { invoke, end, args, isHarness } = clientOperationsOf(history);
   const isDisturbed = directFaultLookupOf(history);
   const unanswered = listUnansweredRequests(history).filter(
@@ -73,11 +76,15 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   const last = invoke.findLastIndex((_, i) => !isHarness(i));
   // An election may lose a few requests, but a later request must then show that the system works.
   const hasStopped = !isDisturbed(-1, history.length - 1) && unanswered.some(({ operation }) => operation === last);
-  const isNotable = hasStopped || skipped.length >= MIN_ATTEMPTS;
-  if (!isNotable && (skipped.length === 0 || author !== 'user')) return [];
-  const [subject, example] = hasStopped
-    ? ['the last request', last]
-    : [pluralize(skipped.length, 'request'), skipped[0].operation];
+  const recurring = findRecurringLosses(history, (i) => isExpected(history, i));
+  const lost = recurring.length > skipped.length ? recurring : skipped.map(({ operation }) => operation);
+  const isNotable =
+    hasStopped ||
+    recurring.length > 0 ||
+    lost.length >= MIN_ATTEMPTS ||
+    lost.some((i) => !mayHaveElected(history, end[i]));
+  if (!isNotable && (lost.length === 0 || author !== 'user')) return [];
+  const [subject, example] = hasStopped ? ['the last request', last] : [pluralize(lost.length, 'request'), lost[0]];
   const problem = 'never got a reply from a node that served others, and no fault explains that';
   const why = `${subject} ${problem}: see "${args(example).do}" (event ${invoke[example]}). If the node is slow, raise limits.timeout. If it may ignore requests, use "checks: [default, {progress: {everyNode: false}}]"`;
   const obligation = obligate(
@@ -87,6 +94,13 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
     isNotable && findGeneratingAuthor(history.header) === undefined,
   );
   return [obligation.open(why, { group: `requests ${problem}`, cause: 'defect' })];
+}
+
+/** A simulated node is never held up by its machine. So only a fault, or what it reports, suggests an election before that event. */
+function mayHaveElected(history: History, row: number): boolean {
+  const { host, spec } = history.header;
+  if (host !== 'sim' || traitsOf(spec).hasAdapterErrors) return true;
+  return faultLookupOf(history)(-1, row) || hasFaultOrLoss(history, -1, row) || isLeaderKnown(history);
 }
 
 /** Returns each operation without a reply whose node had `served` an earlier one of its kind. */

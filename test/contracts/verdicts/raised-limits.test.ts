@@ -64,6 +64,31 @@ for (const [name, project] of listVariants(ID_CLUSTER, 'status'))
     await expectPassWithoutBug(project);
   });
 
+describe('a node that loses some requests and serves others', () => {
+  const project = withScenario(ID_NODES, { nodes: { count: 3 }, workload: { clients: 2, operations: 44 } });
+  const pause = { faults: [{ at: '0ms', for: '10m', pause: 'n3' }] };
+  const exitCode = async (bug: string, scenario: object) =>
+    (await runProject(withScenario(withBug(project, bug), scenario))).code;
+
+  test.each(['skip n2 5', 'lose n2 5'])('does not pass with patience: %s', async (bug) => {
+    expect(await exitCode(bug, { limits: { patience: '60m' } })).toBe(3);
+  });
+
+  test("is not excused by another node's pause", async () => {
+    expect(await exitCode('skip n2 5', pause)).toBe(3);
+  });
+
+  test('may lose a request in the election that follows a pause', async () => {
+    expect(await exitCode('lose n2 5', pause)).toBe(0);
+  });
+});
+
+testCluster('a member may stall once, but not hang again and again', async () => {
+  const project = withScenario(ID_CLUSTER, { workload: { clients: 2, operations: 36 } });
+  expect((await runProject(withBug(project, 'skip'))).code).toBe(3);
+  expect((await runProject(withBug(project, 'lose'))).code).toBe(0);
+});
+
 testCluster('a long timeout does not hide that a member hangs on one kind of request', async () => {
   const project = withBug(withSystem(ID_CLUSTER, { finalRead: 'status' }), 'hang-generate');
   expect((await runProject(withScenario(project, { limits: { timeout: '2m' } }))).code).toBe(3);

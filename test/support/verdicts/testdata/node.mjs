@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 
 const print = (line) => console.log(JSON.stringify(line));
 const elements = [];
-let [bug, value, stock, count] = ['none', null, 5, 0];
+let [bug, value, stock, count, received] = ['none', null, 5, 0, 0];
 
 const handlers = {
   put: (body) => void (value = bug === 'forget' ? null : body.value),
@@ -39,6 +39,9 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   // As in "hang n2 generate", from the fourth request on.
   const [verb, node, type] = bug.split(' ');
   if (verb === 'hang' && node === dest && ['*', body.type].includes(type) && count >= 3) return;
+  // As in "skip n2 5", which loses every fifth request, or "lose n2 5", which loses only the fifth.
+  if (node === dest && verb === 'skip' && ++received % Number(type) === 0) return;
+  if (node === dest && verb === 'lose' && ++received === Number(type)) return;
   const reply = {
     src: dest,
     dest: src,

@@ -41,6 +41,9 @@ def answer(request):
 def ignores(request):
     if bug == "hang" or (bug == "hang-generate" and request["type"] == "generate"):
         return next(requests) >= 3
+    if bug in ("skip", "lose") and request["type"] == "generate":
+        number = next(requests)
+        return number % 4 == 3 if bug == "skip" else number == 3
     return bug == "silent"
 
 

@@ -1,0 +1,79 @@
+/**
+ * A request is lost if its node never replies, not even late. An election or a stall of the machine loses the requests of one
+ * moment, however many they are. A node that hangs on some requests loses one, serves others, and loses one again. So losses
+ * are counted by occasions, which no limit of a scenario can reduce without making the waits long.
+ */
+
+import { TIMED_OUT } from '../../src/history/event.js';
+import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
+import { faultInstancesOf } from '../core/exercise/faults.js';
+import { rowsOfKind } from './event-index.js';
+import { hasFaultOrLoss } from './fault-lookup.js';
+import { runMilestonesOf } from './incarnations.js';
+import { requestsByNodeOf } from './node-answers.js';
+import { operationClassesOf } from './operation-classes.js';
+import { clientOperationsOf, ENDED_INFO, ENDED_OK } from './operations.js';
+import { clientRepliesOf } from './replies.js';
+import { BRIEF_RECOVERY, LONG_SILENCE, MIN_LOSS_OCCASIONS } from './thresholds.js';
+
+/** Returns the requests that one node kept losing while it served others, if no fault explains that. */
+export function findRecurringLosses(history: History, isExpected: (operation: number) => boolean): number[] {
+  const { invoke, end, ending, isHarness } = clientOperationsOf(history);
+  const isLost = createLossTest(history);
+  const faultBegins = rowsOfKind(history, 'fault', 'begin');
+  const waitOf = (i: number) => history.time[end[i]] - history.time[invoke[i]];
+  for (const [node, sent] of requestsByNodeOf(history)) {
+    const lost = sent.filter((i) => !isHarness(i) && isLost(i) && !isExpected(i) && !isExplained(history, node, i));
+    const served = sent.filter((i) => ending[i] === ENDED_OK && !isHarness(i));
+    // Each fault may cause an election of its own.
+    for (const losses of groupByKey(lost, (i) => firstAbove(faultBegins, invoke[i])).values()) {
+      const occasions = [...groupByKey(losses, (i) => firstAbove(served, i))];
+      // Before its first result, a node may still be starting.
+      const firsts = occasions.flatMap(([servedBefore, [first]]) => (servedBefore > 0 ? first : []));
+      const separate = listConsecutive(history, firsts);
+      const isLong = separate.some((i) => waitOf(i) >= LONG_SILENCE && !hasFaultOrLoss(history, -1, end[i]));
+      if (separate.length >= MIN_LOSS_OCCASIONS || isLong) return losses;
+    }
+  }
+  return [];
+}
+
+/** An adapter gives up on its member, so a late reply of a member is never seen. */
+function createLossTest(history: History): (operation: number) => boolean {
+  if (traitsOf(history.header.spec).hasAdapterErrors) {
+    const classes = operationClassesOf(history);
+    return (i) => classes[i].reply?.[TIMED_OUT] === true && !classes[i].isDeclared;
+  }
+  const { ending } = clientOperationsOf(history);
+  const replied = new Set(clientRepliesOf(history).map(({ operation }) => operation));
+  return (i) => ending[i] === ENDED_INFO && !replied.has(i);
+}
+
+function isExplained(history: History, node: string, operation: number): boolean {
+  const { invoke, end } = clientOperationsOf(history);
+  const { spec, scenario } = history.header;
+  const [from, to] = [invoke[operation], end[operation]];
+  if (!traitsOf(spec).hasAdapterErrors) return hasFaultOrLoss(history, from, to) && !isOnlyDelayed(history, node, to);
+  // The history does not show the packets that a lossy network drops.
+  if (Object(Object(scenario).network).loss > 0) return true;
+  return hasFaultOrLoss(history, firstAbove(history.time, history.time[from] - BRIEF_RECOVERY) - 1, to);
+}
+
+/** A pause of another node loses nothing. It delays a reply, which is due once the pause has ended and the run has settled. */
+function isOnlyDelayed(history: History, node: string, until: number): boolean {
+  if (runMilestonesOf(history).settled < 0 || rowsOfKind(history, 'relay', 'drop').length > 0) return false;
+  const faults = faultInstancesOf(history);
+  const isPaused = faults.some(({ begin, options }) => begin < until && [options.nodes].flat().includes(node));
+  return !isPaused && faults.every(({ kind }) => kind === 'pause');
+}
+
+/** Leaves out each operation that began before the previous one had ended. */
+function listConsecutive(history: History, operations: readonly number[]): number[] {
+  const { invoke, end } = clientOperationsOf(history);
+  const kept: number[] = [];
+  for (const i of operations) if (kept.length === 0 || invoke[i] > end[kept.at(-1)!]) kept.push(i);
+  return kept;
+}
