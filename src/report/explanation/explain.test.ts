@@ -255,3 +255,20 @@ test('quotes the exception of a crash of Node.js, and not the lines that follow 
   const steps = explain(history, [1], [log]).filter(({ kind }) => kind === 'log');
   expect(steps.map(({ text }) => text)).toEqual(['prints: Error: reset']);
 });
+
+test('explaining a flood reads each body only a few times', () => {
+  const sends = Array.from({ length: 400 }, (_, i) => send('n1', i + 1, `n${2 + (i % 2)}`, { type: 'rumor' }));
+  const history = historyFromEvents(
+    { nodes: ['n1', 'n2', 'n3'], clients: ['c1'], host: 'sim' },
+    [...sends, wrong('n1')].map((event) => ({ t: 0, ...event })),
+  );
+  let reads = 0;
+  const readBody = history.body.bind(history);
+  history.body = (row) => {
+    reads++;
+    return readBody(row);
+  };
+  explain(history, [sends.length]);
+  expect(reads).toBeGreaterThan(0);
+  expect(reads).toBeLessThan(30 * sends.length);
+});

@@ -1,6 +1,7 @@
 import { findHandledDelivery } from '../../../checkers/analysis/consumption.js';
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
+import { getOrCreate } from '../../support/collections.js';
 import { type Focus, labelEvent } from './event-label.js';
 
 /** How far the copies of a broadcast, or a client's event and its message, may be apart in the history. */
@@ -159,6 +160,14 @@ export function findCompletion(history: History, invocation: number): number | u
   return referrersOf(history, invocation).find((row) => kindNameAt(history, row).startsWith('client '));
 }
 
+const labelsOf = oncePerHistory(() => new Map<Focus, Map<number, string>>());
+
+/** In a flood, each send is compared with hundreds of its neighbors, and a label costs as much as its body is long. */
+function labelOnce(history: History, row: number, focus: Focus): string {
+  const labels = getOrCreate(labelsOf(history), focus, () => new Map());
+  return getOrCreate(labels, row, () => labelEvent(history, row, focus));
+}
+
 /** Returns the consecutive sends of one process that have the same label as `send` and different destinations. */
 export function findBroadcast(history: History, send: number, focus: Focus): number[] {
   const { process, position, type, to, length } = history;
@@ -174,7 +183,7 @@ export function findBroadcast(history: History, send: number, focus: Focus): num
         Number.isNaN(history.inReplyTo[row]) &&
         history.seen[row] === history.seen[send] &&
         Math.abs(history.time[row]! - history.time[send]!) <= MAX_BROADCAST_NS &&
-        labelEvent(history, row, focus) === labelEvent(history, send, focus);
+        labelOnce(history, row, focus) === labelOnce(history, send, focus);
       if (!isCopy) break;
       copies.push(row);
     }
