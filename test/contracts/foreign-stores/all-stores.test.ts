@@ -40,7 +40,8 @@ const STORES = [
   {
     state: 'redis',
     version: 'redis-server --version',
-    start: 'exec redis-server --bind 127.0.0.1 --port $PORT --unixsocket $SOCKETS/redis.sock --unixsocketperm 777 --save ""',
+    start:
+      'exec redis-server --bind 127.0.0.1 --port $PORT --unixsocket $SOCKETS/redis.sock --unixsocketperm 777 --save ""',
     socket: () => 'redis.sock',
     url: (address: string) => `redis://${address}`,
     dump: (port: number) =>
@@ -95,6 +96,20 @@ describe.each(STORES)('$state', ({ state, version, start, socket, url, dump }) =
       expect(await touchstone('conform', migrated, '--dry-run')).toEqual(REFUSED);
       const serviceFirst = writeSystem(forwarder, { startOrder: ['members', 'db'] });
       expect(await touchstone('run', writeTrials(serviceFirst))).toEqual(REFUSED);
+    }),
+  );
+
+  testStore('so is one that never prints that it is ready', () =>
+    expectUnchanged(async (port) => {
+      const system = writeSystem({ ...db, command: forwardTo(port), ready: 'ready to accept' });
+      expect(await touchstone('run', writeTrials(system))).toEqual(REFUSED);
+    }),
+  );
+
+  testStore("so is a foreign server on the group's fixed port", () =>
+    expectUnchanged(async (port) => {
+      const system = writeSystem({ ...db, command: 'sleep 1000', ports: { db: port } });
+      expect(await touchstone('conform', system)).toEqual(REFUSED);
     }),
   );
 

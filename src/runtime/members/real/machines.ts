@@ -113,7 +113,6 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     ? openNamespaceNetwork(requests, folder, section.network === 'shared')
     : openLoopbackNetwork(requests));
   defer(network.close);
-  await network.ensureFree?.();
   const members = planned.map(({ name, index }, i) => {
     const { host, ports } = network.places[i]!;
     return { name, index, host, ports, dir: join(folder, name) };
@@ -121,8 +120,9 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   const password = randomBytes(16).toString('hex');
   const inherited = selectMemberEnvironment(plan, inheritedEnvironment());
   const direct = assembleCluster(plan, members, config, password);
-  const usualPorts = hasNamespaces ? [] : await ruleOutForeignAddresses(plan, direct, inherited);
   const storeGuard = await createStoreGuard(plan, direct, network.clientPrefix, options.onRefusal);
+  await network.ensureFree?.();
+  const usualPorts = hasNamespaces ? [] : await ruleOutForeignAddresses(plan, direct, inherited);
   const { isUnproven } = storeGuard;
   const proxies = options.proxyUse && (await startMemberProxies(plan, members, options.proxyUse, isUnproven));
   defer(() => proxies?.close());

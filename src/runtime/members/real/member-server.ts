@@ -26,7 +26,13 @@ import {
   type MemberFiles,
 } from '../cluster-layout.js';
 import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
-import { explainWrongAddress, findSurvivingPort, listListeningSockets, sharesOwnNetwork } from '../listening-ports.js';
+import {
+  explainWrongAddress,
+  findSurvivingPort,
+  hasOwnPort,
+  listListeningSockets,
+  sharesOwnNetwork,
+} from '../listening-ports.js';
 import { quoteLatestLogFile } from '../member-files.js';
 import { createReadyWatch } from '../ready-watch.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
@@ -62,6 +68,8 @@ export interface MemberServer {
   explainAddress(): string | undefined;
   /** Whether the server is ready, or runs and has no port that could show that. */
   mayAnswer(): boolean;
+  /** Whether one of its ports is open, even if it has not printed that it is ready. */
+  hasOpenPort(): boolean;
   /** A store counts as listening only once it is known to be the run's own. */
   isListening(): boolean;
   /** Returns the files that the server's processes execute now. */
@@ -243,11 +251,12 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     await runToEnd(command, `changing the folder of ${name}`, UTILITY_TIMEOUT_MS, { STAGING: staging });
   }
 
-  const isReady = () =>
-    current?.pid !== undefined &&
+  function testSockets(test: typeof hasOwnPort): boolean {
     // A process that has just started is still in this machine's network, where another server may have the port.
-    !(isIsolated && sharesOwnNetwork(current.pid)) &&
-    readyWatch.isReady(scope.member, listListeningSockets(current.pid, startedMs));
+    if (current?.pid === undefined || (isIsolated && sharesOwnNetwork(current.pid))) return false;
+    return test(scope.member, listListeningSockets(current.pid, startedMs));
+  }
+  const isReady = () => testSockets(readyWatch.isReady);
 
   return {
     name,
@@ -260,6 +269,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
         : undefined,
     mayAnswer: () =>
       current !== undefined && !isInstalling && (Object.keys(scope.member.ports).length === 0 || isReady()),
+    hasOpenPort: () => !isInstalling && testSockets(hasOwnPort),
     isListening: () => !options.isUnproven(name) && isReady(),
     pid: () => current?.pid,
     listRoots: () => [current, migrationJob].flatMap((one) => one?.pid ?? []),

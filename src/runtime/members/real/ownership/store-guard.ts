@@ -10,6 +10,7 @@ import { compiledEntry } from '../../../../support/package-root.js';
 import { isStoreKind } from '../../api/group-state.js';
 import type { Cluster, Member, MembersPlan } from '../../api/members.js';
 import { listFixedLoopbackPorts } from '../../cluster-layout.js';
+import { listTakenPorts } from '../../listening-ports.js';
 import { memberSearchPath } from '../../requirements.js';
 import { type ProbeTarget, probeServer, type ServerEnd } from '../../stores/server-probe.js';
 import { ForeignServerError } from '../foreign-servers.js';
@@ -33,6 +34,8 @@ export interface StoreGuard {
 const OVERRIDE = 'TOUCHSTONE_DISPOSABLE_GROUPS';
 const POLL_INTERVAL_MS = 25;
 const RETRY_INTERVAL_MS = 100;
+/** A forwarder never prints that it is ready. A server that is starting would log each probe, so it gets this long in between. */
+const UNREADY_INTERVAL_MS = 2000;
 /** A session that ends while the sockets are read looks like a foreign one. */
 const ATTEMPTS = 3;
 /** A store may itself wait for the member that waits for it, as for a coordinator. */
@@ -56,6 +59,13 @@ export async function createStoreGuard(
   const addresses = members.flatMap(({ host, ports }) => Object.values(ports).map((port) => ({ host, port })));
   const fixedPorts = listFixedLoopbackPorts(plan);
   const randomPorts = addresses.map(({ port }) => port).filter((port) => !fixedPorts.includes(port));
+  const taken = stores.length > 0 && fixedPorts.length > 0 && prefix.length === 0 ? await listTakenPorts() : [];
+  for (const { group, member } of stores) {
+    const port = choosePort(member);
+    if (port === undefined || !taken.includes(port)) continue;
+    const why = `another program listens on port ${port}, which is fixed under "ports". Stop that program, or leave the number out`;
+    throw new ForeignServerError(describeRefusal(group, why));
+  }
   const earlier = stores.length === 0 ? [] : await listHeldSockets([]);
   const closing = new AbortController();
   let servers: readonly MemberServer[] = [];
@@ -69,15 +79,15 @@ export async function createStoreGuard(
     closing.abort();
   }
 
-  /** Changes nothing if the server does not answer yet. */
-  async function examine(store: GuardedStore): Promise<void> {
+  /** Changes nothing if the server does not answer yet. One that is not ready can be refused, but not accepted. */
+  async function examine(store: GuardedStore, isReady = true): Promise<void> {
     const { group, member, kind } = store;
     const target = { kind, url: member.url!, host: member.host, port: choosePort(member) };
     async function inspect(end: ServerEnd | undefined): Promise<string | undefined> {
       if (end === undefined) return undefined;
       const sockets = await listHeldSockets(servers);
       const why = await whyServerIsForeign(end, { member: member.name, sockets, earlier, addresses, randomPorts });
-      if (why === undefined) Object.assign(store, { isProven: true, isAssumed: end.isAssumed === true });
+      if (why === undefined && isReady) Object.assign(store, { isProven: true, isAssumed: end.isAssumed === true });
       return why;
     }
     for (let attempt = 1; isOpen(); attempt++) {
@@ -89,9 +99,12 @@ export async function createStoreGuard(
 
   async function keepExamining(store: GuardedStore): Promise<void> {
     const server = serverOf(store.member);
+    let unreadySince = performance.now();
     while (!store.isProven && isOpen()) {
       const isUp = server.mayAnswer();
-      if (isUp) await examine(store);
+      const isStuck = server.hasOpenPort() && performance.now() - unreadySince > UNREADY_INTERVAL_MS;
+      if (isUp || isStuck) await examine(store, isUp);
+      if (isStuck || !server.hasOpenPort()) unreadySince = performance.now();
       if (!store.isProven) await sleep(isUp ? RETRY_INTERVAL_MS : POLL_INTERVAL_MS);
     }
   }
@@ -111,7 +124,8 @@ export async function createStoreGuard(
       while (isOpen() && stores.some(isStarting) && performance.now() < deadline);
       return isOpen();
     },
-    reviewAssumed: async () => void (await Promise.all(stores.filter(({ isAssumed }) => isAssumed).map(examine))),
+    reviewAssumed: async () =>
+      void (await Promise.all(stores.filter(({ isAssumed }) => isAssumed).map((store) => examine(store)))),
     close() {
       closing.abort();
       return watching;
@@ -145,11 +159,13 @@ async function probeInNetwork<Result>(
   }
 }
 
-function describeRefusal(group: string, why: string, disposable: readonly string[]): string {
+/** `disposable` are the groups that the user has vouched for. It is absent if vouching would not help. */
+function describeRefusal(group: string, why: string, disposable?: readonly string[]): string {
+  const override = disposable && `${OVERRIDE}=${[...disposable, group]}`;
   return [
     `members.groups.${group} does not run the server behind its "url": ${why}.`,
     'The run was stopped, because tests and restores would overwrite the data of that server.',
     `Let the group's "command" start the server itself, as "use" does, and load your data with "schema" or "migrate".`,
-    `Only if the command starts a new container whose data may be destroyed, set ${OVERRIDE}=${[...disposable, group]}.`,
+    ...(override ? [`Only if the command starts a new container whose data may be destroyed, set ${override}.`] : []),
   ].join('\n');
 }
