@@ -180,6 +180,7 @@ export function listUncompared({ bookkeeping, varying, omissions }: ComparisonSu
     ...describe('The comparison of generated values, such as IDs and times', varying),
     ...omissions.map((text) => `Left out of the comparison: ${text}.`),
     "The comparison of the members' own files, and of memory that no read shows.",
+    "A crash between writes to the members' own files: no traffic shows those writes.",
   ];
 }
 

@@ -10,7 +10,8 @@ const { testWith, conform } = useServices(
   'real time',
   probeProgram('Python', '.', 'python3', '-c', 'import sqlite3; print(1)'),
 );
-const UNSEEN = /Not tested:.* a crash between the writes of deposit to wallets, because no traffic shows/;
+const UNSEEN =
+  /Not tested:.* a crash between the writes with which deposit changes the data in "wallets", because no traffic shows/;
 
 testWith(pathOf('system'))('an operation whose writes are all unseen is named', async () => {
   expect(await conform(pathOf('system'), '--only', 'deposit + fault')).toEqual([0, expect.stringMatching(UNSEEN)]);
@@ -20,7 +21,8 @@ testWith(pathOf('with-redis'))('a visible write does not hide the unseen ones, a
   const [code, text] = await conform(pathOf('with-redis'), '--only', 'fault');
   expect([code, text]).toEqual([0, expect.stringMatching(UNSEEN)]);
   expect(text).toContain('visit + fault');
-  expect(text).not.toContain('writes of visit');
+  expect(text).not.toContain('with which visit');
+  expect(text).toContain("A crash between writes to the members' own files");
 });
 
 testWith(pathOf('with-rules'))('a suite with rules names the operation too', async () => {

@@ -169,10 +169,10 @@ function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedR
     return source === undefined || explainsChange(source, allSteps, groupOf, scenario.members!.members) ? [] : table;
   });
   if (unseen.length === 0) return;
-  const tables = joinWithAnd([...new Set(unseen)].sort());
+  const tables = joinWithAnd([...new Set(unseen)].sort().map((table) => `"${table}"`));
   noteOmission(
     round,
-    `a crash between the writes of ${request.operation} to ${tables}, because no traffic shows those writes`,
+    `a crash between the writes with which ${request.operation} changes the data in ${tables}, because no traffic shows those writes`,
   );
 }
 

@@ -15,7 +15,9 @@ function listUnseen(...keys: string[]): string[] {
 }
 
 test('trials name the data that no step explains, also beside a visible write', () => {
-  const unseen = ['a crash between the writes of pay to own-total, because no traffic shows those writes'];
+  const unseen = [
+    'a crash between the writes with which pay changes the data in "own-total", because no traffic shows those writes',
+  ];
   expect(listUnseen('own-total')).toEqual(unseen);
   expect(listUnseen('total', 'own-total')).toEqual(unseen);
   expect(listUnseen('total')).toEqual([]);
