@@ -23,12 +23,14 @@ export function onRunEvent(
   if (history.process[row] < 0) return;
   if (kind === 'start') isProgram[history.process[row]] = 1;
   const node = formatIncarnation(history, history.process[row]);
-  if (kind === 'misbehaved')
+  if (kind === 'misbehaved') {
+    const culprit = history.body(row).isShared === true ? 'the nodes' : node;
     violation(
       'misbehaved',
-      endSentence(`${node} ${truncateNodeText(why)}`),
-      step(`the harness detects the violation by ${node}`, row),
+      endSentence(`${culprit} ${truncateNodeText(why)}`),
+      step(`the harness detects the violation by ${culprit}`, row),
     );
+  }
   // In a cluster, a node is only an adapter. Its exit aborts the run, and says nothing about the servers.
   if (kind === 'exit' && traitsOf(history.header.spec).recordsTestedProcesses) onExit(node);
 

@@ -49,6 +49,8 @@ export interface Host {
   flushTraffic?(): void;
   /** Returns sentences, without the final period, about why an incarnation may not have replied to `init`. */
   explainMissingReply?(node: string, incarnation: number): string | undefined;
+  /** Returns how many deliveries are known to wait because the incarnation has not read earlier ones. */
+  countUnread?(node: string, incarnation: number): number;
   /** Delivers a payload. `delivery` numbers an incarnation's deliveries from 1, without gaps. */
   deliver(node: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope): void;
 }

@@ -41,6 +41,8 @@ export interface Channels {
   resume(): void;
   /** Returns the number of packets in flight, excluding background messages. */
   count(): number;
+  /** The same, including them. */
+  countAll(): number;
 }
 
 /**
@@ -51,6 +53,12 @@ export function createChannels(ports: ChannelPorts): Channels {
   const queues: ChannelQueue[] = [];
   const unordered = new Set<Packet>();
   let inFlight = 0;
+  let background = 0;
+
+  function tally({ isBackground }: Packet, change: number): void {
+    if (isBackground) background += change;
+    else inFlight += change;
+  }
 
   /** Hands over all packets that are due. `arrive` may reenter, so the queue advances before each call. */
   function pump(queue: ChannelQueue): void {
@@ -70,7 +78,7 @@ export function createChannels(ports: ChannelPorts): Channels {
         queue.packets = [];
         queue.next = 0;
       } else if (queue.next === COMPACT_THRESHOLD) queue.next -= queue.packets.splice(0, COMPACT_THRESHOLD).length;
-      if (!head.isBackground) inFlight--;
+      tally(head, -1);
       if (decision === 'pass') ports.arrive(head);
     }
   }
@@ -80,7 +88,7 @@ export function createChannels(ports: ChannelPorts): Channels {
     const decision = ports.gate(packet);
     if (decision === 'hold') return;
     unordered.delete(packet);
-    if (!packet.isBackground) inFlight--;
+    tally(packet, -1);
     if (decision === 'pass') ports.arrive(packet);
   }
 
@@ -91,7 +99,7 @@ export function createChannels(ports: ChannelPorts): Channels {
       return queue;
     },
     send(packet, queue) {
-      if (!packet.isBackground) inFlight++;
+      tally(packet, 1);
       if (packet.overtakes) {
         unordered.add(packet);
         ports.schedule(packet.due, () => tryUnordered(packet));
@@ -105,6 +113,7 @@ export function createChannels(ports: ChannelPorts): Channels {
       for (const packet of [...unordered]) if (packet.due <= ports.now()) tryUnordered(packet);
     },
     count: () => inFlight,
+    countAll: () => inFlight + background,
   };
 }
 

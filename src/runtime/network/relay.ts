@@ -96,6 +96,8 @@ export interface Relay
   hasActiveFault(): boolean;
   /** Returns the number of messages in flight or held, excluding background messages on the channels. */
   inFlight(): number;
+  /** Returns the number of messages on the channels, including background messages. */
+  allInFlight(): number;
   /** Returns the latest arrival time of any message so far, in ns. */
   latestDue(): number;
   /** Returns when a message other than a background message was last sent or delivered, in ns. */
@@ -237,6 +239,7 @@ export function createRelay(options: RelayOptions): Relay {
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
     latestDue: router.latestDue,
     inFlight: () => router.inFlight() + receivers.heldCount(),
+    allInFlight: router.allInFlight,
     lastActivity: () => Math.max(lastPublication, receivers.lastDelivery()),
     activityCount: () => activityCount,
     lastUnknownType: () => lastUnknownType,

@@ -15,6 +15,8 @@ export interface PacketRouter {
   resume(): void;
   /** Returns the number of packets on the channels, excluding background messages. */
   inFlight(): number;
+  /** The same, including them. */
+  allInFlight(): number;
   /** Returns the latest arrival time of any packet so far, in ns. */
   latestDue(): number;
 }
@@ -108,5 +110,11 @@ export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
     return outcome.held === undefined ? 'pass' : 'hold';
   }
 
-  return { route, resume: channels.resume, inFlight: channels.count, latestDue: () => latestDue };
+  return {
+    route,
+    resume: channels.resume,
+    inFlight: channels.count,
+    allInFlight: channels.countAll,
+    latestDue: () => latestDue,
+  };
 }

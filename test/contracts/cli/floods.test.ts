@@ -53,7 +53,7 @@ test.each([
   inProject(withScenario(withBug(CHATTER, bug), { network: { delay }, limits: { quiet: '1m' } }), async (project) => {
     const { code, output } = await project.run();
     expect(code).toBe(1);
-    expect(output).toMatch(/^FAIL +protocol\/misbehaved: n\d flooded the network: .* types "ping" 100%/);
+    expect(output).toMatch(/^FAIL +protocol\/misbehaved: the nodes flooded the network: .* types "ping" 100%/);
   }),
 );
 

@@ -6,7 +6,7 @@ const SMALL = new Uint8Array(100);
 /** Returns a limit, with a clock and a network that the test controls. */
 function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
   const reports: string[] = [];
-  const network = { ms: 0, delayMs: 1, isDisturbed: false };
+  const network = { ms: 0, delayMs: 1, isDisturbed: false, inFlight: 0, unread: {} as Record<string, number> };
   const limit = createFloodLimit({
     nodes: Array.from({ length: nodeCount }, (_, i) => `n${i + 1}`),
     services: ['lin-kv'],
@@ -14,10 +14,12 @@ function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
     now: () => network.ms * 1e6,
     isDisturbed: () => network.isDisturbed,
     delay: () => network.delayMs * 1e6,
+    countInFlight: () => network.inFlight,
+    countUnread: (node) => network.unread[node] ?? 0,
     isLive: false,
     isLegacy: false,
     cutOff: (node, incarnation, why) => reports.push(`${node}.${incarnation} ${why}`),
-    onFlood: (node, why) => reports.push(`${node} ${why}`),
+    onFlood: ({ node, isShared, why }) => reports.push(`${isShared ? 'the nodes' : node} ${why}`),
     onRunFull: (why) => reports.push(why),
     ...options,
   });
@@ -53,7 +55,7 @@ describe('a flood', () => {
     during(30_000, () => send(6) + send(2, { from: 'n2', type: 'PONG' }));
     expect(reports).toEqual([
       expect.stringMatching(
-        /^n1 flooded the network: [\d,]+ messages in 0\.\d+ s, from n1 75%, n2 25%; types "PING" 75%, "PONG" 25%$/,
+        /^the nodes flooded the network: [\d,]+ messages in 0\.\d+ s, from n1 75%, n2 25%; types "PING" 75%, "PONG" 25%$/,
       ),
     ]);
     expect(send(1, { from: 'n3' })).toBe(0);
@@ -80,6 +82,18 @@ describe('a flood', () => {
     }
     expect(events.reports).toEqual([expect.stringMatching(/^n2 flooded .* local events .* "tick" 100%$/)]);
     expect(malformed.reports).toEqual([expect.stringMatching(/^n2 flooded .* "malformed" 100%$/)]);
+  });
+
+  test.each(['inFlight', 'unread'])('that grows slowly is stopped by its backlog: %s', (place) => {
+    const { reports, network, send, during } = setup(10);
+    let total = 0;
+    during(10_000, () => {
+      total += send(20, { isBackground: true });
+      if (place === 'inFlight') network.inFlight = total;
+      else network.unread = { n1: total / 3, n2: total / 3, n3: total / 3 };
+    });
+    expect(reports).toHaveLength(1);
+    expect(total).toBeLessThan(100_000);
   });
 
   test('that doubles is stopped during a fault too', () => {
@@ -116,6 +130,19 @@ describe('correct traffic stays within the limits:', () => {
     network.delayMs = 200;
     request(50);
     during(400, () => send(50 * 2 * 2));
+    expect(reports).toEqual([]);
+  });
+
+  test.each([
+    ['on a slow network', { delayMs: 900 }, (total: number) => ({ inFlight: total })],
+    ['to a node that hangs', {}, (total: number) => ({ unread: { n2: total } })],
+    ['during a fault', { isDisturbed: true }, (total: number) => ({ unread: { n2: total, n3: total } })],
+    ['in recurring bursts', {}, (total: number) => ({ inFlight: total % 30_000 })],
+  ])('heartbeats that pile up %s', (_, conditions, pileUp) => {
+    const { reports, network, send, during } = setup(10);
+    Object.assign(network, conditions);
+    let total = 0;
+    during(900, () => Object.assign(network, pileUp((total += send(200, { isBackground: true })))));
     expect(reports).toEqual([]);
   });
 

@@ -9,6 +9,9 @@
  * - During a fault, time also pays for retransmitting every request. What is sent then may arrive at once when the fault ends,
  *   so the replies to it are added to the savings at that moment.
  *
+ * On a slow machine, time pays for all that a flood manages to send. But a flood that multiplies also sends faster than it reads,
+ * at any speed. So the backlog has an allowance too, which time does not refill.
+ *
  * The nodes share these allowances, and the run ends when one is exceeded, because the other nodes would keep a flood going.
  * What a process sends to a client causes no further traffic. It counts against that process, which is killed if it sends too much.
  */
@@ -61,7 +64,9 @@ export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
       if (!nodes.has(from) || !servers.has(to)) return;
       const bytes = payloadSize(payload);
       shared.charge(nodes.has(to) ? 'messages' : 'services', from, type, bytes);
-      if (!isBackground && !options.isLegacy) shared.charge('foreground', from, type, bytes);
+      if (options.isLegacy) return;
+      if (!isBackground) shared.charge('foreground', from, type, bytes);
+      shared.charge('backlog', from, type, bytes);
     },
     onReport: (node, kind, bytes) => shared.charge('events', node, kind, bytes),
     onMalformed(from, bytes) {

@@ -1,5 +1,5 @@
 import { type Allowance, createAllowance } from './allowance.js';
-import { createTrafficTally, type TrafficTally } from './traffic-tally.js';
+import { createTrafficTally, type Flood, type TrafficTally } from './traffic-tally.js';
 
 export interface SharedLimitOptions {
   nodes: readonly string[];
@@ -9,15 +9,19 @@ export interface SharedLimitOptions {
   isDisturbed(): boolean;
   /** Returns how long the slowest message in flight still needs, in ns. */
   delay(): number;
-  /** Called at most once, with the node that sent the most, which is the subject of `why`. */
-  onFlood(node: string, why: string): void;
+  /** These return how many messages are on the network, and how many have arrived at a node that has yet to read them. */
+  countInFlight(): number;
+  countUnread(node: string): number;
+  /** Called at most once. */
+  onFlood(flood: Flood): void;
 }
 
 /**
  * `messages` are those between nodes, and `services` those to a service of Maelstrom. `foreground` messages keep a system from
  * settling, so they are no heartbeats, and time adds little to their allowance. They also count as `messages`.
+ * `backlog` counts the growth in the number of messages that wait to be read.
  */
-type TrafficKind = 'messages' | 'foreground' | 'services' | 'events';
+type TrafficKind = 'messages' | 'foreground' | 'backlog' | 'services' | 'events';
 
 /** Amounts are in publications. */
 interface TrafficLimit {
@@ -40,6 +44,13 @@ function listLimits(nodeCount: number, accountCount: number): Record<TrafficKind
       capacity: 10_000 + 100 * channels + state,
       perSecond: 200 * Math.max(channels, 5),
       perRequest,
+    },
+    // A busy harness may find the full pipe of every node at once. The rounds of one request follow each other, and do not add up.
+    backlog: {
+      noun: 'message',
+      capacity: 30_000 + 2000 * nodeCount + state,
+      perSecond: 0,
+      perRequest: 100 + nodeCount ** 2,
     },
     // Each request may poll a service without a pause.
     services: { noun: 'message', capacity: 50_000, perSecond: 25_000 * nodeCount, perRequest },
@@ -66,6 +77,9 @@ const CAUSED_BY_LATE_MESSAGE = 3;
 /** Looking at the faults is too slow to do for every message. In ns. */
 const UPDATE_INTERVAL = 1e6;
 
+/** The backlog is measured once in this many messages. */
+const BACKLOG_INTERVAL = 256;
+
 interface Meter extends TrafficLimit {
   allowance: Allowance;
   /** Only present while the allowance is low, so that ordinary traffic is not named. */
@@ -87,6 +101,8 @@ export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedL
   /** The messages that were sent during a fault, and have not raised the allowances yet. */
   let deferred = 0;
   let hasFlooded = false;
+  let backlog = 0;
+  let sent = 0;
 
   function grantDeferred(): void {
     for (const { allowance } of all) allowance.grant(CAUSED_BY_LATE_MESSAGE * deferred);
@@ -100,6 +116,22 @@ export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedL
     const retransmissions = isDisturbed ? RETRANSMISSIONS_IN_FAULT * peers * requests : 0;
     for (const { allowance, perSecond } of all) allowance.refill(seconds * (perSecond + retransmissions));
     if (!isDisturbed) grantDeferred();
+  }
+
+  /** Leaves out what heartbeats may have in flight on a slow network, and the slowest reader, which may simply hang. */
+  function measureBacklog(): number {
+    const unread = nodes.map(run.countUnread);
+    const heartbeats = (meters.messages.perSecond * run.delay()) / 1e9;
+    return Math.max(0, run.countInFlight() - heartbeats) + unread.reduce((a, b) => a + b) - Math.max(...unread);
+  }
+
+  /** Returns by how much the backlog has grown without a fault. A backlog that shrinks refills its allowance. */
+  function takeBacklogGrowth(): number {
+    if (++sent % BACKLOG_INTERVAL !== 0) return 0;
+    const before = backlog;
+    backlog = measureBacklog();
+    meters.backlog.allowance.refill(Math.max(0, before - backlog));
+    return isDisturbed ? 0 : Math.max(0, backlog - before);
   }
 
   return {
@@ -118,14 +150,12 @@ export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedL
       if (time - updatedAt >= UPDATE_INTERVAL) update(time);
       if (hasFlooded || (isDisturbed && kind === 'foreground')) return;
       const meter = meters[kind];
-      const amount = Math.max(1, bytes / unitBytes);
+      const amount = kind === 'backlog' ? takeBacklogGrowth() : Math.max(1, bytes / unitBytes);
       if (isDisturbed && kind === 'messages') deferred += amount;
       hasFlooded = !meter.allowance.spend(amount);
       meter.tally = meter.allowance.isLow() ? (meter.tally ?? createTrafficTally(now)) : undefined;
       meter.tally?.add(node, type, bytes);
-      if (!hasFlooded) return;
-      const flood = meter.tally!.describe(meter.noun);
-      run.onFlood(flood.node, flood.why);
+      if (hasFlooded) run.onFlood(meter.tally!.describe(meter.noun));
     },
   };
 }

@@ -6,9 +6,20 @@ import { pluralize } from '../../../support/pluralize.js';
 export interface TrafficTally {
   /** `type` is that of a message, or the kind of an event. */
   add(node: string, type: string, bytes: number): void;
-  /** Returns the node that published the most, and a clause whose subject is that node. `noun` names what was counted. */
-  describe(noun: string): { node: string; why: string };
+  /** `noun` names what was counted. */
+  describe(noun: string): Flood;
 }
+
+export interface Flood {
+  /** The node that published the most. */
+  node: string;
+  /** Whether other nodes had a notable share. The subject of `why` is then all of them, and otherwise `node`. */
+  isShared: boolean;
+  why: string;
+}
+
+/** A node that published less than this share did not flood alone. */
+const SOLE_SHARE = 0.9;
 
 const MAX_NAMED = 3;
 const MAX_TYPE_LENGTH = 30;
@@ -40,8 +51,10 @@ export function createTrafficTally(now: () => number): TrafficTally {
       const amount = `${pluralize(total, noun)}${size} in ${((now() - start) / 1e9).toFixed(3)} s`;
       const senders = listShares(byNode, (node) => node);
       const types = listShares(byType, (type) => `"${truncateText(type, MAX_TYPE_LENGTH)}"`);
+      const [[node, { count }]] = sortByCount(byNode);
       return {
-        node: sortByCount(byNode)[0][0],
+        node,
+        isShared: count < SOLE_SHARE * total,
         why: `flooded the network: ${amount}, from ${senders}; types ${types}`,
       };
     },

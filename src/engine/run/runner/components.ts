@@ -173,18 +173,20 @@ function createRunFloodLimit(run: RunContext, components: () => RunComponents): 
     now: host.now,
     isDisturbed: () => !components().relay.isUndisturbed() || header.nodes.some(isDown),
     delay: () => Math.max(0, components().relay.latestDue() - host.now()),
+    countInFlight: () => components().relay.allInFlight(),
+    countUnread: (node) => host.countUnread?.(node, components().supervisor.incarnationOf(node)) ?? 0,
     isLive: scenario.live !== undefined,
     isLegacy: !revisionOf(scenario).sharedAllowances,
     cutOff(node, incarnation, why) {
       record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
       components().supervisor.cutOff(node, incarnation);
     },
-    onFlood(node, flood) {
+    onFlood({ node, isShared, why: flood }) {
       if (!isPhaseBefore(run.phase(), 'stopping')) return;
       const life = components().supervisor.incarnationOf(node);
       const why = `${flood}. Look for a message that is answered or forwarded every time that it arrives`;
-      record({ v: 'run', k: 'misbehaved', node, life, why, body: JSON.stringify({ isFlood: true }) });
-      record({ v: 'run', k: 'unsettled', why: `${node} ${flood}` });
+      record({ v: 'run', k: 'misbehaved', node, life, why, body: JSON.stringify({ isFlood: true, isShared }) });
+      record({ v: 'run', k: 'unsettled', why: `${isShared ? 'the nodes' : node} ${flood}` });
       host.schedule(host.now(), () => run.advanceTo('stopping'));
     },
     onRunFull: run.abort,

@@ -3,6 +3,8 @@ export interface IncarnationHandle {
   /** Undefined unless the process is running on this machine. */
   readonly pid: number | undefined;
   deliver(delivery: number, payload: Uint8Array): void;
+  /** See Host.countUnread. */
+  countUnread?(): number;
   end(how: 'stop' | 'kill'): void;
   /** Suspends or resumes the node's process group. */
   pause(paused: boolean): void;

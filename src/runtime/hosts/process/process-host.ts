@@ -100,6 +100,7 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
     deliver(node, incarnation, delivery, payload) {
       handles.get(node)?.[incarnation]?.deliver(delivery, payloadBytes(payload));
     },
+    countUnread: (node, incarnation) => handles.get(node)?.[incarnation]?.countUnread?.() ?? 0,
     explainMissingReply: (node, incarnation) => handles.get(node)?.[incarnation]?.explainMissingReply(),
     disconnectAll: () => broker?.disconnectNodes?.(),
     close: () => (closing ??= close()),

@@ -34,6 +34,7 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
   let hasFailed = false;
   let killedFor: string | undefined;
   let isPaused = false;
+  let unread = 0;
   let closeTimer: NodeJS.Timeout | undefined;
   let resolveEnded: () => void;
   const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
@@ -73,7 +74,9 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
   // One write per turn of the event loop saves system calls on both sides.
   const input = createBatcher<Buffer>(Number.POSITIVE_INFINITY, (lines) => {
     if (!stdin.writable) return;
-    stdin.write(lines.length === 1 ? lines[0] : Buffer.concat(lines));
+    const count = lines.length;
+    unread += count;
+    stdin.write(count === 1 ? lines[0] : Buffer.concat(lines), () => (unread -= count));
     if (stdin.writableLength <= MAX_UNREAD_INPUT_BYTES) return;
     stdin.destroy();
     const backlog = `more than ${MAX_UNREAD_INPUT_BYTES / 2 ** 20} MiB of messages`;
@@ -112,6 +115,7 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
       const line = formatInputLine(delivery, payload);
       input.add(line, line.length);
     },
+    countUnread: () => unread,
     end(how) {
       isEnding = true;
       input.flush();
