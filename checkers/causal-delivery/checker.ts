@@ -200,9 +200,14 @@ function checkCausalOrder(
     return joined[cell] >= number[sent] ? raisedBy[cell] : -1;
   };
   if (isCausal) checkSkippedMessages(deliveries, dependentOf, findings);
-  findings.miss(overtaking.findMissedHazard());
+  findings.miss(overtaking.findMissedHazard() ?? (compared === 0 ? TOO_FEW_MESSAGES : undefined));
   return compared;
 }
+
+const TOO_FEW_MESSAGES = {
+  why: 'no two messages to one node had an order',
+  settings: { nodes: 2, workload: { clients: 3, think: '0ms' } },
+};
 
 function countUses(history: History, { count, sent }: ApplicationDeliveries): Int32Array {
   const uses = new Int32Array(history.length);

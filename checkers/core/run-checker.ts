@@ -11,7 +11,7 @@ import { adviseOnReportedErrors } from '../diagnosis/error-rows.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
-import { withoutHazard } from './exercise/hazards.js';
+import { adviseOnIdleCheck, withoutHazard } from './exercise/hazards.js';
 import { checkWithMemberEvents } from './member-evidence.js';
 import { quotePrintedException } from './member-output.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
@@ -127,12 +127,12 @@ function hasEndedBeforeWorkload(history: History): boolean {
   return runMilestonesOf(history).unsettled >= 0 && rowsOfKind(history, 'client', 'invoke').length === 0;
 }
 
-/** Returns advice on how to get a verdict. A check that was not exercised gets none: its `why` says what is missing. */
+/** Returns advice on how to get a verdict. A check that was not exercised gets it only if it knows its hazard. */
 function remedyFor(
   { reason, code }: Undecided['cause'],
   { name, evidence }: Checker,
   history: History,
-  { misplaced, unjudged = [] }: Findings,
+  { misplaced, missedHazard, unjudged = [] }: Findings,
 ): string | undefined {
   const { header } = history;
   const { system, host, spec } = header;
@@ -143,7 +143,8 @@ function remedyFor(
   if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (code === 'untolerated-fault') return UNTOLERATED_FAULT_REMEDY;
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
-  if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
+  if (reason === 'vacuous') return missedHazard && adviseOnIdleCheck(history, missedHazard);
+  if (REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'bad-evidence') return undefined;
   if (spec.evidence?.[name] !== undefined) return `this could be checked if ${spec.evidence[name]}`;
   // No evidence is missing if the reason names the flag that resolves it.

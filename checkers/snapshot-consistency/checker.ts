@@ -22,7 +22,7 @@ import { checkMemberSnapshots, setAsideUncertainProblems } from './members.js';
 import { readSnapshots } from './read-snapshots.js';
 import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
-import { noteEmptyChannels } from './shown-totals.js';
+import { BUSY_CHANNELS, noteEmptyChannels } from './shown-totals.js';
 
 /**
  * Checks snapshots taken with the algorithm of Chandy and Lamport, "Distributed Snapshots: Determining Global States of
@@ -98,7 +98,8 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
     [RULES_NEEDING_JOINS, spec.join, spec.join === undefined ? '' : namesOf(({ omitsJoin }) => omitsJoin)],
   ] as const)
     if (names !== '') findings.lacksEvent(rules, event, `${names} never reported the local event "${event}"`);
-  if (counts.snapshots > 0 && counts.crossed === 0) noteEmptyChannels(findings);
+  if (counts.snapshots === 0) findings.miss({ why: 'no snapshot was completed', settings: BUSY_CHANNELS });
+  else if (counts.crossed === 0) noteEmptyChannels(findings);
   return findings.done({ ...counts });
 }
 

@@ -79,11 +79,14 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 
+/** The keys of a scenario that keep transfers in flight. */
+export const BUSY_CHANNELS = { nodes: 2, workload: { clients: 3, think: '0ms' }, network: { delay: '100ms' } };
+
 /** A snapshot of a system at rest is consistent however it is taken. */
 export function noteEmptyChannels({ warn, miss }: FindingsBuilder): void {
   const why = 'no transfer was in flight across any cut, so channel recording was not exercised';
   warn(why);
-  miss({ why, settings: { nodes: 2, workload: { clients: 3, think: '0ms' }, network: { delay: '100ms' } } });
+  miss({ why, settings: BUSY_CHANNELS });
 }
 
 function spanOf({ states, channels }: ShownSnapshot) {

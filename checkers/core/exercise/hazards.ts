@@ -22,16 +22,39 @@ export function withoutHazard(passed: Verdict, history: History, { why, settings
   const { scenario, host } = history.header;
   if (!scenario || host === 'import') return passed;
   const exerciseWith = listMissingLines(history, settings);
-  const place = 'workload' in Object(scenario) ? '' : ' in place of the steps';
   return {
     ...passed,
     verdict: 'unknown',
     reason: 'vacuous',
     why,
-    remedy: `set ${exerciseWith.map((line) => `"${line}"`).join(' and ')}${place}`,
+    remedy: formatRemedy(history, exerciseWith, listPacingKeys(history, settings)),
     exerciseWith,
     coverage: { ...passed.coverage, warnings: passed.coverage.warnings.filter((warning) => warning !== why) },
   };
+}
+
+/** Returns the remedy of a check that had nothing to examine. Its workload may also be too short, or lack an operation. */
+export function adviseOnIdleCheck(history: History, { settings }: MissedHazard): string | undefined {
+  const { scenario, host } = history.header;
+  if (!scenario || host === 'import') return undefined;
+  const own = workloadOf(history);
+  const isShort = Number(own.operations) < DEFAULT_OPERATIONS;
+  const workload = { ...settings.workload, ...(isShort && { operations: DEFAULT_OPERATIONS }) };
+  const replaced = [...listPacingKeys(history, settings), ...('mix' in own ? ['mix'] : [])];
+  return formatRemedy(history, listMissingLines(history, { ...settings, workload }), replaced);
+}
+
+function formatRemedy({ header }: History, lines: readonly string[], replacedKeys: readonly string[]): string {
+  const quote = (texts: readonly string[]) => texts.map((text) => `"${text}"`).join(' and ');
+  if (!('workload' in Object(header.scenario))) return `set ${quote(lines)} in place of the steps`;
+  return `set ${quote(lines)}${replacedKeys.length > 0 ? `, and remove ${quote(replacedKeys)}` : ''}`;
+}
+
+const workloadOf = ({ header }: History): Fields => Object(Object(header.scenario).workload);
+
+/** Returns the keys of the workload that keep its clients from sending at once, if the hazard needs that. They rule out `think`. */
+function listPacingKeys(history: History, { workload }: MissedHazard['settings']): string[] {
+  return 'think' in workload ? ['rate', 'pace'].filter((key) => key in workloadOf(history)) : [];
 }
 
 /** Whether every safety rule was checked and none was violated, with or without the hazard. */
@@ -51,7 +74,7 @@ const DEFAULT_OPERATIONS = 100;
 function listMissingLines({ header }: History, { nodes = 1, ...sections }: MissedHazard['settings']): string[] {
   const scenario: Record<string, Fields | undefined> = Object(header.scenario);
   const workload: Fields = {
-    think: '0ms',
+    think: scenario.workload?.rate === undefined ? '0ms' : undefined,
     clients: scenario.workload && header.clients.length,
     ...scenario.workload,
   };

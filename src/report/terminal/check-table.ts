@@ -14,8 +14,8 @@ import { outcomeColor } from './palette.js';
 
 /**
  * Formats one entry per check: its verdict, followed by its coverage, its violations or why it is undecided. All checks
- * that had nothing to check share one line, which ends with `notExercisedHint`. Those that the run could not have broken
- * share one if they have the same remedy.
+ * that were not exercised share one line, which ends with `notExercisedHint`. Those with a remedy share one only if it is
+ * the same.
  */
 export function formatCheckTable(
   { checks, notExercised }: Report,
@@ -34,11 +34,13 @@ export function formatCheckTable(
     );
   });
   const prefix = '  not exercised: ';
-  const held = checks.filter(({ exerciseWith }) => exerciseWith !== undefined);
-  const advised = [...groupByKey(held, ({ why, remedy }) => `${why}; ${remedy}`)].flatMap(([advice, alike]) =>
+  const remediable = checks.filter(
+    ({ checker, reason, remedy }) => notExercised.includes(checker) && reason === 'vacuous' && remedy !== undefined,
+  );
+  const advised = [...groupByKey(remediable, ({ why, remedy }) => `${why}; ${remedy}`)].flatMap(([advice, alike]) =>
     wrapText(prefix, prefix.length, `${alike.map(({ checker }) => checker).join(', ')} (${advice})`, layout),
   );
-  const idle = notExercised.filter((name) => held.every(({ checker }) => checker !== name));
+  const idle = notExercised.filter((name) => remediable.every(({ checker }) => checker !== name));
   const names =
     idle.length === 0 ? [] : wrapOnTerminal(prefix, prefix.length, `${idle.join(', ')}${notExercisedHint}`, layout);
   return [...lines, ...advised, ...names.map((line) => layout.palette.dim(line))];

@@ -96,6 +96,24 @@ test.each<[checker: string, when: string, scenario: Fields, lines: string[]]>([
   expect(simulate(addLines(scenario, lines), checker).check.verdict).toBe('pass');
 });
 
+test.each([
+  ['bank', 'serializability'],
+  ['mutex-ledger', 'mutual-exclusion'],
+])('a low rate on %s is named as what keeps %s from being exercised', (system, checker) => {
+  const workload = { clients: 5, operations: 10 };
+  const { check } = simulate({ system, workload: { ...workload, rate: 0.5, pace: 'even' } }, checker);
+  expect(check.remedy).toBe('set "workload: {think: 0ms}", and remove "rate" and "pace"');
+  expect(simulate(addLines({ system, workload }, check.exerciseWith!), checker).check.verdict).toBe('pass');
+});
+
+test.each(['snapshot-consistency', 'causal-delivery'])('%s names lines if it had nothing to check', (checker) => {
+  const scenario = { system: 'snapshot-bank', workload: { clients: 1, operations: 10, think: '1s' } };
+  const { check } = simulate(scenario, checker);
+  expect([check.reason, check.exerciseWith]).toEqual(['vacuous', undefined]);
+  const lines = Array.from(check.remedy!.matchAll(/"(.+?)"/g), ([, line]) => line);
+  expect(simulate(addLines(scenario, lines), checker).check.verdict).toBe('pass');
+});
+
 describe('a branch that does not hold reads', () => {
   const scenario = { system: 'branch-bank', nodes: { count: 3, run: { mutant: 'reads-not-held' } } };
   const workload = { clients: 3, operations: 30 };
