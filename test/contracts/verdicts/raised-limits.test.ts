@@ -67,7 +67,7 @@ for (const [name, project] of listVariants(ID_CLUSTER, 'status'))
 describe('a node that loses some requests and serves others', () => {
   const project = withScenario(ID_NODES, { nodes: { count: 3 }, workload: { clients: 2, operations: 44 } });
   const pause = { faults: [{ at: '0ms', for: '10m', pause: 'n3' }] };
-  const exitCode = async (bug: string, scenario: object) =>
+  const exitCode = async (bug: string, scenario: Record<string, unknown>) =>
     (await runProject(withScenario(withBug(project, bug), scenario))).code;
 
   test.each(['skip n2 5', 'lose n2 5'])('does not pass with patience: %s', async (bug) => {
