@@ -55,7 +55,8 @@ function createLossTest(history: History): (operation: number) => boolean {
 function isExplained(history: History, node: string, operation: number): boolean {
   const { invoke, end } = clientOperationsOf(history);
   const { spec, scenario } = history.header;
-  const [from, to] = [invoke[operation], end[operation]];
+  const from = invoke[operation];
+  const to = end[operation];
   if (!traitsOf(spec).hasAdapterErrors) return hasFaultOrLoss(history, from, to) && !isOnlyDelayed(history, node, to);
   // The history does not show the packets that a lossy network drops.
   if (Object(Object(scenario).network).loss > 0) return true;

@@ -25,7 +25,7 @@ import {
   listInitialFiles,
   type MemberFiles,
 } from '../cluster-layout.js';
-import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
+import type { OpenedEventFile } from '../event-files.js';
 import {
   explainWrongAddress,
   findSurvivingPort,
@@ -38,6 +38,7 @@ import { createReadyWatch } from '../ready-watch.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
+import { createServerEvents } from './server-events.js';
 
 export type MemberState = 'running' | 'paused' | 'down';
 
@@ -129,7 +130,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let wasPaused = false;
   let isInstalling = false;
   let incarnation = 0;
-  const events = createServerEvents(name, dir, options);
+  const events = createServerEvents(name, dir, group.command, owner);
   let terminal: MemberTerminal | undefined;
   const isIsolated = options.prefix.length > 0;
   const readyWatch = createReadyWatch(group);
@@ -338,42 +339,6 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       await setImmediate();
       log.close();
       if (wasPaused) await confirmPortsClosed();
-    },
-  };
-}
-
-/** Creates and reads the event files of a member's incarnations. */
-function createServerEvents(name: string, dir: string, { group, owner }: MemberServerOptions) {
-  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
-  const eventFiles = new Map<number, EventFiles>();
-  const fileUse = createEventFileUse(name, group.command);
-  let latest = 0;
-  return {
-    open(incarnation: number): EventFiles {
-      latest = incarnation;
-      // The files are beside the member's folder, where a power loss cannot undo a report.
-      const files = createEventFiles(`${dir}.events.${incarnation}`, owner);
-      eventFiles.set(incarnation, files);
-      return files;
-    },
-    listFiles(openPaths: readonly string[] = []): OpenedEventFile[] {
-      for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
-      return fileUse.listOpened();
-    },
-    *read(): Iterable<MemberLine> {
-      for (const [life, files] of eventFiles) {
-        if (life < latest) {
-          fileUse.inspect(files, []);
-          eventFiles.delete(life);
-        }
-        try {
-          for (const text of files.readLines()) yield { member: name, life, text };
-        } catch (error) {
-          eventFiles.delete(life);
-          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
-          yield { member: name, life, text: '', problem };
-        }
-      }
     },
   };
 }
