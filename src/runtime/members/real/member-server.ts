@@ -25,13 +25,20 @@ import {
   listInitialFiles,
   type MemberFiles,
 } from '../cluster-layout.js';
-import { createEventFiles, createEventFileUse, type EventFiles, type OpenedEventFile } from '../event-files.js';
-import { explainWrongAddress, findSurvivingPort, listListeningSockets, sharesOwnNetwork } from '../listening-ports.js';
+import type { OpenedEventFile } from '../event-files.js';
+import {
+  explainWrongAddress,
+  findSurvivingPort,
+  hasOwnPort,
+  listListeningSockets,
+  sharesOwnNetwork,
+} from '../listening-ports.js';
 import { quoteLatestLogFile } from '../member-files.js';
 import { createReadyWatch } from '../ready-watch.js';
 import type { MemberTerminal, MemberTerminals } from '../terminal/member-terminals.js';
 import { type MemberProcess, type MemberProcessOptions, startMemberProcess } from './member-process.js';
 import { openPseudoTerminal, type PseudoTerminal } from './pseudo-terminal.js';
+import { createServerEvents } from './server-events.js';
 
 export type MemberState = 'running' | 'paused' | 'down';
 
@@ -62,6 +69,8 @@ export interface MemberServer {
   explainAddress(): string | undefined;
   /** Whether the server is ready, or runs and has no port that could show that. */
   mayAnswer(): boolean;
+  /** Whether one of its ports is open, even if it has not printed that it is ready. */
+  hasOpenPort(): boolean;
   /** A store counts as listening only once it is known to be the run's own. */
   isListening(): boolean;
   /** Returns the files that the server's processes execute now. */
@@ -121,7 +130,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   let wasPaused = false;
   let isInstalling = false;
   let incarnation = 0;
-  const events = createServerEvents(name, dir, options);
+  const events = createServerEvents(name, dir, group.command, owner);
   let terminal: MemberTerminal | undefined;
   const isIsolated = options.prefix.length > 0;
   const readyWatch = createReadyWatch(group);
@@ -243,11 +252,12 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
     await runToEnd(command, `changing the folder of ${name}`, UTILITY_TIMEOUT_MS, { STAGING: staging });
   }
 
-  const isReady = () =>
-    current?.pid !== undefined &&
+  function testSockets(test: typeof hasOwnPort): boolean {
     // A process that has just started is still in this machine's network, where another server may have the port.
-    !(isIsolated && sharesOwnNetwork(current.pid)) &&
-    readyWatch.isReady(scope.member, listListeningSockets(current.pid, startedMs));
+    if (current?.pid === undefined || (isIsolated && sharesOwnNetwork(current.pid))) return false;
+    return test(scope.member, listListeningSockets(current.pid, startedMs));
+  }
+  const isReady = () => testSockets(readyWatch.isReady);
 
   return {
     name,
@@ -260,6 +270,7 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
         : undefined,
     mayAnswer: () =>
       current !== undefined && !isInstalling && (Object.keys(scope.member.ports).length === 0 || isReady()),
+    hasOpenPort: () => !isInstalling && testSockets(hasOwnPort),
     isListening: () => !options.isUnproven(name) && isReady(),
     pid: () => current?.pid,
     listRoots: () => [current, migrationJob].flatMap((one) => one?.pid ?? []),
@@ -328,42 +339,6 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
       await setImmediate();
       log.close();
       if (wasPaused) await confirmPortsClosed();
-    },
-  };
-}
-
-/** Creates and reads the event files of a member's incarnations. */
-function createServerEvents(name: string, dir: string, { group, owner }: MemberServerOptions) {
-  /** By incarnation. Those of an earlier one are read once more, and then dropped. */
-  const eventFiles = new Map<number, EventFiles>();
-  const fileUse = createEventFileUse(name, group.command);
-  let latest = 0;
-  return {
-    open(incarnation: number): EventFiles {
-      latest = incarnation;
-      // The files are beside the member's folder, where a power loss cannot undo a report.
-      const files = createEventFiles(`${dir}.events.${incarnation}`, owner);
-      eventFiles.set(incarnation, files);
-      return files;
-    },
-    listFiles(openPaths: readonly string[] = []): OpenedEventFile[] {
-      for (const files of eventFiles.values()) fileUse.inspect(files, openPaths);
-      return fileUse.listOpened();
-    },
-    *read(): Iterable<MemberLine> {
-      for (const [life, files] of eventFiles) {
-        if (life < latest) {
-          fileUse.inspect(files, []);
-          eventFiles.delete(life);
-        }
-        try {
-          for (const text of files.readLines()) yield { member: name, life, text };
-        } catch (error) {
-          eventFiles.delete(life);
-          const problem = `made its event file unreadable (${(error as NodeJS.ErrnoException).code})`;
-          yield { member: name, life, text: '', problem };
-        }
-      }
     },
   };
 }
