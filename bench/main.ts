@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchComparing, COMPARING_ROWS, type ComparingOptions } from './comparing.js';
+import { benchConforming } from './conforming.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
@@ -36,6 +37,7 @@ type Options = TransactionBenchOptions &
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   comparing: benchComparing,
+  conforming: ({ only, beside }) => benchConforming(only, beside),
   distributed: ({ seeds }) => benchDistributed(seeds),
   finding: benchFinding,
   linearizability: benchLinearizability,
@@ -62,7 +64,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
 };
 
 /** A search that ends kills its workers, whose programs become orphans. These benchmarks must count their CPU time too. */
-const BENCHES_WITH_ORPHANS = ['comparing', 'finding', 'real-bugs', 'searching', 'services', 'waiting'];
+const BENCHES_WITH_ORPHANS = ['comparing', 'conforming', 'finding', 'real-bugs', 'searching', 'services', 'waiting'];
 
 const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:

@@ -25,7 +25,7 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
   const files = ['--junit', pathOf('a.xml'), '--html', pathOf('a.html')];
   const { code, out, err } = await conform('foreign-tx', '--json', ...files);
   const sentence = 'If the ledger already contains that `tx` from another account, it replies with error 30.';
-  const link = 'specs/mutex-ledger/README.md#foreign-tx';
+  const link = ['specs/mutex-ledger/README.md', 'foreign-tx'].join('#');
   expect(code).toBe(1);
   expect(err).toMatch(/Tested 1 of \d+ requirements; 0\s+passed/);
   expect(err.slice(err.indexOf('Fix next'))).toContain(`Requirement foreign-tx: "${sentence}"`);
