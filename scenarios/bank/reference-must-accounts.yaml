@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The accounts have names of their own and different balances, one of them zero. Each node gets requests for an account that does not exist.
+# The accounts have names of their own and different balances, one of them zero. Each node gets requests for an account that does not
+# exist, and one account pays itself.
 scenario: named, empty and unknown accounts
 system: bank
 config: {balances: {zoë: 7, "0": 0, b: 30, B: 3}}
@@ -15,5 +16,8 @@ steps:
   - {at: n3, balance: {account: a1}, expect: *invalid, requirement: invalid-request}
   - {at: n2, transfer: {from: b, to: B, amount: 0}, expect: *invalid, requirement: invalid-request}
   - {at: n3, transfer: {from: b, to: B, amount: -2}, expect: *invalid, requirement: invalid-request}
+  - {at: n1, balance: {account: constructor}, expect: *invalid, requirement: invalid-request}
+  - {at: n2, transfer: {from: b, to: toString, amount: 1}, expect: *invalid, requirement: invalid-request}
+  - {at: n1, transfer: {from: b, to: b, amount: 5}}
   - {at: n1, read: {}}
 requirements: [initial-balances]

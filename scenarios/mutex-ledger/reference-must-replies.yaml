@@ -23,6 +23,7 @@ steps:
   - until: settled
   - {at: n1, raw: {type: outcome, tx: b}, client: r1, expect: {anyOf: [{outcome: applied}, {code: 10}]}, requirement: outcome}
   - {at: n1, raw: {type: outcome, tx: c}, client: r1, expect: {anyOf: [{outcome: unknown}, {code: 10}]}, requirement: outcome}
+  - {at: n3, raw: {type: outcome, tx: a}, client: r1, expect: {anyOf: [{outcome: applied}, {code: 10}]}, requirement: outcome}
   - {fault: {partition: {isolate: n1}}, as: isolation}
   - {at: n1, balance: {}, expect: {account: n1, version: 1, balance: 13}, requirement: local-balance}
   - {at: n1, transfer: {to: n1, amount: 1}, expect: {code: 12}, requirement: invalid-transfer}

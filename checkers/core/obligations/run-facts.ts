@@ -58,15 +58,13 @@ export function systemSourceOf(history: History, key = ''): string {
  */
 export const operationStepsOf = oncePerHistory((history) => {
   const { steps, recorded } = scenarioFieldsOf(history);
-  const found = new Map<number, { index: number; expect: unknown }>();
+  const found = new Map<number, { index: number; expect: unknown; requirement: unknown }>();
   if (!Array.isArray(steps)) return found;
-  const planned = steps.flatMap((step, index) =>
-    [step?.together ?? step].flat().map((one) => ({ index, client: one?.client, expect: one?.expect })),
-  );
+  const planned = steps.flatMap((step, index) => [step?.together ?? step].flat().map((one) => ({ ...one, index })));
   const turns = listClientTurns(history);
-  for (const { index, client, expect } of planned) {
+  for (const { index, client, expect, requirement } of planned) {
     const i = turns.get(client)?.shift();
-    if (i !== undefined) found.set(i, { index, expect: recorded === true ? undefined : expect });
+    if (i !== undefined) found.set(i, { index, expect: recorded === true ? undefined : expect, requirement });
   }
   return found;
 });

@@ -1,9 +1,14 @@
 import { basename, extname } from 'node:path';
+import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
+import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIneffectiveFaults } from '../../../checkers/core/obligations/faults.js';
 import { assessProperties, type PropertyCoverage } from '../../../checkers/core/obligations/properties.js';
+import { operationStepsOf } from '../../../checkers/core/obligations/run-facts.js';
+import { ERROR_CODES } from '../../history/error-codes.js';
 import type { PromiseSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';
+import { isHarnessRead, RAW_BODY_FIELD } from '../../history/raw-requests.js';
 import type { Report } from '../report.js';
 
 /** One run of a conformance test, with the facts that the summary needs from its history. */
@@ -27,6 +32,8 @@ export interface RunCoverage {
   /** The faults that never fired, and those that fired but affected no message. */
   faults: { never: string[]; idle: string[] };
   properties: PropertyCoverage[];
+  /** The requirements on `dump` and `outcome` that a node did not have to meet, because it does not support the request. */
+  declined?: string[];
 }
 
 export function measureCoverage(
@@ -34,7 +41,21 @@ export function measureCoverage(
   history: History,
   properties: readonly PromiseSpec[],
 ): RunCoverage {
-  return { faults: findIneffectiveFaults(history), properties: assessProperties(history, report.checks, properties) };
+  const declined = listDeclinedRequirements(history);
+  return {
+    faults: findIneffectiveFaults(history),
+    properties: assessProperties(history, report.checks, properties),
+    ...(declined.length > 0 && { declined }),
+  };
+}
+
+function listDeclinedRequirements(history: History): string[] {
+  const { args, end } = clientOperationsOf(history);
+  return [...operationStepsOf(history)].flatMap(([operation, { requirement }]) => {
+    if (typeof requirement !== 'string' || !isHarnessRead(Object(args(operation)[RAW_BODY_FIELD]))) return [];
+    const reply = lastRepliesOf(history).get(end[operation]);
+    return reply !== undefined && history.body(reply.row).code === ERROR_CODES.notSupported.code ? requirement : [];
+  });
 }
 
 /** Begins the name of each scenario that `conform` derives from a system file. */

@@ -5,7 +5,10 @@ import type { RequirementResult } from './requirements.js';
 
 /** More would push the rest of the report off the screen. */
 const MAX_QUOTED = 4;
+const MAX_QUOTED_SUSPECTS = 2;
 const MAX_NAMES = 8;
+
+const isSuspected = ({ status }: RequirementResult) => status === 'suspected';
 
 export function hasFailed({ status }: RequirementResult): boolean {
   return status === 'broken' || status === 'suspected';
@@ -25,22 +28,29 @@ export function quoteRequirement({ name, status, sentence }: RequirementResult):
 
 /** Lists the requirements that failed. A terminal has room for only the first few, and their runs are explained elsewhere. */
 export function listRequirementSections(results: readonly RequirementResult[], isAbridged: boolean): SummarySection[] {
-  const failed = results
-    .filter(hasFailed)
-    .sort((a, b) => Number(a.status === 'suspected') - Number(b.status === 'suspected'));
+  const failed = results.filter(hasFailed).sort((a, b) => Number(isSuspected(a)) - Number(isSuspected(b)));
   const sections = [
     { heading: 'Broken requirements', own: failed.filter(({ level }) => level === 'must') },
     { heading: 'Warnings, which do not affect the exit code', own: failed.filter(({ level }) => level === 'should') },
   ];
   return sections.flatMap(({ heading, own }) => {
-    const quoted = isAbridged ? own.slice(0, MAX_QUOTED) : own;
+    // A failure that points to many requirements says little about each.
+    const isVague = own.filter(isSuspected).length > MAX_QUOTED_SUSPECTS;
+    const quoted = isAbridged ? own.filter((one) => !(isVague && isSuspected(one))).slice(0, MAX_QUOTED) : own;
     const items = quoted.map((one) => {
       const isExplained = isAbridged && one.level === 'must';
       const observed = isExplained ? `Seen in ${listNames(one.failedIn!, 2)}.` : `In ${one.failedIn![0]}, ${one.why}`;
       return { text: `${quoteRequirement(one)} ${observed}`, code: one.link, href: one.link };
     });
-    const others = own.slice(quoted.length).map(({ name }) => name);
-    const rest = others.length === 0 ? [] : [{ text: `Also: ${others.join(', ')}.` }];
+    const others = own.slice(quoted.length).map((one) => `${one.name}${isSuspected(one) ? '?' : ''}`);
+    const rest =
+      others.length === 0
+        ? []
+        : [
+            {
+              text: `${quoted.length > 0 ? 'Also: ' : ''}${listNames(others, 2 * MAX_NAMES)}.${own.slice(quoted.length).some(isSuspected) ? ' One with "?" is only suspected.' : ''}`,
+            },
+          ];
     return own.length === 0 ? [] : { heading, items: [...items, ...rest] };
   });
 }

@@ -6,12 +6,13 @@
  * some problem occurs tests it. A requirement passes if all of its scenarios that ran have passed, and one of them checked its rules.
  */
 
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { Requirement } from '../../history/requirement.js';
 import { groupByKey } from '../../support/collections.js';
 import type { Report } from '../report.js';
-import { scenarioNameOf } from './conformance-run.js';
+import { type RunCoverage, scenarioNameOf } from './conformance-run.js';
 
 export interface PlannedRequirement extends Requirement {
   /** The names of the scenarios that test it. */
@@ -28,7 +29,8 @@ export interface RequirementResult
 }
 
 /** What the assessment reads of a run's report. */
-type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'>;
+type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
+  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'>>;
 
 /** A violated rule or an unmet expectation of one run. */
 interface Problem {
@@ -53,7 +55,9 @@ export function assessRequirements(
     const proofs = problems.filter(({ broken }) => broken === requirement);
     if (proofs.length > 0) return { ...fields, status: 'broken', ...describeProblems(proofs) };
     const isOnlyInItsScenarios = (same: Problem[]) => same.every(({ scenario }) => scenarios.includes(scenario));
-    const hints = rules.length > 0 ? [] : kinds.filter(isOnlyInItsScenarios).flat();
+    // If a requirement has rules, the violation of another rule is no hint.
+    const isHint = ({ broken }: Problem) => rules.length === 0 || broken === undefined;
+    const hints = kinds.filter(isOnlyInItsScenarios).flat().filter(isHint);
     const own = scenarios.flatMap((scenario) => byScenario.get(scenario) ?? []);
     const unexplained = hints.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
     if (unexplained.length > 0) return { ...fields, status: 'suspected', ...describeProblems(unexplained) };
@@ -107,10 +111,14 @@ function describeProblems(problems: readonly Problem[]): Pick<RequirementResult,
   return { why: problems[0].summary, failedIn: [...new Set(problems.map(({ scenario }) => scenario))] };
 }
 
-function whyNotTested({ whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
+function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly RunOutcome[]): string | undefined {
   if (whyUntested !== undefined) return whyUntested;
   if (own.length === 0) return 'no matching scenario ran';
-  if (own.some(({ asExpected }) => !asExpected)) return 'a matching scenario did not pass';
+  const unpassed = own.filter(({ asExpected }) => !asExpected);
+  if (unpassed.some(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0))
+    return 'a matching scenario failed';
+  if (unpassed.length > 0) return `${scenarioNameOf(unpassed[0].file!)} is undecided (${unpassed[0].because})`;
+  if (own.some(({ declined }) => declined?.includes(name))) return 'the node does not support the request (error 10)';
   const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
   return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check the rules';
 }

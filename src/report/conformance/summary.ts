@@ -148,7 +148,9 @@ export function summarizeConformance(
   );
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
   const warned = results.filter(({ own }) => own.some(({ isWarning }) => isWarning)).length;
-  const finished = runs.flatMap(({ report, interrupted }) => (interrupted ? [] : report));
+  const finished = runs.flatMap(({ report, interrupted, coverage }) =>
+    interrupted ? [] : { ...report, declined: coverage?.declined ?? [] },
+  );
   const exits = listNotes(completed, 'member-exit');
   const elections = listNotes(completed, 'election');
   return {

@@ -203,6 +203,18 @@ export const LEDGER_REQUIREMENT_BUGS: RequirementBugs = {
       -const isValid = next.height === height + 1 && next.prev === head && next.hash === hashOf(next);
       +const isValid = next.prev === head && next.hash === hashOf(next);`,
   },
+  'reject-event': {
+    diff: `
+      ${NODE}
+      -early.set(Math.max(block.height, height + 1), block);
+      +early.set(block.height, block);`,
+  },
+  'exact-clocks': {
+    diff: `
+      ${NODE}
+      -tick(body.clock ?? body.stamp ?? 0);
+      +if (body.msg_id > (lastMsgId.get(src) ?? 0)) tick(body.clock ?? body.stamp ?? 0);`,
+  },
   'early-blocks': { mutant: 'early-block-dropped' },
   duplicates: { mutant: 'duplicates-obeyed' },
   hash: { mutant: 'unseparated-hash', scenario: 'reference-original-example' },

@@ -15,7 +15,10 @@ const read = (name: string) => readFileSync(pathOf(name), 'utf8');
 
 /** Tests one requirement of a node that breaks it. */
 function conform(requirement: string, ...flags: string[]) {
-  const { diff } = LEDGER_REQUIREMENT_BUGS[requirement] as { diff: string };
+  return conformWith(Object(LEDGER_REQUIREMENT_BUGS[requirement]).diff, requirement, ...flags);
+}
+
+function conformWith(diff: string, requirement: string, ...flags: string[]) {
   const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
   const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--only', requirement, '--out', folder];
   return runCli(['conform', 'mutex-ledger', ...node, ...scope, ...flags]);
@@ -61,6 +64,15 @@ test('a baseline of an earlier release excuses a wrong result in a scenario that
   expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
   writeFileSync(pathOf('new.txt'), '# includes reference-must-*\nreference-reused-ids: exactly-once/twice\n');
   expect((await conform('foreign-tx', '--baseline', pathOf('new.txt'))).code).toBe(1);
+});
+
+test('a requirement on a request that the node does not support is not tested', async () => {
+  const diff = `
+    mutex-ledger/javascript/node.mjs
+    -outcome: (_, { tx }) => ({ type: 'outcome_ok', tx, outcome: outcomes.get(tx) ?? 'unknown' }),`;
+  const { code, out } = await conformWith(diff, 'outcome');
+  expect(code).toBe(0);
+  expect(out).toContain('The requirement outcome: the node does not support the request (error 10).');
 });
 
 test('list requirements has one line for each, and the same as JSON', async () => {

@@ -109,15 +109,18 @@ export const PASSED_RUN_SCHEMA = closedRecord(
         exercise: EXERCISE_SCHEMA,
       }),
     }),
-    coverage: closedRecord({
-      faults: closedRecord({ never: TEXTS, idle: TEXTS }),
-      properties: listOf(
-        closedRecord(
-          { says: TEXT },
-          { missing: { type: 'object', required: ['reason', 'why'], properties: { reason: REASON, why: TEXT } } },
+    coverage: closedRecord(
+      {
+        faults: closedRecord({ never: TEXTS, idle: TEXTS }),
+        properties: listOf(
+          closedRecord(
+            { says: TEXT },
+            { missing: { type: 'object', required: ['reason', 'why'], properties: { reason: REASON, why: TEXT } } },
+          ),
         ),
-      ),
-    }),
+      },
+      { declined: TEXTS },
+    ),
   },
   { statistics: { type: 'object', required: ['operations', 'byOperation'] } },
 );
