@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { SYSTEMS } from '../engine/catalog/registry.js';
 import { formatScenarioYaml } from '../engine/explore/shrink/yaml-writer.js';
 import { searchHostOf } from '../engine/run/host-traits.js';
 import { systemReference } from '../engine/run/open-system.js';
@@ -35,22 +36,28 @@ export function bundledScenarioFiles(system: string): string[] {
   return scenarioFilesIn(join(BUNDLED_SCENARIOS, system), system);
 }
 
-/** Returns the bundled scenarios that every correct node of a built-in system must pass. */
-export function referenceScenarioFiles(system: string): string[] {
-  return bundledScenarioFiles(system).filter((file) => basename(file).startsWith('reference-'));
-}
-
 /** Returns the reference scenarios, and those that test what a node should do but need not. */
 export function conformanceScenarioFiles(system: string): string[] {
   return bundledScenarioFiles(system).filter((file) => /^(reference|should)-/.test(basename(file)));
 }
 
-/** Returns the scenarios that a system file inherits, except those that one of its own replaces by name, or that need a peer it lacks. */
+/** Whether a file is named like a bank's tests of edge cases, exact replies, peers or a `should`. */
+export function isDetailFile(file: string): boolean {
+  return /^(reference-(edge|must|peer)|should)-/.test(basename(file));
+}
+
+/** Returns the scenarios that a system file inherits, except those that one of its own replaces by name, or that do not suit it. */
 export function inheritedScenarioFiles(system: System): string[] {
   if (system.inheritsScenariosOf === undefined) return [];
   const own = new Set(scenarioFilesOf(system).map((file) => basename(file)));
-  const isUsable = (name: string) => !own.has(name) && (system.peers !== undefined || !name.includes('-peer-'));
-  return conformanceScenarioFiles(system.inheritsScenariosOf).filter((file) => isUsable(basename(file)));
+  const { operations = {} } = SYSTEMS[system.inheritsScenariosOf] ?? {};
+  // The scenarios for details spell out the requests and replies of the specification.
+  const redefinesOperation = Object.entries(operations).some(([name, one]) => system.operations[name] !== one);
+  return conformanceScenarioFiles(system.inheritsScenariosOf).filter((file) => {
+    const name = basename(file);
+    const lacksPeer = system.peers === undefined && name.includes('-peer-');
+    return !own.has(name) && !lacksPeer && !(redefinesOperation && isDetailFile(name));
+  });
 }
 
 /** Whether `conform` derives scenarios from the system's file. Nodes have cheap runs, so their search does that work. */

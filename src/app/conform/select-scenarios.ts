@@ -1,3 +1,4 @@
+import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -11,7 +12,7 @@ import { requirementsOf } from '../../systems/requirements.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
 import { chooseHost, type HostFlags } from '../run/host-choice.js';
-import { conformanceScenarioFiles, inheritedScenarioFiles, scenarioFilesOf } from '../scenario-files.js';
+import { conformanceScenarioFiles, inheritedScenarioFiles, isDetailFile, scenarioFilesOf } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
 
 /** Returns the scenarios that `conform` runs for a system. Throws UsageError or ScenarioError. */
@@ -21,7 +22,14 @@ export function openConformanceScenarios(system: System): Scenario[] {
   const own = scenarioFilesOf(system)
     .map((file) => openScenario(file))
     .filter(({ definition, expect }) => definition === system && !('fail' in expect));
-  return [...inheritedScenarioFiles(system).map((file) => openScenario(file, system)), ...own];
+  const inherited = inheritedScenarioFiles(system).map((file) => openScenario(file, system));
+  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario)), ...own];
+}
+
+/** A bank's scenario lists `checks` if only the basic ones can explain its raw steps. A system file's checks run anyway. */
+function hasUndecidableChecks({ source, steps = [], checks }: Scenario): boolean {
+  const isBasicOnly = 'checks' in Object(source) && steps.some((step) => 'raw' in step);
+  return isBasicOnly && checks.some(({ name }) => !BASIC_CHECKS.includes(name));
 }
 
 /**
@@ -126,7 +134,7 @@ function rankOptional({ features = [], requirements = [], definition }: Scenario
 
 /** Whether a scenario is one of a bank's tests of edge cases, exact replies, peers or a `should`. */
 export function testsDetails({ file, requirements }: Scenario): boolean {
-  return requirements !== undefined && /^(reference-(edge|must|peer)|should)-/.test(scenarioNameOf(file));
+  return requirements !== undefined && isDetailFile(file);
 }
 
 /** However short their scenarios are, a new node gets the details right after the basics. */

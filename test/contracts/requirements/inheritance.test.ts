@@ -1,0 +1,33 @@
+/** Which of a bank's scenarios for details a system file inherits. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
+import { resolveSystemArgument } from '../../../src/app/system-argument.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-inheritance-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function listScenarios(name: string, keys: object): string[] {
+  const file = join(folder, `${name}.yaml`);
+  writeFileSync(file, JSON.stringify({ name, ...keys }));
+  return openConformanceScenarios(resolveSystemArgument(file)).map((scenario) => basename(scenario.file, '.yaml'));
+}
+
+test('a bank with other default accounts inherits the edge cases', () => {
+  const keys = { extends: 'bank', config: { accounts: ['alice', 'bob'] } };
+  expect(listScenarios('accounts', keys)).toContain('reference-edge-invalid');
+});
+
+test('a bank that redefines an operation inherits only the general scenarios', () => {
+  const names = listScenarios('redefined', { extends: 'bank', operations: { balance: { request: 'GET', args: { account: 'account' } } } });
+  expect(names).toContain('reference-contention');
+  expect(names).not.toContain('reference-edge-invalid');
+});
+
+test('a bank with checks of its own inherits no scenario that they could not decide', () => {
+  const names = listScenarios('checked', { extends: 'shard-bank', checks: ['default'] });
+  expect(names).toContain('reference-must-replies');
+  expect(names).not.toContain('reference-must-votes');
+});
