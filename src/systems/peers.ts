@@ -1,6 +1,5 @@
 import type { EventFields } from '../runtime/node-api/message.js';
 import type { NodeContext, NodeProgram } from '../runtime/node-api/program.js';
-import type { Peer } from './api/system.js';
 
 /** Returns a program that runs `program` with some functions of its context replaced. */
 export function interceptProgram<Config>(
@@ -14,19 +13,16 @@ export function interceptProgram<Config>(
 /** A field that no specification mentions. Its value has every JSON type. */
 export const UNKNOWN_FIELD = { x_trace: { span: 'é-1', hops: [1, null, true] } };
 
-/** Returns the peer that sends the least that the node protocol allows, and a field that every node must ignore. */
-export function createSparsePeer<Config>(program: NodeProgram<Config>): Peer<Config> {
+/** Returns a peer that omits all clocks, and sends other nodes a field that they must ignore. */
+export function createSparsePeer<Config>(program: NodeProgram<Config>): NodeProgram<Config> {
   const withoutClocks = <Fields extends EventFields>({ clock: _clock, vclock: _vclock, ...fields }: Fields) =>
     fields as Fields;
-  return {
-    says: 'omits all clocks, and adds an unknown field to its messages to other nodes',
-    program: interceptProgram(program, (node) => {
-      const extraFor = (dest: string) => (node.peers.includes(dest) ? UNKNOWN_FIELD : {});
-      return {
-        send: (dest, body) => node.send(dest, { ...withoutClocks(body), ...extraFor(dest) }),
-        reply: (request, body) => node.reply(request, { ...withoutClocks(body), ...extraFor(request.src) }),
-        record: (kind, fields = {}) => node.record(kind, withoutClocks(fields)),
-      };
-    }),
-  };
+  return interceptProgram(program, (node) => {
+    const extraFor = (dest: string) => (node.peers.includes(dest) ? UNKNOWN_FIELD : {});
+    return {
+      send: (dest, body) => node.send(dest, { ...withoutClocks(body), ...extraFor(dest) }),
+      reply: (request, body) => node.reply(request, { ...withoutClocks(body), ...extraFor(request.src) }),
+      record: (kind, fields = {}) => node.record(kind, withoutClocks(fields)),
+    };
+  });
 }

@@ -1,6 +1,5 @@
 import type { Body } from '../../runtime/node-api/message.js';
 import type { NodeProgram } from '../../runtime/node-api/program.js';
-import type { Peer } from '../../systems/api/system.js';
 import { createSparsePeer } from '../../systems/peers.js';
 import type { PaxosBankConfig } from './config.js';
 import { program } from './node.js';
@@ -27,9 +26,4 @@ const commitOncePerVote: NodeProgram<PaxosBankConfig> = (node, config) => {
   };
 };
 
-export const PAXOS_BANK_PEERS: Record<string, Peer<PaxosBankConfig>> = {
-  sparse: {
-    ...createSparsePeer(commitOncePerVote),
-    says: 'repeats a commit only if the participant asks for it, and adds an unknown field to its messages to other nodes',
-  },
-};
+export const PAXOS_BANK_PEERS = { sparse: createSparsePeer(commitOncePerVote) };

@@ -94,9 +94,9 @@ async function findProgram(systemName: string, variant: string): Promise<NodePro
   }
   const [kind] = variant.split(':');
   const name = variant.slice(kind.length + 1);
-  const variants = kind === 'peer' ? (system.peers ?? {}) : system.mutants;
-  if (!Object.hasOwn(variants, name)) throw new Error(`${systemName} has no ${kind} "${name}"`);
-  return variants[name]!.program;
+  const program = kind === 'peer' ? system.peers?.[name] : system.mutants[name]?.program;
+  if (program === undefined) throw new Error(`${systemName} has no ${kind} "${name}"`);
+  return program;
 }
 
 function requireEnv(name: string): string {

@@ -25,8 +25,8 @@ export function simulatedPrograms(scenario: Scenario, system: System): Simulator
 /** Returns the program of a node that runs the reference implementation or a mutant. */
 export function builtInProgram(system: System, id: string, run: NodeRun): NodeProgram<never> {
   if ('command' in run) throw new Error(`${id} runs an external program, not a built-in one`);
-  const variant = 'mutant' in run ? system.mutants[run.mutant] : isPeer(run) ? system.peers?.[run.peer] : system;
-  const program = variant?.program;
+  const reference = isPeer(run) ? system.peers?.[run.peer] : system.program;
+  const program = 'mutant' in run ? system.mutants[run.mutant]!.program : reference;
   if (program === undefined) throw new Error(`${system.name} has no reference implementation for ${id}`);
   return program as NodeProgram<never>;
 }

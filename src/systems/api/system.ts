@@ -58,7 +58,7 @@ export interface System<Config = Record<string, unknown>> {
   specifications?: readonly string[];
   mutants: Record<string, Mutant<Config>>;
   /** Variants of the reference implementation that a scenario can run beside the node under test. */
-  peers?: Readonly<Record<string, Peer<Config>>> | undefined;
+  peers?: Readonly<Record<string, NodeProgram<Config>>> | undefined;
   operations: Record<string, ClientOperation>;
   /**
    * Returns the requests that each incarnation of a node gets after `init` and before any other message. They must be
@@ -204,13 +204,6 @@ export interface Mutant<Config = Record<string, unknown>> {
   bug: string;
   /** Exactly the rules that the mutant's scenario violates, as checker/rule. */
   kills: readonly string[];
-}
-
-/** The reference implementation with a behavior that every other node must cope with. */
-export interface Peer<Config = Record<string, unknown>> {
-  program: NodeProgram<Config>;
-  /** A clause on how it differs, such as "omits all clocks". */
-  says: string;
 }
 
 /** An invalid system configuration. `path` locates the offending value within `config`. */
