@@ -2,7 +2,7 @@ import { nodeArgvOf } from '../../runtime/hosts/sim/lockstep/hosted/node-script.
 import { parseGoRunCommand } from '../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import { hasNativeNodes } from '../run/native-nodes.js';
-import type { Scenario } from '../scenario/scenario.js';
+import { isPeer, type Scenario } from '../scenario/scenario.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
 export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'client'>): string[][] {
@@ -35,5 +35,5 @@ export function withReferencePrograms(scenario: Scenario): Scenario | undefined 
   if (scenario.definition.program === undefined || scenario.program !== undefined) return undefined;
   const { client, ...rest } = scenario;
   if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
-  return { ...rest, nodes: scenario.nodes.map(({ id }) => ({ id, run: { reference: true } })) };
+  return { ...rest, nodes: scenario.nodes.map(({ id, run }) => ({ id, run: isPeer(run) ? run : { reference: true } })) };
 }
