@@ -256,8 +256,9 @@ function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
   );
 }
 
+/** A node that does not even start has not merely ignored a `should`. */
 function isAdvisoryRun({ requirements = [] }: PlannedSuite['plan'], { report }: FinishedRun): boolean {
-  return isAdvisory(requirements, scenarioNameOf(report.file ?? ''));
+  return !hasNotStarted(report) && isAdvisory(requirements, scenarioNameOf(report.file ?? ''));
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

@@ -56,6 +56,11 @@ test('breaking a should gives a warning, and fails nothing', async () => {
   expect(read('b.txt')).toBe('');
 });
 
+test('a node that does not start fails even a scenario for a should', async () => {
+  const flags = ['--node', 'node -e 0', '--sim', '--only', 'hold-time', '--no-shrink', '--out', folder];
+  expect((await runCli(['conform', 'mutex-ledger', ...flags])).code).not.toBe(0);
+});
+
 test('a baseline of an earlier release excuses a wrong result in a scenario that it could not know', async () => {
   writeFileSync(pathOf('old.txt'), 'reference-reused-ids: exactly-once/twice\n');
   expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
