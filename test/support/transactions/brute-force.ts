@@ -28,7 +28,7 @@ export function isAllowedByBruteForce(transactions: Transactions, name: Isolatio
  * Yields every commit order that satisfies the level, as transaction indexes. An order may be yielded more than once.
  */
 export function* enumerateValidOrders(transactions: Transactions, name: IsolationLevel): Generator<number[]> {
-  const level = runRequirementsOf(name, transactions);
+  const level = requirementsOf(name, transactions);
   for (const all of assignVersions(parse(transactions), transactions)) {
     const certain = all.filter((t) => t.outcome === TX_OUTCOME.ok);
     const indeterminate = all.filter((t) => t.outcome === TX_OUTCOME.info);
@@ -57,11 +57,11 @@ export function isValidCommitOrder(
   if (!isComplete || chosen.size < order.length) return false;
   return assignVersions(parse(transactions), transactions).some((all) => {
     const committed = order.map((t) => all[t]!);
-    return isAllowed(committed, runRequirementsOf(name, transactions), transactions, begins);
+    return isAllowed(committed, requirementsOf(name, transactions), transactions, begins);
   });
 }
 
-function runRequirementsOf(name: IsolationLevel, { enforcesSessionOrder }: Transactions): Requirements {
+function requirementsOf(name: IsolationLevel, { enforcesSessionOrder }: Transactions): Requirements {
   const order = clientOrderOf(name, enforcesSessionOrder);
   return { family: ISOLATION_LEVELS[name].family, sessions: order !== 'none', realTime: order === 'real-time' };
 }
