@@ -35,5 +35,8 @@ export function withReferencePrograms(scenario: Scenario): Scenario | undefined 
   if (scenario.definition.program === undefined || scenario.program !== undefined) return undefined;
   const { client, ...rest } = scenario;
   if (client === undefined && scenario.nodes.every(({ run }) => 'reference' in run)) return undefined;
-  return { ...rest, nodes: scenario.nodes.map(({ id, run }) => ({ id, run: isPeer(run) ? run : { reference: true } })) };
+  return {
+    ...rest,
+    nodes: scenario.nodes.map(({ id, run }) => ({ id, run: isPeer(run) ? run : { reference: true } })),
+  };
 }

@@ -21,7 +21,10 @@ test('a bank with other default accounts inherits the edge cases', () => {
 });
 
 test('a bank that redefines an operation inherits only the general scenarios', () => {
-  const names = listScenarios('redefined', { extends: 'bank', operations: { balance: { request: 'GET', args: { account: 'account' } } } });
+  const names = listScenarios('redefined', {
+    extends: 'bank',
+    operations: { balance: { request: 'GET', args: { account: 'account' } } },
+  });
   expect(names).toContain('reference-contention');
   expect(names).not.toContain('reference-edge-invalid');
 });
