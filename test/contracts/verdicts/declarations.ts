@@ -256,7 +256,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['touchstone', 'setting', '--version'],
   ['init', 'setting', '--language --database --template --compose'],
   ['shell', 'setting', '--input'],
-  ['list', 'setting', '--diff'],
+  ['list', 'setting', '--diff --json'],
   ['conform', 'setting', '--first --only --for --seeds --badge'],
   ['conform', 'setting', '--max-steps --max-pairs --dry-run'],
   ['conform', 'setting', '--save-failures'],
