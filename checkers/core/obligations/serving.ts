@@ -70,7 +70,13 @@ function requireService(facts: RunFacts, node: string): Obligation {
     const text = `${node} got no request${lastEnd < 0 ? '' : ' after the last fault'}`;
     const isDown = (i: number) => kill !== undefined && invoke[i] < kill.end;
     const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i) && !isDown(i)).length;
+    // With a long timeout, one request that hangs keeps its client from sending any other.
+    const hasStayedSilent =
+      unanswered > 0 &&
+      hasTimedOut(history, own.at(-1)!) &&
+      history.time[end[own.at(-1)!]] - history.time[lastEnd] > BRIEF_RECOVERY;
     const isInDoubt =
+      hasStayedSilent ||
       unanswered >= (lastAnswer < 0 ? 1 : MIN_RECOVERY_ATTEMPTS) ||
       (kill !== undefined && isRestartUntested(history, kill, own));
     if (author !== 'user' || !isInDoubt || lastEnd < 0)
