@@ -54,14 +54,17 @@ function listLimits(nodeCount: number, accountCount: number): Record<TrafficKind
     },
     // Each request may poll a service without a pause.
     services: { noun: 'message', capacity: 50_000, perSecond: 25_000 * nodeCount, perRequest },
+    // Time pays only for a node's own timers, or a slow machine would never read a flood fast enough. Messages pay for the rest.
     events: {
       noun: 'local event',
       capacity: 150_000 + 2 * state,
-      perSecond: 2 * perSecond,
+      perSecond: 2500 * nodeCount,
       perRequest: 1000 + perRequest,
     },
   };
 }
+
+const EVENTS_PER_MESSAGE = 10;
 
 /** A larger publication counts as several. The size grows with the requests, because a message may carry the whole state. */
 const UNIT_BYTES = 400;
@@ -152,6 +155,7 @@ export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedL
       const meter = meters[kind];
       const amount = kind === 'backlog' ? takeBacklogGrowth() : Math.max(1, bytes / unitBytes);
       if (isDisturbed && kind === 'messages') deferred += amount;
+      if (kind === 'messages') meters.events.allowance.refill(EVENTS_PER_MESSAGE);
       hasFlooded = !meter.allowance.spend(amount);
       meter.tally = meter.allowance.isLow() ? (meter.tally ?? createTrafficTally(now)) : undefined;
       meter.tally?.add(node, type, bytes);
