@@ -33,6 +33,7 @@ import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
+import { testsDetails } from './select-scenarios.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate } from './time-estimate.js';
 
@@ -66,7 +67,12 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const { request, context, hooks, sessions, signal, deadline } = options;
   const { plan, selected, baseline } = suite;
   const planned: SuiteRun[] = selected.flatMap((run, i) =>
-    planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({ ...one, number: i + 1, seeds: run.seeds })),
+    planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({
+      ...one,
+      number: i + 1,
+      seeds: run.seeds,
+      keepsOwnChecks: testsDetails(run.scenario),
+    })),
   );
   // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are
   // printed on one line, so runs may finish out of order only if each scenario has one seed.

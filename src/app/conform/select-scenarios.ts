@@ -1,4 +1,5 @@
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
+import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -23,13 +24,19 @@ export function openConformanceScenarios(system: System): Scenario[] {
     .map((file) => openScenario(file))
     .filter(({ definition, expect }) => definition === system && !('fail' in expect));
   const inherited = inheritedScenarioFiles(system).map((file) => openScenario(file, system));
-  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario)), ...own];
+  const bankChecks = SYSTEMS[system.inheritsScenariosOf ?? '']?.spec.checks ?? [];
+  return [...inherited.filter((scenario) => !hasUndecidableChecks(scenario, bankChecks)), ...own];
 }
 
-/** A bank's scenario lists `checks` if only the basic ones can explain its raw steps. A system file's checks run anyway. */
-function hasUndecidableChecks({ source, steps = [], checks }: Scenario): boolean {
+/**
+ * A system file's checks run in every scenario. But a bank's scenario lists `checks` if only the basic ones can explain its raw steps,
+ * and one for a detail may do too little for a check that the bank lacks.
+ */
+function hasUndecidableChecks(scenario: Scenario, bankChecks: readonly string[]): boolean {
+  const { source, steps = [], checks } = scenario;
   const isBasicOnly = 'checks' in Object(source) && steps.some((step) => 'raw' in step);
-  return isBasicOnly && checks.some(({ name }) => !BASIC_CHECKS.includes(name));
+  if (!isBasicOnly && !testsDetails(scenario)) return false;
+  return checks.some(({ name }) => !BASIC_CHECKS.includes(name) && (isBasicOnly || !bankChecks.includes(name)));
 }
 
 /**

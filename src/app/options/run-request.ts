@@ -75,6 +75,12 @@ export function runRequirementsOf(options: Requirements): Requirements {
   return Object.fromEntries(given.map((name) => [name, options[name]]));
 }
 
+/** Returns the request as if `--checker` and `--min-ok` had not been given. */
+export function withoutAddedChecks(request: RunRequest): RunRequest {
+  const kept = OPTION_NAMES.filter((name) => name !== 'checkers' && name !== 'minOk');
+  return { ...request, checkers: [], minOk: undefined, flags: pickFlags(request.flags, kept) };
+}
+
 export function checkOverridesOf(request: RunRequest): CheckOverrides {
   return { ...runRequirementsOf(request), checkers: request.checkers };
 }

@@ -8,7 +8,7 @@ import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
-import type { RunRequest } from '../options/run-request.js';
+import { type RunRequest, withoutAddedChecks } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
 import { UsageError } from '../usage-error.js';
 import type { RepetitionPolicy } from './confirm-run.js';
@@ -80,7 +80,10 @@ export function executeRuns(
       (nameOf) =>
         `${sharing[0]!.scenario.file} uses an outside system, which parallel runs would share and reset for each other. Pass ${nameOf('--jobs')} 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
     );
-  const tasks = planned.map((run, index): RunTask => ({ ...run, index, request }));
+  const plain = withoutAddedChecks(request);
+  const tasks = planned.map(
+    (run, index): RunTask => ({ ...run, index, request: run.keepsOwnChecks ? plain : request }),
+  );
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
   let taken = 0;

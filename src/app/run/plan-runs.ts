@@ -21,6 +21,8 @@ import { createProgramPreparer } from './simulated-programs.js';
 export interface PlannedRun {
   scenario: Scenario;
   hostChoice: HostChoice;
+  /** Set if `--checker` and `--min-ok` do not apply to it. */
+  keepsOwnChecks?: boolean;
 }
 
 /** All runs are planned in advance, and their reports may stay in memory. */

@@ -43,6 +43,7 @@ const SHARED_BUGS: RequirementBugs = {
       +for (const account of own) accounts.set(account, { version: 0, balance: config.initialBalance || 10 });`,
   },
   'held-changes': {
+    scenario: 'reference-must-locks',
     diff: `
       replica.mjs
       -reply(src, body, { type: 'dump_ok', accounts: rest.slice(0, 1000), more: rest.length > 1000, held });

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { openConformanceScenarios } from '../../../src/app/conform/select-scenarios.js';
 import { resolveSystemArgument } from '../../../src/app/system-argument.js';
+import { runCli } from '../../support/cli/run-cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-inheritance-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,6 +28,19 @@ test('a bank that redefines an operation inherits only the general scenarios', (
   });
   expect(names).toContain('reference-contention');
   expect(names).not.toContain('reference-edge-invalid');
+});
+
+test('a bank that adds a check inherits no edge case, which might do too little for it', () => {
+  const names = listScenarios('serial', { extends: 'mutex-ledger', checks: ['default', 'serializability'] });
+  expect(names).toContain('reference-contention');
+  expect(names).not.toContain('reference-edge-size-1');
+});
+
+test('a check that a flag adds does not make an edge case undecided', async () => {
+  const flags = ['--sim', '--jobs', '1', '--only', 'a single node', '--only', 'starts empty', '--out', folder];
+  expect(await runCli(['conform', 'mutex-ledger', '--checker', 'serializability', ...flags])).toMatchObject({
+    code: 0,
+  });
 });
 
 test('a bank with checks of its own inherits no scenario that they could not decide', () => {
