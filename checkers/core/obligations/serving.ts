@@ -69,21 +69,20 @@ function requireService(facts: RunFacts, node: string): Obligation {
   if (failed.length === 0) {
     const text = `${node} got no request${lastEnd < 0 ? '' : ' after the last fault'}`;
     const isDown = (i: number) => kill !== undefined && invoke[i] < kill.end;
-    const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i) && !isDown(i)).length;
+    const unanswered = own.filter((i) => i > lastAnswer && !isExpected(history, i) && !isDown(i));
     // With a long timeout, one request that hangs keeps its client from sending any other.
-    const hasStayedSilent =
-      unanswered > 0 &&
-      hasTimedOut(history, own.at(-1)!) &&
-      history.time[end[own.at(-1)!]] - history.time[lastEnd] > BRIEF_RECOVERY;
+    const hasStayedSilent = unanswered.some(
+      (i) => hasTimedOut(history, i) && history.time[end[i]] - history.time[lastEnd] > BRIEF_RECOVERY,
+    );
     const isInDoubt =
       hasStayedSilent ||
-      unanswered >= (lastAnswer < 0 ? 1 : MIN_RECOVERY_ATTEMPTS) ||
+      unanswered.length >= (lastAnswer < 0 ? 1 : MIN_RECOVERY_ATTEMPTS) ||
       (kill !== undefined && isRestartUntested(history, kill, own));
     if (author !== 'user' || !isInDoubt || lastEnd < 0)
       return obligation.note(text, { isQuiet: author !== 'user' || kill === undefined || own.length > 0 });
-    const waiver = kill === undefined || unanswered > 0 ? '' : '. "optional: true" on the fault waives this';
+    const waiver = kill === undefined || unanswered.length > 0 ? '' : '. "optional: true" on the fault waives this';
     const why = `${text}, so its recovery was not tested. Set "calm: all" in the workload, give the system a "finalRead", or let the workload outlast the fault's "for" by more than limits.timeout${waiver}`;
-    return obligation.open(why, { group: text, cause: unanswered > 0 ? 'timing' : 'chance' });
+    return obligation.open(why, { group: text, cause: unanswered.length > 0 ? 'timing' : 'chance' });
   }
 
   const hasStopped = traitsOf(spec).hasAdapterErrors && lastEnd < 0 && lastAnswer >= 0 && lastAnswer < failed[0];
