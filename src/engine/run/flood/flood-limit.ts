@@ -5,6 +5,7 @@
  * of traffic has an allowance that only those causes raise:
  *
  * - Time refills it, enough for a heartbeat and its reply on every channel in every millisecond.
+ * - A message between nodes refills the allowance for local events.
  * - A request adds to its savings, more so on a slow network, where a message is retransmitted until its reply arrives.
  * - During a fault, time also pays for retransmitting every request. What is sent then may arrive at once when the fault ends,
  *   so the replies to it are added to the savings at that moment.
@@ -33,8 +34,6 @@ export interface FloodLimit extends TrafficObserver {
 
 export interface FloodLimitOptions extends SharedLimitOptions, IncarnationLimitOptions {
   services: readonly string[];
-  /** True before the revision `sharedAllowances`: all traffic also counts against its incarnation, and all messages count alike. */
-  isLegacy: boolean;
   onRunFull(why: string): void;
 }
 

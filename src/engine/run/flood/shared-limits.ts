@@ -4,6 +4,8 @@ import { createTrafficTally, type Flood, type TrafficTally } from './traffic-tal
 export interface SharedLimitOptions {
   nodes: readonly string[];
   accountCount: number;
+  /** True before the revision `sharedAllowances`: all traffic also counts against its incarnation, and all messages count alike. */
+  isLegacy: boolean;
   now(): number;
   /** Returns whether a fault, a long delay or a node that is down may cause retransmissions. */
   isDisturbed(): boolean;
@@ -31,7 +33,7 @@ interface TrafficLimit {
   perRequest: number;
 }
 
-function listLimits(nodeCount: number, accountCount: number): Record<TrafficKind, TrafficLimit> {
+function listLimits(nodeCount: number, accountCount: number, isLegacy: boolean): Record<TrafficKind, TrafficLimit> {
   const channels = nodeCount * (nodeCount - 1);
   const perSecond = Math.max(10_000, 2500 * channels);
   const perRequest = 100 + 4 * nodeCount ** 2;
@@ -58,7 +60,7 @@ function listLimits(nodeCount: number, accountCount: number): Record<TrafficKind
     events: {
       noun: 'local event',
       capacity: 150_000 + 2 * state,
-      perSecond: 2500 * nodeCount,
+      perSecond: isLegacy ? 2 * perSecond : 5000 * nodeCount,
       perRequest: 1000 + perRequest,
     },
   };
@@ -90,8 +92,8 @@ interface Meter extends TrafficLimit {
 }
 
 /** The allowances that the nodes of a run share. See flood-limit.ts. */
-export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedLimitOptions) {
-  const limits = Object.entries(listLimits(nodes.length, accountCount));
+export function createSharedLimits({ nodes, accountCount, isLegacy, now, ...run }: SharedLimitOptions) {
+  const limits = Object.entries(listLimits(nodes.length, accountCount, isLegacy));
   const meters = Object.fromEntries(
     limits.map(([kind, limit]): [string, Meter] => [kind, { ...limit, allowance: createAllowance(limit.capacity) }]),
   );
@@ -155,7 +157,7 @@ export function createSharedLimits({ nodes, accountCount, now, ...run }: SharedL
       const meter = meters[kind];
       const amount = kind === 'backlog' ? takeBacklogGrowth() : Math.max(1, bytes / unitBytes);
       if (isDisturbed && kind === 'messages') deferred += amount;
-      if (kind === 'messages') meters.events.allowance.refill(EVENTS_PER_MESSAGE);
+      if (kind === 'messages' && !isLegacy) meters.events.allowance.refill(EVENTS_PER_MESSAGE);
       hasFlooded = !meter.allowance.spend(amount);
       meter.tally = meter.allowance.isLow() ? (meter.tally ?? createTrafficTally(now)) : undefined;
       meter.tally?.add(node, type, bytes);
