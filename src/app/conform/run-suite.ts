@@ -66,12 +66,14 @@ const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly'
 export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): Promise<FinishedSuite> {
   const { request, context, hooks, sessions, signal, deadline } = options;
   const { plan, selected, baseline } = suite;
+  // A check that the user adds must run somewhere.
+  const hasGeneralScenario = !selected.every(({ scenario }) => testsDetails(scenario));
   const planned: SuiteRun[] = selected.flatMap((run, i) =>
     planSeeds(run, run.seeds ?? plan.seeds).map((one) => ({
       ...one,
       number: i + 1,
       seeds: run.seeds,
-      keepsOwnChecks: testsDetails(run.scenario),
+      keepsOwnChecks: hasGeneralScenario && testsDetails(run.scenario),
     })),
   );
   // Confirming a finding takes long, and should not hold back the verdicts of other jobs. But the seeds of one scenario are

@@ -36,7 +36,8 @@ function hasUndecidableChecks(scenario: Scenario, bankChecks: readonly string[])
   const { source, steps = [], checks } = scenario;
   const isBasicOnly = 'checks' in Object(source) && steps.some((step) => 'raw' in step);
   if (!isBasicOnly && !testsDetails(scenario)) return false;
-  return checks.some(({ name }) => !BASIC_CHECKS.includes(name) && (isBasicOnly || !bankChecks.includes(name)));
+  const beyondBasic = checks.filter(({ name }) => !BASIC_CHECKS.includes(name));
+  return beyondBasic.some(({ name, optional }) => isBasicOnly || !(optional || bankChecks.includes(name)));
 }
 
 /**

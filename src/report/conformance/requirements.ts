@@ -55,7 +55,7 @@ export function assessRequirements(
     const proofs = problems.filter(({ broken }) => broken === requirement);
     if (proofs.length > 0) return { ...fields, status: 'broken', ...describeProblems(proofs) };
     const isOnlyInItsScenarios = (same: Problem[]) => same.every(({ scenario }) => scenarios.includes(scenario));
-    // If a requirement has rules, the violation of another rule is no hint.
+    // If a requirement has rules, a problem that breaks another requirement is no hint.
     const isHint = ({ broken }: Problem) => rules.length === 0 || broken === undefined;
     const hints = kinds.filter(isOnlyInItsScenarios).flat().filter(isHint);
     const own = scenarios.flatMap((scenario) => byScenario.get(scenario) ?? []);

@@ -37,10 +37,10 @@ test('a bank that adds a check inherits no edge case, which might do too little 
 });
 
 test('a check that a flag adds does not make an edge case undecided', async () => {
-  const flags = ['--sim', '--jobs', '1', '--only', 'a single node', '--only', 'starts empty', '--out', folder];
-  expect(await runCli(['conform', 'mutex-ledger', '--checker', 'serializability', ...flags])).toMatchObject({
-    code: 0,
-  });
+  const args = ['conform', 'mutex-ledger', '--sim', '--jobs', '1', '--checker', 'serializability', '--out', folder];
+  expect((await runCli([...args, '--only', 'a single node', '--only', 'three clients contend'])).code).toBe(0);
+  // Otherwise the check would run nowhere.
+  expect((await runCli([...args, '--only', 'a single node'])).code).toBe(3);
 });
 
 test('a bank with checks of its own inherits no scenario that they could not decide', () => {
