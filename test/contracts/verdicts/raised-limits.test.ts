@@ -64,6 +64,16 @@ for (const [name, project] of listVariants(ID_CLUSTER, 'status'))
     await expectPassWithoutBug(project);
   });
 
+test('a long timeout does not hide that a node stays silent from a fault to the end', async () => {
+  const project = withScenario(withBug(ID_NODES, 'lose n2 5'), {
+    workload: { clients: 2, duration: '8s', think: '100ms' },
+    faults: [{ at: '0ms', for: '3s', pause: 'n1' }],
+    limits: { timeout: '1m' },
+  });
+  const { code, output } = await runProject(project);
+  expect([code, output]).toEqual([3, expect.stringContaining('n2 got no request after the last fault')]);
+});
+
 describe('a node that loses some requests and serves others', () => {
   const project = withScenario(ID_NODES, { nodes: { count: 3 }, workload: { clients: 2, operations: 44 } });
   const pause = { faults: [{ at: '0ms', for: '10m', pause: 'n3' }] };
