@@ -30,10 +30,10 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
   const sentence = 'If the ledger already contains that `tx` from another account, it replies with error 30.';
   const link = ['specs/mutex-ledger/README.md', 'foreign-tx'].join('#');
   expect(code).toBe(1);
-  expect(err).toMatch(/Tested 1 of \d+ requirements; 0\s+passed/);
+  expect(err).toMatch(/Tested 2 of \d+ requirements; 1\s+passed/);
   expect(err.slice(err.indexOf('Fix next'))).toContain(`Requirement foreign-tx: "${sentence}"`);
   const failed = JSON.parse(out).conformance.requirements.filter(
-    ({ status }: { status: string }) => status !== 'not-tested',
+    ({ status }: { status: string }) => status !== 'not-tested' && status !== 'passed',
   );
   expect(failed).toMatchObject([
     { name: 'foreign-tx', status: 'broken', sentence, link: expect.stringContaining(link) },
