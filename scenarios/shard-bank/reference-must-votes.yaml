@@ -22,6 +22,10 @@ steps:
     raw: {type: dump}
     expect: {anyOf: [{held.length: 1, held.0.tx: a, held.0.account: "1", held.0.change: -4}, {more: true}, {code: 10}]}
     requirement: held-changes
+  - at: n2
+    raw: {type: dump}
+    expect: {anyOf: [{held.length: 1, held.0.tx: a, held.0.account: "6", held.0.change: 4}, {more: true}, {code: 10}]}
+    requirement: held-changes
   - {at: n1, raw: {type: outcome, tx: a}, expect: {anyOf: [{outcome: unknown}, {code: 10}]}, requirement: outcome-truthful}
   - {at: n1, raw: {type: 2PC-COMMIT, tx: a, from: "1", to: "6", amount: 4}, expect: {type: 2PC-ACK, tx: a}, requirement: acknowledgment}
   - {at: n2, raw: {type: 2PC-COMMIT, tx: a, from: "1", to: "6", amount: 4}, expect: {type: 2PC-ACK, tx: a}, requirement: acknowledgment}
