@@ -25,7 +25,7 @@ export function optionTypesOf(names: readonly OptionName[]): Record<string, stri
   return Object.fromEntries(names.map((name) => [name, optionSpecOf(name).value.type]));
 }
 
-/** Writes validated options as the command line would, so that one parser serves both. An object has no such form. */
+/** Writes validated options as the command line would, so that one parser serves both. Of objects, only `config` has such a form. */
 export function toOptionFlags(options: object, names: readonly OptionName[]): OptionFlags {
   const entries = names.flatMap((name): [string, unknown][] => {
     const key = flagKeyOf(name);
@@ -33,6 +33,7 @@ export function toOptionFlags(options: object, names: readonly OptionName[]): Op
     // Unlike `String`, this never writes an exponent.
     if (typeof value === 'number')
       return [[key, value.toLocaleString('en-US', { useGrouping: false, maximumFractionDigits: 20 })]];
+    if (name === 'config' && value && !Array.isArray(value)) return [[key, formatSettings(value)]];
     if (!Array.isArray(value)) return value === undefined || typeof value === 'object' ? [] : [[key, value]];
     const other = value.findIndex((item) => typeof item !== 'string');
     if (other >= 0 && name !== 'checkers')
@@ -42,6 +43,13 @@ export function toOptionFlags(options: object, names: readonly OptionName[]): Op
     return [[key, value.filter((item) => typeof item === 'string')]];
   });
   return Object.fromEntries(entries);
+}
+
+function formatSettings(config: object): string[] {
+  return Object.entries(config).flatMap(([key, value]) => {
+    if (value === undefined) return [];
+    return `${key}=${typeof value === 'bigint' ? value : JSON.stringify(value)}`;
+  });
 }
 
 /** Describes an invalid argument in a few words, for an error message. */

@@ -89,6 +89,18 @@ test('bench returns figures, and a missed gate fails', async () => {
   expect((await bench('paxos-bank', { ...options, maxP99: 0.001 })).verdict).toBe('fail');
 });
 
+test('config takes an object, as in a scenario', async () => {
+  const scenario = { system: 'mutex-ledger', steps: [{ at: 'n1', balance: {} }] };
+  const configOf = async (config: Record<string, unknown> | string[]) =>
+    JSON.stringify((await run(scenario, { sim: true, out, config })).history.header.config);
+  const written = await configOf(['holdMs=5', 'initialBalance={n1: 7, n2: 8, n3: 9}']);
+  expect(await configOf({ holdMs: 5, initialBalance: { n1: 7, n2: 8, n3: 9 }, unset: undefined })).toBe(written);
+  expect(await configOf({})).not.toBe(written);
+  await expect(configOf({ holdMS: 5 })).rejects.toThrow('unknown key "holdMS"');
+  await expect(explore('bank', { config: { acounts: 3 }, out })).rejects.toThrow('unknown key "acounts"');
+  await expect(bench('paxos-bank', { config: { itms: 3 }, out })).rejects.toThrow('unknown key "itms"');
+});
+
 test('an aborted call is never as expected', async () => {
   const controller = new AbortController();
   const { signal } = controller;

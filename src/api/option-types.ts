@@ -3,6 +3,9 @@ import type { AnyRules } from '../../checkers/core/rules/types.js';
 import type { OptionsAffecting } from '../app/options/option-table.js';
 import type { SystemOption } from './system-option.js';
 
+/** Keys of a system's configuration: an object, as in a scenario, or strings such as `'items=1000'`, as for `--config`. */
+type ConfigOption = { readonly [key: string]: unknown } | readonly string[];
+
 /** The global `AbortSignal`. Naming it directly would require the types of Node.js or of the DOM. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Instance } } ? Instance : never;
 
@@ -66,8 +69,8 @@ export interface WholeProgramOptions {
 
 /** The options of `run`. They correspond to the flags of `touchstone run`. */
 export interface RunOptions extends CommonOptions, WholeProgramOptions {
-  /** Replaces keys of the scenario's `config`, such as `['items=1000']`. With `program`, describes the bank of the input. */
-  config?: readonly string[];
+  /** Replaces keys of the scenario's `config`, such as `{items: 1000}`. With `program`, describes the bank of the input. */
+  config?: ConfigOption;
   /** Replaces the scenario's system. A system object's `program` and `mutants` run only in the simulator. */
   system?: SystemOption;
   /** Overrides the scenario's seed. */
@@ -100,9 +103,9 @@ export interface ExploreScenarioOptions extends CommonOptions, WholeProgramOptio
   generate?: boolean;
   /** With a system: the number of nodes. By default each seed chooses. */
   nodes?: number;
-  /** With a system: fixed keys of its configuration, such as `['items=1000']`. */
-  config?: readonly string[];
-  /** With a system: run this mutant instead of the reference implementation. */
+  /** With a system: fixed keys of its configuration, such as `{items: 1000}`. */
+  config?: ConfigOption;
+  /** Run this mutant instead of the reference implementation. */
   mutant?: string;
   /** With a system: also generate these kinds of fault, such as `['skew']`, and require it to tolerate them. */
   withFaults?: readonly string[];
@@ -122,8 +125,8 @@ export interface ExploreScenarioOptions extends CommonOptions, WholeProgramOptio
 
 /** The options of `conform`. They correspond to the flags of `touchstone conform`. */
 export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 'checkers'> {
-  /** For a system with members and no scenario files: keys of its configuration, such as `['items=1000']`. */
-  config?: readonly string[];
+  /** For a system with members and no scenario files: keys of its configuration, such as `{items: 1000}`. */
+  config?: ConfigOption;
   /** Run only this many of the easiest scenarios. */
   first?: number;
   /** Run only the scenarios whose title contains one of these texts, in any case. No generated search follows. */
@@ -183,8 +186,8 @@ export interface BenchOptions extends CommonOptions, Pick<RunOptions, 'sim' | 's
   nodes?: number;
   /** Run this mutant instead of the reference implementation. */
   mutant?: string;
-  /** Keys of the system's configuration, such as `['items=1000']`. */
-  config?: readonly string[];
+  /** Keys of the system's configuration, such as `{items: 1000}`. */
+  config?: ConfigOption;
   /** Faults in scenario syntax, such as `['at: 8s, for: 2s, crash: n1']`. */
   faults?: readonly string[];
   /** Fail if fewer operations per second succeed. */

@@ -336,7 +336,7 @@ export const RUN_OPTIONS = {
   config: {
     flag: '--config <key=value>',
     help: "set a key of the system's configuration, such as items=1000 (repeatable)",
-    value: VALUES.list,
+    value: VALUES.settings,
     affects: 'benchmark',
   },
   faults: {

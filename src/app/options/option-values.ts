@@ -26,6 +26,8 @@ export const OPTION_VALUES = {
   text: TEXT,
   command: { ...TEXT, mayHoldLogin: true },
   list: { type: 'list', parse: (_: string, items: readonly string[]) => items },
+  /** The library turns an object into such a list. */
+  settings: { type: 'list or object', parse: (_: string, items: readonly string[]) => items },
   titleParts: { type: 'list', parse: parseTitleParts },
   /** A number with an optional unit, which is parsed together with the options that limit it. */
   quantity: { ...TEXT, type: 'number or string' },
