@@ -63,6 +63,8 @@ export const PARTITION_SCHEMA = {
   examples: ['[[n1], [n2, n3]]', '{isolate: n1}', '{minority: n1}'],
 };
 
+const RANDOM_PARTITIONS = '{random: {every: 10ms, of: {partition: 1}, for: 20ms}}';
+
 /** Parses the value of `partition`. Throws FaultError if it does not fit the scenario's nodes. */
 export function parsePartitionShape(value: unknown, targets: FaultTargets): PartitionShape {
   const { nodes } = targets;
@@ -90,6 +92,11 @@ export function parsePartitionShape(value: unknown, targets: FaultTargets): Part
     return { ring, reach: Math.ceil(Math.floor(ring.length / 2) / 2) };
   }
   const node = given as string;
+  if (node === 'random' && ![...nodes, ...(targets.roles ?? []), ...(targets.aliases ?? [])].includes(node))
+    throw new FaultError(
+      `"random" is not a node. For random partitions, add this to "faults" instead: ${RANDOM_PARTITIONS}`,
+      path,
+    );
   checkNodeName(node, path, name === 'bridge' ? { ...targets, roles: [], aliases: [] } : targets);
   if (name === 'bridge') {
     requireNodes(3);

@@ -113,3 +113,9 @@ test.each([
 ])('an error in %j points at %s', (text, word) => {
   expect(problemsOf('bank', text)).toMatchObject([{ line: 2, column: text.indexOf(word) + 1 }]);
 });
+
+test('"partition: random" points to a random fault that is valid', () => {
+  const [{ message }] = problemsOf('mutex-ledger', 'faults: [{at: 20ms, for: 50ms, partition: random}]');
+  const [fault] = /\{random: .*\}/.exec(message)!;
+  expect(problemsOf('mutex-ledger', `faults: [${fault}]`)).toEqual([]);
+});
