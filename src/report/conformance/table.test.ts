@@ -38,6 +38,16 @@ test.each([
   expect(tableOf({ ...PASSED, checks, notExercised: ['progress'] })[1]).toBe(`progress  ${mark}`);
 });
 
+test('does not doubt progress in a passing run whose fault the system does not tolerate', () => {
+  const why = 'the scenario injects message loss';
+  const checks = [{ ...sampleVerdict('unknown'), reason: 'precondition' as const, why }];
+  expect(tableOf({ ...PASSED, checks })).toEqual(
+    expect.arrayContaining(['progress  .', `progress: not required where ${why}`]),
+  );
+  expect(tableOf({ ...PASSED, checks, verdict: 'unknown', asExpected: false })[1]).toBe('progress  ?');
+  expect(tableOf({ ...PASSED, checks: [{ ...checks[0], checker: 'counter' }] })[1]).toBe('counter  ?');
+});
+
 test('shows the violations of a run that did not complete, but no pass', () => {
   expect(tableOf({ ...FAILED, broken: 'the broker died' }).slice(1, 3)).toEqual([
     'hash-chain        !',

@@ -15,7 +15,7 @@ const LEGEND = {
 type Mark = keyof typeof LEGEND;
 const MARKS = Object.keys(LEGEND) as Mark[];
 
-/** The result of one check in one run. `reason` explains a failure or an undecided check. */
+/** The result of one check in one run. `reason` explains a failure, or a check without a verdict. */
 interface Cell {
   mark: Mark;
   reason?: string;
@@ -97,6 +97,9 @@ function checkCell(name: string, { report, hasPeers }: ConformanceRun): Cell {
   const unknown = own.find(
     (check) => check.verdict === 'unknown' && !(notExercised.includes(name) && isNotExercised(check)),
   );
+  // A scenario may inject a fault that the system does not tolerate, to test that it stays safe. It need not make progress then.
+  if (name === 'progress' && unknown?.reason === 'precondition' && report.asExpected)
+    return { mark: '.', reason: `not required where ${unknown.why}` };
   // The user cannot supply what a peer withholds.
   if (unknown !== undefined && !(hasPeers && report.asExpected))
     return { mark: '?', reason: [unknown.why, unknown.remedy].filter((part) => part !== undefined).join('; ') };
