@@ -8,6 +8,7 @@ export const CHART_CSS = `
 .series.max { stroke: var(--faint); stroke-width: 1; } .series.target { stroke: var(--text); stroke-width: 1.5; stroke-dasharray: 6 4; }
 .points { fill: none; stroke-width: 5; stroke-linecap: round; } .points.ok { stroke: var(--past); stroke-width: 4; opacity: .8; } .points.fail { stroke: light-dark(#d6409f, #f08bcb); } .points.info { stroke: light-dark(#d97706, #f5a524); stroke-linecap: square; }
 .points.lost { stroke: var(--bad); stroke-width: 2; } .points.role { fill: var(--good); stroke: var(--page); stroke-width: 1; }
+.break { stroke: var(--faint); stroke-dasharray: 3 2; } .break rect { fill: var(--page); stroke: none; }
 .band { color: var(--faint); } .band.fault { color: var(--open); } .band.migration { color: var(--future); } .band.failure { color: var(--bad); }
 .band rect { fill: currentColor; opacity: .13; } .band path { stroke: currentColor; opacity: .5; } .band.failure path { stroke-width: 1.5; opacity: 1; }
 .band-labels { position: relative; height: 16px; margin: 0 0 1px var(--margin); font-size: 11px; line-height: 16px; } .band-labels > * { position: absolute; height: 100%; }

@@ -90,6 +90,15 @@ test('needs no messages: operations at nodes, a crash and a change of leader are
   expect(html).not.toMatch(/NaN|Infinity|undefined/);
 });
 
+test('shortens the wait for a late final read, but not the gaps between evenly spread operations', () => {
+  const adds = Array.from({ length: 20 }, (_, i) => add(i, i, 'n1')).flat();
+  const late = renderRunChart(importLog([...adds, ...read(1000, [])]), [], []);
+  expect(dotsOf(late, 'ok').slice(-3)).toEqual([909.5, 960, 1000]);
+  expect(late).toContain('<title>idle from 19 s to 1,000 s</title>');
+  expect([...late.matchAll(/>([\d,]+) s<\/text>/g)].map(([, label]) => label).slice(-2)).toEqual(['18', '1,000']);
+  expect(renderRunChart(importLog([...adds, ...read(25, [])]), [], [])).not.toContain('idle');
+});
+
 test('keeps the names of nodes and faults as text', () => {
   const html = renderRunChart(
     importLog([nemesis('<img>', 0, '"><img>'), ...add(1, 1, '"><img>'), ...read(2, [1])]),

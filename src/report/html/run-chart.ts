@@ -4,6 +4,7 @@ import { listServers } from '../../history/member-lists.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatElapsed } from '../format.js';
+import { findAxisBreaks } from './broken-axis.js';
 import { createLogScale } from './chart-scale.js';
 import { findFaultPeriods } from './fault-bands.js';
 import { findLostAcknowledgements } from './lost-elements.js';
@@ -18,6 +19,8 @@ const MAX_ROW_HEIGHT = 90;
 /** So few operations show no distribution, and so get low rows that leave room for the rest of the page. */
 const FEW_OPERATIONS = 30;
 const LOW_ROW_HEIGHT = 28;
+/** With fewer, most of a run is idle, and its true proportions say more. */
+const MIN_OPERATIONS_FOR_BREAKS = 10;
 
 /** Rare outcomes come last, so that they are drawn on top. */
 const OUTCOME_LABELS = { ok: 'ok', fail: 'failed', info: 'indeterminate' };
@@ -100,23 +103,35 @@ export function renderRunChart(
   const latencies = byOutcome.flatMap(({ points }) => points.map(({ value }) => value!));
   const formatValue = hasTimes ? formatLatency : formatThousands;
   const longest = formatValue(latencies.reduce((a, b) => Math.max(a, b), 0));
+  const points = [
+    ...byOutcome,
+    ...rolePoints,
+    { ...countPoints('acknowledged, then lost', 'lost', lost), shape: CROSS },
+  ];
+  const breaks =
+    hasTimes && operations.length >= MIN_OPERATIONS_FOR_BREAKS
+      ? findAxisBreaks(listMarks(points, bands), clock.end)
+      : [];
   const chart = renderTimeChart({
     title: 'Operations',
     valueLabel: `${hasTimes ? 'latency' : 'duration in events'} (log scale, up to ${longest})`,
     scale: createLogScale(latencies, { isTight: true }),
     formatValue,
     axis: hasTimes
-      ? createTimeAxis('time of invocation', clock.end)
+      ? { ...createTimeAxis('time of invocation', clock.end), breaks }
       : { label: 'event number', end: clock.end, format: (row) => `#${row}` },
     rows: names,
     rowHeight: Math.round(Math.min(Math.max(PLOT_HEIGHT / names.length, MIN_ROW_HEIGHT), maxRowHeight)),
-    points: [...byOutcome, ...rolePoints, { ...countPoints('acknowledged, then lost', 'lost', lost), shape: CROSS }],
+    points,
     bands,
   });
-  const extent = hasTimes
-    ? `data-origin="${clock.origin}" data-length="${clock.end * 1e6}"`
-    : `data-length="${clock.end}"`;
+  const extent = `data-origin="${clock.origin}" data-length="${clock.end}" data-breaks="${JSON.stringify(breaks)}"`;
   return `<section id="run-chart" ${extent}>${chart}</section>`;
+}
+
+function listMarks(kinds: readonly ChartPoints[], bands: readonly ChartBand[]): number[] {
+  const ofPoints = kinds.flatMap(({ points }) => points.map(({ at }) => at));
+  return ofPoints.concat(bands.flatMap(({ start, end = start }) => [start, end]));
 }
 
 function formatLatency(ms: number): string {

@@ -2,6 +2,7 @@ import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
+import { type AxisBreak, measureUnbroken, placeOnAxis } from './broken-axis.js';
 import { type ChartScale, createLinearScale } from './chart-scale.js';
 
 /** A period to highlight. Without `end`, only its start is marked. */
@@ -37,6 +38,8 @@ export interface ChartPoints {
 export interface ChartAxis {
   label: string;
   end: number;
+  /** The idle stretches to shorten. */
+  breaks?: readonly AxisBreak[];
   format(value: number): string;
 }
 
@@ -61,6 +64,7 @@ const WIDTH = 1000;
 const DEFAULT_ROW_HEIGHT = 200;
 const MAX_ROW_PADDING = 6;
 const MIN_TICK_DISTANCE = 11;
+const MIN_TIME_TICK_DISTANCE = 40;
 /** Of the points of one kind, only the highest in each square of this size is drawn. */
 const CELL_SIZE = 3;
 const MAX_ROW_NAME_LENGTH = 10;
@@ -82,7 +86,7 @@ export function renderTimeChart(chart: TimeChart): string {
   const { title, valueLabel, scale, axis, rows = [''], rowHeight = DEFAULT_ROW_HEIGHT, lines = [], bands } = chart;
   const padding = Math.min(MAX_ROW_PADDING, Math.floor((rowHeight - 10) / 3));
   const geometry: Geometry = {
-    x: (at) => round(WIDTH * Math.min(Math.max(at / (axis.end || 1), 0), 1)),
+    x: (at) => round(WIDTH * Math.min(Math.max(placeOnAxis(at, axis.breaks ?? [], axis.end), 0), 1)),
     y(row, value) {
       const depth = value === undefined ? 0 : 1 - scale.position(value);
       return Math.round(row * rowHeight + padding + (rowHeight - 2 * padding) * depth);
@@ -100,6 +104,9 @@ export function renderTimeChart(chart: TimeChart): string {
     ...kinds.map(({ label, style, shape = 'M0 0h0' }) =>
       renderLegendItem(label, `<path class="points ${style}" d="${shape}"/>`),
     ),
+    ...(axis.breaks?.length
+      ? [renderLegendItem('idle time, shortened', '<path class="break" d="M-4 -6v12m8 0v-12"/>')]
+      : []),
   ];
   return [
     `<figure class="chart" style="--names:${Math.max(...names.map(({ length }) => length))}ch">`,
@@ -111,6 +118,7 @@ export function renderTimeChart(chart: TimeChart): string {
     ...renderGrid(chart, rows.length, geometry),
     `<svg viewBox="0 0 ${WIDTH} ${geometry.height}" preserveAspectRatio="none">`,
     ...renderBands(bands, geometry),
+    ...renderBreaks(axis, geometry),
     ...lines.map((line) => renderLine(line, geometry)),
     ...binned.map(({ style, shape, cells }) =>
       shape === undefined
@@ -156,13 +164,42 @@ function renderGrid({ scale, axis, formatValue = formatNumber }: TimeChart, rowC
       return `<line class="grid" x2="100%" y1="${at}" y2="${at}"/><text class="value" x="-5" y="${at + 3}">${formatValue(tick)}</text>`;
     }),
   ]);
-  const times = createLinearScale(axis.end, Math.min(10, Math.ceil(axis.end)) || 1)
-    .ticks.filter((tick) => tick <= axis.end)
-    .map((tick, i) => {
-      const at = percent(x(tick));
-      return `<g class="tick${i % 2 === 0 ? '' : ' minor'}"><line class="grid" x1="${at}" x2="${at}" y2="${height + 4}"/><text x="${at}" y="${height + 15}">${axis.format(tick)}</text></g>`;
-    });
+  const times = listAxisTicks(axis, geometry).map(({ tick, label }, i) => {
+    const at = percent(x(tick));
+    return `<g class="tick${i % 2 === 0 ? '' : ' minor'}"><line class="grid" x1="${at}" x2="${at}" y2="${height + 4}"/><text x="${at}" y="${height + 15}">${axis.format(label)}</text></g>`;
+  });
   return [...rows.flat(), ...times];
+}
+
+/** Returns round values outside the breaks. A stretch between breaks that is too short to have one gets its start. */
+function listAxisTicks({ end, breaks = [] }: ChartAxis, { x }: Geometry) {
+  const length = measureUnbroken(breaks, end);
+  const [, step] = createLinearScale(length, Math.min(10, Math.ceil(length)) || 1).ticks;
+  const bounds = [0, ...breaks.flat(), end];
+  const ticks: { tick: number; label: number }[] = [];
+  for (let i = 0; i < bounds.length; i += 2) {
+    const first = Math.ceil(bounds[i] / step);
+    const own = Array.from({ length: Math.floor(bounds[i + 1] / step) - first + 1 }, (_, k) => (first + k) * step);
+    for (const tick of own.length > 0 ? own : [bounds[i]]) {
+      const hasRoom = ticks.length === 0 || x(tick) - x(ticks.at(-1)!.tick) >= MIN_TIME_TICK_DISTANCE;
+      if (hasRoom) ticks.push({ tick, label: own.length > 0 ? tick : Number(tick.toPrecision(3)) });
+    }
+  }
+  return ticks;
+}
+
+/** A break is drawn narrower than it is, so that it covers none of the marks at its ends. */
+function renderBreaks({ breaks = [], format }: ChartAxis, { x, height }: Geometry): string[] {
+  return breaks.map(([start, end]) => {
+    const third = round((x(end) - x(start)) / 3);
+    const left = round(x(start) + third);
+    const title = `idle from ${formatRounded(start, format)} to ${formatRounded(end, format)}`;
+    return `<g class="break"><title>${title}</title><rect x="${left}" width="${third}" height="${height}"/><path d="M${left} 0v${height}m${third} 0V0"/></g>`;
+  });
+}
+
+function formatRounded(at: number, format: ChartAxis['format']): string {
+  return format(Number(at.toPrecision(4)));
 }
 
 /** Returns as many evenly spaced ticks as fit in a row, from the highest down. */
@@ -250,7 +287,7 @@ function renderBandLabel({ band, text, start, end, from }: PlacedLabel, index: n
 function renderBandList(bands: readonly ChartBand[], { format }: ChartAxis, unlabelled: number): string {
   if (bands.length === 0) return '';
   const items = bands.slice(0, MAX_LISTED_BANDS).map((band) => {
-    const [start, end] = [band.start, band.end ?? band.start].map((at) => format(Number(at.toPrecision(4))));
+    const [start, end] = [band.start, band.end ?? band.start].map((at) => formatRounded(at, format));
     return `<li><a${renderHref(band)}>${escapeXml(band.label)}</a> <small>${start === end ? start : `${start} to ${end}`}</small></li>`;
   });
   if (bands.length > items.length) items.push(`<li>and ${formatThousands(bands.length - items.length)} more</li>`);

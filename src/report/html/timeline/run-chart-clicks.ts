@@ -1,3 +1,4 @@
+import { type AxisBreak, placeOnAxis } from '../broken-axis.js';
 import type { UnpackedHistory } from './unpack.js';
 
 /**
@@ -20,13 +21,14 @@ export function connectRunChart(history: UnpackedHistory, open: (row: number) =>
     }
     if (!Number.isNaN(nearest)) open(nearest);
   });
-  const { origin = 0, length } = chart.dataset;
+  const { origin, length } = chart.dataset;
+  const breaks: AxisBreak[] = JSON.parse(chart.dataset.breaks!);
   const cursor = document.createElementNS('http://www.w3.org/2000/svg', 'line');
   cursor.classList.add('cursor');
   cursor.setAttribute('y2', '100%');
   return (position) => {
-    const at = history.hasTimes ? history.time[position]! - Number(origin) : history.row[position]!;
-    for (const name of ['x1', 'x2']) cursor.setAttribute(name, `${(100 * at) / (Number(length) || 1)}%`);
+    const at = history.hasTimes ? (history.time[position]! - Number(origin)) / 1e6 : history.row[position]!;
+    for (const name of ['x1', 'x2']) cursor.setAttribute(name, `${100 * placeOnAxis(at, breaks, Number(length))}%`);
     plot.append(cursor);
   };
 }
