@@ -11,3 +11,11 @@ test('every command, argument and flag has a description, and every command has 
     for (const description of [command.description(), ...parts]) expect(description).toMatch(/\w+ \w+/);
   }
 });
+
+test('the help leads from the six properties to CI, and then to services, on about one screen', async () => {
+  const help = (await createFullProgram()).helpInformation();
+  expect(help).toMatch(
+    /causal order.*money conservation.*touchstone run.*touchstone check.*touchstone init.*CI:\n.*conform.*service/s,
+  );
+  expect(help.split('\n').length).toBeLessThan(50);
+});

@@ -9,39 +9,83 @@ import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { groupFlags } from './flags/flag-groups.js';
 
-/** The commands by task, in the order of the help. Each is imported lazily, so that startup loads only the code that the command needs. */
-const COMMAND_GROUPS: Readonly<Record<string, Record<string, () => Promise<AddCommand>>>> = {
-  Start: {
-    init: async () => (await import('./commands/init.js')).addInitCommand,
-    run: async () => (await import('./commands/run.js')).addRunCommand,
-    shell: async () => (await import('./commands/shell.js')).addShellCommand,
-    list: async () => (await import('./commands/list.js')).addListCommand,
+/** The commands in the order of the help. Each is imported lazily, so that startup loads only the code that the command needs. */
+const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<AddCommand> }>> = {
+  run: {
+    summary: 'run scenarios, record every event, and check the history',
+    load: async () => (await import('./commands/run.js')).addRunCommand,
   },
-  'Find bugs': {
-    conform: async () => (await import('./commands/conform.js')).addConformCommand,
-    explore: async () => (await import('./commands/explore.js')).addExploreCommand,
-    replay: async () => (await import('./commands/replay.js')).addReplayCommand,
-    maelstrom: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
+  check: {
+    summary: 'check histories, logs of other tools or assignment outputs',
+    load: async () => (await import('./commands/check.js')).addCheckCommand,
   },
-  'Check logs': {
-    check: async () => (await import('./commands/check.js')).addCheckCommand,
-    show: async () => (await import('./commands/show.js')).addShowCommand,
-    report: async () => (await import('./commands/report.js')).addReportCommand,
-    verify: async () => (await import('./commands/verify.js')).addVerifyCommand,
+  init: {
+    summary: 'create a starter node, or the system file of a service',
+    load: async () => (await import('./commands/init.js')).addInitCommand,
   },
-  Automate: {
-    worker: async () => (await import('./commands/worker.js')).addWorkerCommand,
-    join: async () => (await import('./commands/join.js')).addJoinCommand,
-    selftest: async () => (await import('./commands/selftest.js')).addSelftestCommand,
-    completion: async () => (await import('./commands/completion.js')).addCompletionCommand,
+  conform: {
+    summary: 'run the conformance suite of a node or a service',
+    load: async () => (await import('./commands/conform.js')).addConformCommand,
   },
-  Measure: {
-    bench: async () => (await import('./commands/bench.js')).addBenchCommand,
-    reshard: async () => (await import('./commands/reshard.js')).addReshardCommand,
+  explore: {
+    summary: 'search for bugs with many seeds or generated scenarios',
+    load: async () => (await import('./commands/explore.js')).addExploreCommand,
+  },
+  show: {
+    summary: "print a history's events, violations, traffic or logs",
+    load: async () => (await import('./commands/show.js')).addShowCommand,
+  },
+  report: {
+    summary: 'write an HTML report of a history',
+    load: async () => (await import('./commands/report.js')).addReportCommand,
+  },
+  replay: {
+    summary: 'repeat a recorded run, and report the first difference',
+    load: async () => (await import('./commands/replay.js')).addReplayCommand,
+  },
+  list: {
+    summary: 'list systems, scenarios, rules, faults, mutants and more',
+    load: async () => (await import('./commands/list.js')).addListCommand,
+  },
+  shell: {
+    summary: 'run commands and faults on a cluster, line by line',
+    load: async () => (await import('./commands/shell.js')).addShellCommand,
+  },
+  maelstrom: {
+    summary: 'test a node that was written for Maelstrom',
+    load: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
+  },
+  bench: {
+    summary: 'measure throughput and latency under load',
+    load: async () => (await import('./commands/bench.js')).addBenchCommand,
+  },
+  reshard: {
+    summary: 'plan which accounts to move between clusters',
+    load: async () => (await import('./commands/reshard.js')).addReshardCommand,
+  },
+  verify: {
+    summary: 'verify a certificate against its history',
+    load: async () => (await import('./commands/verify.js')).addVerifyCommand,
+  },
+  selftest: {
+    summary: 'test the checkers with mutants or mutated histories',
+    load: async () => (await import('./commands/selftest.js')).addSelftestCommand,
+  },
+  worker: {
+    summary: 'simulate seeds for commands that use --workers',
+    load: async () => (await import('./commands/worker.js')).addWorkerCommand,
+  },
+  join: {
+    summary: 'run one node of a run that was started with --external',
+    load: async () => (await import('./commands/join.js')).addJoinCommand,
+  },
+  completion: {
+    summary: 'print a tab-completion script for bash, zsh or fish',
+    load: async () => (await import('./commands/completion.js')).addCompletionCommand,
   },
 };
 
-const COMMANDS = Object.values(COMMAND_GROUPS).flatMap(Object.keys);
+const COMMANDS = Object.keys(COMMAND_TABLE);
 
 /** Returns the commander program with every command, without running it. The command reference is generated from it. */
 export function createFullProgram(): Promise<Command> {
@@ -79,9 +123,8 @@ async function createProgram(
   finish: (code: number) => void,
 ): Promise<Command> {
   const program = new Command('touchstone')
-    .description(
-      'Touchstone tests services and distributed systems for consistency bugs. It runs them through races and faults, records every event and checks the history.',
-    )
+    .description(INTRODUCTION)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .version(VERSION, '-V, --version')
     .showHelpAfterError('(use --help for usage)')
     .exitOverride()
@@ -90,14 +133,14 @@ async function createProgram(
       writeErr: console.err,
       outputError: (text, write) => write(maskSecrets(redactUrls(text))),
     })
-    .addHelpText('after', HELP);
-  for (const [task, group] of Object.entries(COMMAND_GROUPS)) {
-    program.commandsGroup(`${task}:`);
-    for (const [name, load] of Object.entries(group))
-      if (commands.includes(name)) (await load())(program, console, finish);
+    .addHelpText('after', EXIT_CODES);
+  for (const name of commands) {
+    const { summary, load } = COMMAND_TABLE[name];
+    (await load())(program, console, finish);
+    program.commands.at(-1)!.summary(summary);
   }
   program.commands.forEach(groupFlags);
-  return program.commandsGroup('Help:').helpCommand(true);
+  return program.helpCommand('help [command]', "show a command's options and examples");
 }
 
 /** Returns the commands that a command line needs. Help, completion and an unknown command need all of them. */
@@ -106,30 +149,24 @@ function commandsToLoad([first]: readonly string[]): string[] {
   return first !== undefined && first !== 'completion' && COMMANDS.includes(first) ? [first] : COMMANDS;
 }
 
-const HELP = `
-Examples for a service with a database (docs/services.md):
-  touchstone init --compose compose.yaml
-  touchstone conform system.yaml --sim --dry-run
-  touchstone conform system.yaml --sim --save-failures failures
-  touchstone run failures
+const INTRODUCTION = `Touchstone is a test oracle and conformance checker for distributed systems.
+It runs nodes through races and faults, records the history, and checks
+causal order, read-your-writes, snapshot consistency, mutual exclusion,
+serializability and money conservation.
 
-Examples for nodes and logs:
+Run a scenario:
   touchstone run mutex-ledger/reference-contention
-  touchstone run my-scenario.yaml --node "python3 my_node.py"
-  touchstone shell paxos-bank --sim
-  touchstone conform mutex-ledger --node "python3 my_node.py"
-  touchstone maelstrom test -w broadcast --bin ./node.py --node-count 5
+Check a history:
   touchstone check runs/*/history.jsonl
-  touchstone show runs/contention-42/history.jsonl --violation 1
-  touchstone verify proof.json history.jsonl
-  touchstone explore my-scenario.yaml --seeds 1000 --shrink
-  touchstone worker nats://10.0.0.5:4222
-  touchstone bench paxos-bank --preset high-throughput
-  touchstone reshard input.csv --max-moves 100
-  touchstone replay runs/contention-42/history.jsonl
-  touchstone selftest mutex-ledger
-  touchstone list scenarios
+Plug in your own node:
+  touchstone init --language python
+  touchstone run scenario.yaml --node "python3 node.py"
+Test its conformance in CI:
+  touchstone conform mutex-ledger --node "python3 node.py" --sim
+Test a service with a database (docs/services.md):
+  touchstone init --compose compose.yaml
+  touchstone conform system.yaml --sim`;
 
-Exit codes: 0 as expected, 1 not as expected, 2 bad usage or input, 3 undecided, 4 the run could not complete,
-130 interrupted.
-`;
+const EXIT_CODES = `
+Exit codes: 0 as expected, 1 not as expected, 2 bad usage or input, 3 undecided,
+4 the run could not complete, 130 interrupted.`;

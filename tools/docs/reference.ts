@@ -74,7 +74,10 @@ function listFlags(command: Command): DocumentedFlag[] {
 function findSharedFlags(commands: readonly Command[]): DocumentedFlag[] {
   return [...groupByKey(commands.flatMap(listFlags), ({ name }) => name).values()]
     .flatMap((uses) => {
-      const [usual] = [...groupByKey(uses, ({ row }) => row.join()).values()].sort((a, b) => b.length - a.length);
+      // Of two equally frequent meanings, the shorter one is the more general.
+      const [usual] = [...groupByKey(uses, ({ row }) => row.join()).values()].sort(
+        (a, b) => b.length - a.length || a[0].row[1].length - b[0].row[1].length,
+      );
       return usual.length > 1 ? usual[0] : [];
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
