@@ -20,7 +20,7 @@ import { readPatternFile } from './pattern-file.js';
 import { readTextArgument } from './read-text.js';
 
 /** These concern nodes, clients and brokers, which a whole program brings itself. */
-const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk'] as const;
+const EXCLUDED_OPTIONS = [...PROGRAM_OPTIONS, 'nats', 'external', 'minOk', 'mutant'] as const;
 /** A run starts several interpreters, so it takes about a second. */
 const DEFAULT_SEEDS = 100;
 const GENERATED_FILE = 'input.txt';

@@ -341,8 +341,10 @@ export function rerunSeedCommand(report: ExploreReport, seed: number): string {
   const file = generatesScenarios(scenario) ? scenarioFiles.get(seed) : scenario.file;
   // The generated scenario could not be saved.
   if (file === undefined) return rerunRangeCommand(report, { first: seed, count: 1 });
+  // A generated scenario names its mutant itself.
+  const mutant = generatesScenarios(scenario) ? [] : formatOptions(flags, ['mutant']);
   const args = [...hostChoiceFlags(hostChoice, scenario.host), '--seed', String(seed), ...formatOptions(flags)];
-  return formatCommandLine(program, ['run', asPathArgument(file), ...args]);
+  return formatCommandLine(program, ['run', asPathArgument(file), ...mutant, ...args]);
 }
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
@@ -357,7 +359,7 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
         ...formatOptions(flags, ['generate', ...SETUP_OPTIONS, ...WHOLE_PROGRAM_OPTIONS]),
         ...(flags.failFast === false ? ['--no-fail-fast'] : []),
       ]
-    : formatOptions(flags, ['failFast']);
+    : formatOptions(flags, ['mutant', 'failFast']);
   const args = [...host, ...seeds, ...search, ...formatOptions(flags, ['known']), ...formatOptions(flags)];
   return formatCommandLine(program, ['explore', asPathArgument(scenario.file), ...args]);
 }
