@@ -1,7 +1,7 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
 import { exitCodeOf } from '../app/exit-code.js';
-import { renderGithubAnnotations } from './ci/github.js';
+import { annotateReports } from './ci/github.js';
 import { renderJunit } from './ci/junit.js';
 import { renderCsv, renderMarkdown } from './ci/tables.js';
 import { createOverviewEntry } from './html/overview-entry.js';
@@ -50,7 +50,7 @@ test.each<[string, ReportOutcome['kind'], number, Report]>([
     )?.[1],
     csv: renderCsv([report]).split('\r\n')[1]!.split(',')[1],
     markdown: renderMarkdown([report]).split('\n')[2]!.split(' | ')[1],
-    github: /title=.*?::(\w+):/.exec(renderGithubAnnotations([report]))?.[1],
+    github: annotateReports([report])[0]?.message.split(':')[0],
     junit: /name="outcome" value="(\w+)"/.exec(junit)?.[1],
     junitIsRed: /<(failure|error) /.test(junit),
   }).toEqual({

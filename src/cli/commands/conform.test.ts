@@ -20,14 +20,17 @@ const conform = (flags: string[], console?: Partial<CliConsole>) =>
   runCli(['conform', 'mutex-ledger', '--node', 'false', '--first', '3', '--out', folder, ...flags], console);
 
 test('writes a baseline, suggests a fix, and then fails only for a failure that is not in the baseline', async () => {
-  const first = await conform(['--baseline', baseline]);
+  const env = { GITHUB_ACTIONS: 'true' };
+  const first = await conform(['--baseline', baseline], { env });
+  expect(first.err).not.toContain('::');
   expect([first.code, first.out]).toEqual([0, expect.stringMatching(/that --first left out\.\nFix next: /)]);
-  const gaps = readFileSync(baseline, 'utf8').trim().split('\n');
+  const gaps = readFileSync(baseline, 'utf8').match(/^[^#\n].*/gm)!;
   expect(gaps).toHaveLength(3);
   for (const gap of gaps) expect(gap).toMatch(/^reference-[\w-]+: [\w/-]+$/);
   writeFileSync(baseline, `${gaps.slice(1).join('\n')}\n`);
-  const second = await conform(['--baseline', baseline]);
+  const second = await conform(['--baseline', baseline], { env });
   expect([second.code, second.out]).toEqual([1, expect.stringContaining(`not in the baseline: ${gaps[0]}`)]);
+  expect(second.err.match(/^::.*?::/gm)).toEqual(['::error title=protocol/died::']);
 });
 
 test('the rerun command of a mixed run also replaces only the first node', async () => {

@@ -13,6 +13,7 @@ import { ensureFileWritable, writeOutputFile } from '../../app/reports/output-pa
 import { UsageError } from '../../app/usage-error.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../report/conformance/render-summary.js';
+import type { Report } from '../../report/report.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
@@ -146,6 +147,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
   const operations = createOperationTable(print, layout);
+  const warnings: Report[] = [];
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     layout,
     distribute: workers && distributeConformance(workers, request, context),
@@ -155,6 +157,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onRun: (run, history) => reports.add(run.report, history),
     onVerdict(run, errorText) {
       lines.add(run);
+      if (run.isWarning) warnings.push(run.report);
       if (errorText !== undefined) console.err(errorText);
     },
     onSearchFailure: (report, history) => reports.add(report, history),
@@ -175,6 +178,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
         overall: suiteReport,
         isExcused,
         requirements: summary.requirements,
+        warnings,
       });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
       const rest = hasSearchFailed ? 'search failed' : suiteReport && 'undecided';

@@ -240,3 +240,16 @@ test('rejects seeds above the largest safe integer, and runs the largest one', a
   expect(await from(2, Number.MAX_SAFE_INTEGER)).toMatchObject(rejected);
   expect((await from(Number.MAX_SAFE_INTEGER - 1, 2)).out).toContain('pass on 2 of 2 seeds');
 });
+
+test('--mutant applies to a scenario, and the annotation of each rule has a command that repeats it', async () => {
+  const flags = ['--mutant', 'queue-ignored', '--seeds', '2', '--jobs', '1', '--out', newFolder()];
+  const env = { GITHUB_ACTIONS: 'true' };
+  const { code, err } = await runCli(['explore', 'mutex-ledger/reference-contention', ...flags], { env });
+  const annotations = [...err.matchAll(/^::error title=mutual-exclusion\/overlap::.*npx touchstone (.*)$/gm)];
+  expect([code, annotations.length]).toEqual([EXIT.notAsExpected, 1]);
+  const again = await runCli([...annotations[0][1].split(' '), '--out', newFolder()]);
+  expect(again).toMatchObject({ code: EXIT.notAsExpected, out: expect.stringContaining('mutual-exclusion/overlap') });
+  expect((await runCli(['explore', scenario('mutant-queue-ignored'), ...flags.slice(2)], { env })).err).not.toContain(
+    '::',
+  );
+});

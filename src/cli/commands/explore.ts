@@ -23,8 +23,9 @@ import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf, layoutFor } from '../console.js';
 import { addOptions, declareOption } from '../flags/option-flags.js';
 import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
-import { renderExploreJunit } from '../output/explore-junit.js';
+import { annotateExploration, renderExploreJunit } from '../output/explore-ci.js';
 import { buildExploreOverview } from '../output/explore-overview.js';
+import { isOnGithub, printGithubAnnotations } from '../output/github-annotations.js';
 import { JSON_OPTION, JUNIT_OPTION, type ReportFlags, textOutputOf, VERBOSE_OPTION } from '../output/report-files.js';
 import { createShrinkPrinter } from '../output/shrink-printer.js';
 
@@ -51,7 +52,7 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     ...PROGRAM_OPTIONS,
     declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
     declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
-    declareOption('mutant', 'with a system: run this mutant instead of the reference implementation'),
+    'mutant',
     ...WHOLE_PROGRAM_OPTIONS,
     'withFaults',
     'withoutFaults',
@@ -112,7 +113,7 @@ Examples:
   touchstone explore snapshot-bank --program "python3 master.py {input}"
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
-  touchstone explore scenarios/mutex-ledger/mutant-stale-replies.yaml --seeds 100 --shrink --html seeds.html
+  touchstone explore my-scenario.yaml --mutant stale-replies --seeds 100 --shrink --html seeds.html
   touchstone explore my-scenario.yaml --shrink --rule mutual-exclusion/overlap --out found
   touchstone explore my-scenario.yaml --node "java -jar node.jar" --nats --seeds 200
   touchstone explore my-scenario.yaml --for 10m
@@ -194,6 +195,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
   if (flags.junit !== undefined) writeOutputFile('--junit', flags.junit, renderExploreJunit(report, flags.verbose));
+  if (isOnGithub(console)) printGithubAnnotations(annotateExploration(report), request.out, console);
   if (error !== undefined) throw error;
   return code;
 }

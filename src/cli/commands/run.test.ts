@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
@@ -200,7 +200,7 @@ test('lists an invalid scenario once in every report format, with its line', asy
     string,
     string,
   ];
-  const env = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary };
+  const env = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary, GITHUB_WORKSPACE: folder };
   const { code, err } = await runCli(['run', writeScenario({}, 'good.yaml'), bad, '--junit', junit, '--csv', csv], {
     env,
   });
@@ -214,7 +214,7 @@ test('lists an invalid scenario once in every report format, with its line', asy
     `${bad},unreadable,,"${message.replaceAll('"', '""')}",1`,
     '',
   ]);
-  expect(err).toContain(`::error file=${bad},line=1,title=${bad}::unreadable: ${message}\n`);
+  expect(err).toContain(`::error file=${basename(bad)},line=1,title=${bad}::unreadable: ${message}%0A`);
   expect(readFileSync(summary, 'utf8')).toContain('| unreadable |');
 });
 

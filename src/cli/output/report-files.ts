@@ -7,17 +7,18 @@ import {
   type ReportExtras,
   type ReportFiles,
 } from '../../app/reports/report-collector.js';
-import { renderGithubAnnotations } from '../../report/ci/github.js';
+import { annotateReports, type SuiteFindings } from '../../report/ci/github.js';
 import { renderJsonReport } from '../../report/json.js';
-import type { Report } from '../../report/report.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
 import { VERSION } from '../../support/package-root.js';
 import { type CliConsole, layoutFor } from '../console.js';
+import { isOnGithub, printGithubAnnotations } from './github-annotations.js';
 
 /** The output flags of every command that produces reports. */
 export interface ReportFlags extends ReportFiles {
   json?: boolean;
   verbose?: boolean;
+  out?: string | undefined;
 }
 
 export const HTML_OPTION = [
@@ -56,6 +57,8 @@ export function textOutputOf(
 export interface CommandReports extends ReportCollector, ReturnType<typeof textOutputOf> {
   /** Prints the document of `--json`, if it was requested. `keys` are added to it. */
   printJson(keys?: object): void;
+  /** Writes the files, and reports to GitHub Actions. */
+  write(extras?: ReportExtras & SuiteFindings): void;
   /** Prints that document, writes the files and returns the exit code. */
   finish(extras?: ReportExtras & { json?: object | undefined }): number;
 }
@@ -71,7 +74,10 @@ export function openReports(flags: ReportFlags, console: CliConsole): CommandRep
     },
     write(extras) {
       collector.write(extras);
-      reportToGithub(collector.reports.concat(extras?.overall ?? []), () => collector.renderMarkdown(extras), console);
+      if (!isOnGithub(console)) return;
+      const all = collector.reports.concat(extras?.overall ?? []);
+      printGithubAnnotations(annotateReports(all, extras), flags.out, console);
+      appendStepSummary(() => collector.renderMarkdown(extras), console);
     },
     finish(extras) {
       reports.printJson(extras?.json);
@@ -82,10 +88,7 @@ export function openReports(flags: ReportFlags, console: CliConsole): CommandRep
   return reports;
 }
 
-/** On GitHub Actions, emits annotations and appends a table to the step summary. */
-function reportToGithub(reports: readonly Report[], markdown: () => string, { env, err }: CliConsole): void {
-  if (env.GITHUB_ACTIONS !== 'true') return;
-  err(renderGithubAnnotations(reports));
+function appendStepSummary(markdown: () => string, { env, err }: CliConsole): void {
   const summary = env.GITHUB_STEP_SUMMARY ?? '';
   if (summary === '') return;
   try {

@@ -1,23 +1,145 @@
+/**
+ * An annotation stands for one thing to fix: a rule, a requirement, or else a result that has neither. However many runs show
+ * it, it appears once, with the command that repeats the first of them.
+ */
+
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { maskReportText } from '../../history/output-masking.js';
+import { groupByKey } from '../../support/collections.js';
+import { pluralize } from '../../support/pluralize.js';
+import { scenarioNameOf } from '../conformance/conformance-run.js';
+import { findOwnerOfRule, type RequirementResult } from '../conformance/requirements.js';
 import { escapeTerminalData } from '../escape.js';
-import type { Report } from '../report.js';
-import { toTableRow } from './tables.js';
+import { deriveReportOutcome } from '../outcome.js';
+import { formatSeedSuffix, formatUnmetExpectation, type Report, reportTitle, rerunCommandOf } from '../report.js';
+import { firstViolationPerRule } from '../violations.js';
+import type { ExcuseTest } from './junit.js';
 
-/** GitHub displays at most this many annotations per step. */
-const MAX_ANNOTATIONS = 10;
-
-/** Renders one GitHub Actions annotation for each report that is not as expected. */
-export function renderGithubAnnotations(reports: readonly Report[]): string {
-  const unexpected = reports.filter(({ asExpected }) => !asExpected).slice(0, MAX_ANNOTATIONS);
-  return unexpected.map((report) => `${renderAnnotation(report)}\n`).join('');
+export interface GithubAnnotation {
+  level: 'error' | 'warning';
+  title: string;
+  message: string;
+  /** The shell command that repeats it, with its secrets masked. */
+  command: string;
+  file?: string | undefined;
+  line?: number | undefined;
 }
 
-function renderAnnotation(report: Report): string {
-  const { name, verdict, sentence, line } = toTableRow(report);
-  const location =
-    report.file === undefined ? '' : `file=${escapeProperty(report.file)},${line === '' ? '' : `line=${line},`}`;
-  const message = sentence === '' ? maskReportText(report.because) : sentence;
-  return `::${verdict === 'unknown' ? 'warning' : 'error'} ${location}title=${escapeProperty(name)}::${escapeData(`${verdict}: ${message}`)}`;
+/** What `conform` knows beyond its reports. */
+export interface SuiteFindings {
+  isExcused?: ExcuseTest | undefined;
+  requirements?: readonly RequirementResult[] | undefined;
+  /** The runs that did not pass a scenario which tests only what a node should do. */
+  warnings?: readonly Report[] | undefined;
+}
+
+/** One thing to fix, as one run shows it. */
+interface RunProblem extends Pick<GithubAnnotation, 'level' | 'title' | 'line'> {
+  /** Equal for the same problem in different runs. */
+  key: string;
+  summary: string;
+  report: Report;
+  requirement?: RequirementResult | undefined;
+}
+
+/** GitHub displays at most this many annotations of each level per step. */
+const MAX_ANNOTATIONS = 10;
+
+/** Returns the annotations of the reports that are neither as expected nor excused. Those of rules come first. */
+export function annotateReports(reports: readonly Report[], suite: SuiteFindings = {}): GithubAnnotation[] {
+  const failing = reports.filter((report) => !report.asExpected && !suite.isExcused?.(report));
+  const violations = new Map(failing.map((report) => [report, listViolations(report, suite)]));
+  const ofRules = [...violations.values()].flat();
+  const named = new Set(ofRules.map(({ requirement }) => requirement));
+  const others = failing
+    .flatMap((report) => listOtherProblems(report, violations.get(report)!.length > 0, suite))
+    .filter(({ requirement }) => requirement === undefined || !named.has(requirement));
+  const warnings = (suite.warnings ?? []).flatMap((report) => listWarnings(report, suite));
+  return [...groupByKey([...ofRules, ...others, ...warnings], ({ key }) => key).values()].map(toAnnotation);
+}
+
+function listViolations(report: Report, { isExcused, requirements = [] }: SuiteFindings): RunProblem[] {
+  const expected = typeof report.expected === 'string' ? [] : report.expected.fail;
+  return firstViolationPerRule(report.checks).flatMap(({ checker, violation, number }) => {
+    const rule = `${checker}/${violation.rule}`;
+    const id = findingIdOf(checker, violation);
+    if (expected.includes(rule) || isExcused?.(report, id)) return [];
+    return {
+      level: 'error',
+      key: id,
+      title: id,
+      summary: `fail: ${violation.summary}`,
+      report,
+      requirement: findOwnerOfRule(requirements, rule),
+      line: number === 1 ? report.line : undefined,
+    };
+  });
+}
+
+/** Returns the requirement of the first unmet step, or else the outcome of a run in which no rule explains it. */
+function listOtherProblems(report: Report, hasViolations: boolean, suite: SuiteFindings): RunProblem[] {
+  const [unmet] = report.unmet;
+  // A baseline has no lines for the steps of a run that violates a rule, so they may be known failures.
+  const mayBeKnown = hasViolations && suite.isExcused !== undefined;
+  if (unmet?.requirement === undefined || mayBeKnown) return hasViolations ? [] : [describeOutcome(report)];
+  const title = `requirement ${unmet.requirement}`;
+  const requirement = suite.requirements?.find(({ name }) => name === unmet.requirement);
+  const summary = `missed: ${formatUnmetExpectation(report, unmet)}`;
+  return [{ level: 'error', key: title, title, summary, report, requirement }];
+}
+
+function describeOutcome(report: Report): RunProblem {
+  const { kind, summary } = deriveReportOutcome(report);
+  const title = reportTitle(report);
+  return {
+    level: kind === 'unknown' ? 'warning' : 'error',
+    // A node that cannot start breaks every scenario in the same way.
+    key: `${kind} ${kind === 'broken' ? summary : (report.file ?? title)}`,
+    title,
+    summary: `${kind}: ${summary}`,
+    report,
+    line: report.line,
+  };
+}
+
+function listWarnings(report: Report, { requirements = [] }: SuiteFindings): RunProblem[] {
+  const outcome: RunProblem = { ...describeOutcome(report), level: 'warning' };
+  const broken = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file!)));
+  if (broken.length === 0) return [outcome];
+  return broken.map((requirement) => {
+    const title = `requirement ${requirement.name}`;
+    return { ...outcome, key: title, title, requirement };
+  });
+}
+
+function toAnnotation(same: readonly RunProblem[]): GithubAnnotation {
+  const { level, title, summary, report, requirement, line } = same[0];
+  const others = same.length > 1 ? `, and in ${pluralize(same.length - 1, 'other run')}` : '';
+  const isSaidByTitle = title === reportTitle(report) && others === '';
+  const lines = [
+    summary,
+    ...(requirement ? [`Requirement ${requirement.name}: "${requirement.sentence}"`] : []),
+    ...(isSaidByTitle ? [] : [`Seen in "${reportTitle(report)}"${formatSeedSuffix(report)}${others}.`]),
+  ];
+  return { level, title, message: lines.join('\n'), command: rerunCommandOf(report), file: report.file, line };
+}
+
+/** Renders workflow commands. `locate` returns a file's path in the user's repository, or undefined if it is not part of it. */
+export function renderGithubAnnotations(
+  annotations: readonly GithubAnnotation[],
+  locate: (file: string) => string | undefined,
+): string {
+  const shown = [...groupByKey(annotations, ({ level }) => level).values()].flatMap((same) =>
+    same.slice(0, MAX_ANNOTATIONS),
+  );
+  const commands = shown.map(({ level, title, message, command, file, line }) => {
+    const path = file === undefined ? undefined : locate(file);
+    const properties = Object.entries({ file: path, line: path && line, title: maskReportText(title) })
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
+    return `::${level} ${properties.join(',')}::${escapeData(`${maskReportText(message)}\nRepeat it with: ${command}`)}\n`;
+  });
+  return commands.join('');
 }
 
 /** Applies the escaping that GitHub's workflow commands require, after making control characters printable. */

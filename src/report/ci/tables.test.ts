@@ -1,5 +1,4 @@
 import { sampleReport } from '../../../test/support/report/sample-report.js';
-import { renderGithubAnnotations } from './github.js';
 import { renderCsv, renderMarkdown } from './tables.js';
 
 const FAILED = { ...sampleReport('anna'), file: 'out/anna.json', line: 3 };
@@ -36,22 +35,12 @@ test('shows an unmet expectation, even if every check passed', () => {
     'steps,missed,,6:10: n1 holds 5,',
     'steps,missed,,"the scenario expects fail: hash-chain/link, but every check passed",',
   ]);
-  expect(renderGithubAnnotations([missed])).toMatch('missed: 6:10: n1 holds 5');
 });
 
 test('renders Markdown and escapes markup in cells', () => {
   const [heading, , row] = renderMarkdown([{ ...FAILED, scenario: '<b>|@all' }]).split('\n');
   expect(heading).toBe('| name | verdict | rule | sentence | line |');
   expect(row).toBe('| &#60;b&#62;&#124;`@all` | fail | mutual-exclusion/safety | anna &#40;and 1 more&#41; | 3 |');
-});
-
-test('emits a GitHub annotation for each unexpected result', () => {
-  expect(renderGithubAnnotations([FAILED, PASSED])).toBe(
-    '::error file=out/anna.json,line=3,title=anna::fail: anna (and 1 more)\n',
-  );
-  expect(renderGithubAnnotations([{ ...UNREADABLE, scenario: 'a: b, 5%' }])).toBe(
-    '::error title=a%3A b%2C 5%25::unreadable: cannot be read%0Aat all\n',
-  );
 });
 
 test.each([
@@ -63,8 +52,7 @@ test.each([
   expect(renderMarkdown([{ ...PASSED, scenario }])).toContain(`\n| ${cell} | pass |`),
 );
 
-test('escapes control characters in CSV and annotations', () => {
+test('escapes control characters in CSV', () => {
   const report = { ...UNREADABLE, scenario: ' =1\u001b[2J\0', broken: 'a\rb\u009b' };
   expect(renderCsv([report])).toContain("\r\n' =1\\x1b[2J\\x00,unreadable,,a\\rb\\u009b,\r\n");
-  expect(renderGithubAnnotations([report])).toBe('::error title= =1\\x1b[2J\\x00::unreadable: a\\rb\\u009b\n');
 });

@@ -21,7 +21,7 @@ function conform(requirement: string, ...flags: string[]) {
 function conformWith(diff: string, requirement: string, ...flags: string[]) {
   const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
   const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--no-shrink', '--only', requirement, '--out', folder];
-  return runCli(['conform', 'mutex-ledger', ...node, ...scope, ...flags]);
+  return runCli(['conform', 'mutex-ledger', ...node, ...scope, ...flags], { env: { GITHUB_ACTIONS: 'true' } });
 }
 
 test('a gap quotes its sentence and links to it, in every format', async () => {
@@ -44,7 +44,7 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
 });
 
 test('breaking a should gives a warning, and fails nothing', async () => {
-  const { code, out } = await conform(
+  const { code, out, err } = await conform(
     'hold-time',
     '--fail-fast',
     '--junit',
@@ -55,6 +55,7 @@ test('breaking a should gives a warning, and fails nothing', async () => {
   expect(code).toBe(0);
   expect(out).toMatch(/1 {2}warning {2}the critical section lasts holdMs/);
   expect(out).toMatch(/Warnings, which do not affect the exit code:\n- hold-time: "Inside the critical section/);
+  expect(err.match(/^::.*?::/gm)).toEqual(['::warning title=requirement hold-time::']);
   expect(read('b.xml')).toContain('failures="0" errors="0"');
   expect(read('b.txt')).toBe('');
 });
