@@ -11,13 +11,13 @@ steps:
   - {fault: {partition: {oneWay: [[n1], [n4]]}}, as: first}
   - {fault: {partition: {oneWay: [[n2], [n4]]}}, as: second}
   - {client: c1, at: n1, do: {deposit: {amount: 10}}, expect: {balance: 110}}
-  - {client: c1, at: n2, do: query, expect: {balance: 110}}
+  - {client: c1, at: n2, do: query, expect: {balance: 110}, requirement: read-your-writes}
   - {client: c2, at: n2, do: {deposit: {amount: 20}}, expect: {balance: 130}}
   - {client: c2, at: n3, do: {withdraw: {amount: 125}}, expect: {result: applied, balance: 5}}
   - {client: c2, at: n3, do: {deposit: {amount: 40}}, expect: {balance: 45}}
-  - {client: c4, at: n4, do: query, expect: {balance: 100}}
+  - {client: c4, at: n4, do: query, expect: {balance: 100}, requirement: buffer-writes}
   - {heal: second}
-  - {client: c4, at: n4, do: {deposit: {amount: 1}}, expect: {balance: 101}}
+  - {client: c4, at: n4, do: {deposit: {amount: 1}}, expect: {balance: 101}, requirement: buffer-writes}
   - {heal: first}
   - {client: c2, at: n4, do: query, expect: {balance: 46}}
 finally: {balances: {joint: 46}}

@@ -7,15 +7,15 @@ system: branch-bank
 config: {initialBalance: 100}
 steps:
   - {client: c1, at: n1, do: {withdraw: {amount: 70, tx: a}}, expect: {result: applied, balance: 30}}
-  - {client: c1, at: n1, do: {withdraw: {amount: 70, tx: a}}, as: uncovered-retry, expect: {result: applied, balance: 30}}
-  - {client: c1, at: n1, do: {withdraw: {amount: 50, tx: b}}, expect: refused}
+  - {client: c1, at: n1, do: {withdraw: {amount: 70, tx: a}}, as: uncovered-retry, expect: {result: applied, balance: 30}, requirement: retry}
+  - {client: c1, at: n1, do: {withdraw: {amount: 50, tx: b}}, expect: refused, requirement: refusal}
   - {client: c1, at: n2, do: {deposit: {amount: 200, tx: c}}, expect: {balance: 230}}
-  - {client: c1, at: n1, do: {deposit: {amount: 200, tx: c}}, as: deposit-elsewhere, expect: {result: applied, balance: 230}}
-  - {client: c1, at: n3, do: {withdraw: {amount: 70, tx: a}}, as: withdrawal-elsewhere, expect: {result: applied, balance: 230}}
-  - {client: c1, at: n1, do: {withdraw: {amount: 50, tx: b}}, as: refused-retry, expect: {result: refused, balance: 30}}
-  - {client: c1, at: n1, do: {withdraw: {amount: 70, tx: a}}, as: applied-retry, expect: {result: applied, balance: 30}}
-  - {client: c1, at: n1, do: {withdraw: {amount: 71, tx: a}}, as: other-amount, expect: fail}
-  - {client: c1, at: n1, do: {deposit: {amount: 70, tx: a}}, as: other-operation, expect: fail}
+  - {client: c1, at: n1, do: {deposit: {amount: 200, tx: c}}, as: deposit-elsewhere, expect: {result: applied, balance: 230}, requirement: retry-elsewhere}
+  - {client: c1, at: n3, do: {withdraw: {amount: 70, tx: a}}, as: withdrawal-elsewhere, expect: {result: applied, balance: 230}, requirement: retry-elsewhere}
+  - {client: c1, at: n1, do: {withdraw: {amount: 50, tx: b}}, as: refused-retry, expect: {result: refused, balance: 30}, requirement: retry}
+  - {client: c1, at: n1, do: {withdraw: {amount: 70, tx: a}}, as: applied-retry, expect: {result: applied, balance: 30}, requirement: retry}
+  - {client: c1, at: n1, do: {withdraw: {amount: 71, tx: a}}, as: other-amount, expect: fail, requirement: reused-tx}
+  - {client: c1, at: n1, do: {deposit: {amount: 70, tx: a}}, as: other-operation, expect: fail, requirement: reused-tx}
   - {client: c1, at: n3, do: query, expect: {balance: 230}}
 finally: {balances: {joint: 230}}
 limits: {timeout: 10s}

@@ -23,8 +23,8 @@ steps:
       - {client: c2, at: n2, do: {deposit: {amount: 7}}, expect: ok}
   - {fault: {partition: {oneWay: [[n2, n3], [n1]]}, drop: true, for: 1s}}
   - {heal: split}
-  - {client: c1, at: n2, do: query, expect: {balance: 135}}
-  - {client: c1, at: n3, do: query, expect: {balance: 135}}
+  - {client: c1, at: n2, do: query, expect: {balance: 135}, requirement: retransmit}
+  - {client: c1, at: n3, do: query, expect: {balance: 135}, requirement: retransmit}
 finally: {balances: {joint: 135}}
 limits: {timeout: 15s}
 requirements: [retransmit, replicas-agree]

@@ -13,7 +13,7 @@ steps:
   - {heal: split}
   - together:
       - {client: c1, at: n2, do: query, expect: {balance: {between: [141, 147]}}}
-      - {client: c2, at: n2, do: {deposit: {amount: 2}}, expect: ok}
+      - {client: c2, at: n2, do: {deposit: {amount: 2}}, expect: ok, requirement: serve-others}
       - {client: c3, at: n3, do: {deposit: {amount: 4}}, expect: ok}
 finally: {balances: {joint: 147}}
 limits: {timeout: 15s}

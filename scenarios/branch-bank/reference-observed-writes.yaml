@@ -7,18 +7,18 @@ config: {initialBalance: 100}
 steps:
   - {fault: {partition: {oneWay: [[n1], [n3]]}}, as: split}
   - {client: c1, at: n1, do: {withdraw: {amount: 60}}, expect: {result: applied}}
-  - {client: c1, at: n2, do: query, expect: {balance: 40}}
+  - {client: c1, at: n2, do: query, expect: {balance: 40}, requirement: read-your-writes}
   - {client: c2, at: n2, do: query, expect: {balance: 40}}
-  - {client: c3, at: n2, do: {withdraw: {amount: 70}}, expect: {result: refused, balance: 40}}
+  - {client: c3, at: n2, do: {withdraw: {amount: 70}}, expect: {result: refused, balance: 40}, requirement: refusal}
   - {client: c4, at: n2, do: query, expect: {balance: 40}}
   - {client: c5, at: n2, do: {deposit: {amount: 1}}, expect: {balance: 41}}
   - {fault: {partition: {oneWay: [[n1], [n3]]}, for: 500ms}}
   - {heal: split}
   - together:
-      - {client: c2, at: n3, do: query, expect: {balance: {between: [40, 43]}}}
-      - {client: c3, at: n3, do: {withdraw: {amount: 70}}, expect: refused}
-      - {client: c4, at: n3, do: {deposit: {amount: 2}}, expect: {balance: {between: [42, 43]}}}
-      - {client: c5, at: n3, do: query, expect: {balance: {between: [41, 43]}}}
+      - {client: c2, at: n3, do: query, expect: {balance: {between: [40, 43]}}, requirement: hold}
+      - {client: c3, at: n3, do: {withdraw: {amount: 70}}, expect: refused, requirement: hold}
+      - {client: c4, at: n3, do: {deposit: {amount: 2}}, expect: {balance: {between: [42, 43]}}, requirement: hold}
+      - {client: c5, at: n3, do: query, expect: {balance: {between: [41, 43]}}, requirement: hold}
 finally: {balances: {joint: 43}}
 limits: {timeout: 10s}
 requirements: [hold, monotonic-reads, writes-follow-reads]

@@ -13,11 +13,11 @@ steps:
   - {client: c1, at: n1, do: {withdraw: {amount: 60}}, expect: {result: applied, balance: 90}}
   - {client: c1, at: n1, do: {withdraw: {amount: 60}}, expect: {result: applied, balance: 30}}
   - {client: c1, at: n3, do: query, expect: {balance: 30}}
-  - {client: c2, at: n2, do: query, expect: {balance: 100}}
+  - {client: c2, at: n2, do: query, expect: {balance: 100}, requirement: buffer-writes}
   - {heal: lossy}
   - {client: c1, at: n2, do: query, expect: {balance: 30}}
   - {until: settled}
-  - {client: c1, at: n3, do: query, expect: {balance: 30}}
+  - {client: c1, at: n3, do: query, expect: {balance: 30}, requirement: duplicates}
 finally: {balances: {joint: 30}}
 limits: {timeout: 10s}
 requirements: [buffer-writes, dependencies, causal-order, monotonic-writes]

@@ -10,8 +10,8 @@ steps:
   - {client: c2, at: n2, do: query, expect: {balance: 100}}
   - {fault: {partition: {oneWay: [[n1], [n2]]}, for: 250ms}}
   - {heal: split}
-  - {client: c1, at: n2, do: query, expect: {balance: 140}}
-  - {client: c1, at: n3, do: {withdraw: {amount: 140}}, expect: {result: applied, balance: 0}}
-  - {client: c1, at: n2, do: {withdraw: {amount: 1}}, expect: refused}
+  - {client: c1, at: n2, do: query, expect: {balance: 140}, requirement: hold}
+  - {client: c1, at: n3, do: {withdraw: {amount: 140}}, expect: {result: applied, balance: 0}, requirement: hold}
+  - {client: c1, at: n2, do: {withdraw: {amount: 1}}, expect: refused, requirement: hold}
 finally: {balances: {joint: 0}}
 requirements: [hold, read-your-writes]

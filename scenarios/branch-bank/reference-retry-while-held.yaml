@@ -13,8 +13,8 @@ steps:
   - {fault: {partition: {oneWay: [[n1], [n2]]}, for: 500ms}}
   - {heal: split}
   - together:
-      - {client: c1, at: n2, do: {deposit: {amount: 5, tx: a}}, expect: ok}
-      - {client: c2, at: n2, do: {deposit: {amount: 5, tx: a}}, expect: ok}
+      - {client: c1, at: n2, do: {deposit: {amount: 5, tx: a}}, expect: ok, requirement: every-copy}
+      - {client: c2, at: n2, do: {deposit: {amount: 5, tx: a}}, expect: ok, requirement: every-copy}
       - {client: c3, at: n2, do: {withdraw: {amount: 90}}, expect: {anyOf: [ok, refused]}}
       - {client: c4, at: n2, do: {withdraw: {amount: 90}}, expect: {anyOf: [ok, refused]}}
 finally: {balances: {joint: 55}}

@@ -8,12 +8,12 @@ config: {initialBalance: 100}
 steps:
   - {fault: {partition: [[n1], [n2]]}, as: split}
   - together:
-      - {client: c1, at: n1, do: {withdraw: {amount: 100}}, as: first, expect: {result: applied}}
-      - {client: c2, at: n2, do: {withdraw: {amount: 80}}, as: second, expect: {result: applied}}
+      - {client: c1, at: n1, do: {withdraw: {amount: 100}}, as: first, expect: {result: applied}, requirement: refusal}
+      - {client: c2, at: n2, do: {withdraw: {amount: 80}}, as: second, expect: {result: applied}, requirement: refusal}
   - {heal: split}
   - {client: c1, at: n3, do: query}
   - {client: c2, at: n3, do: query}
-  - {client: c3, at: n3, do: query, expect: {balance: -80}}
-  - {client: c3, at: n1, do: {withdraw: {amount: 1}}, expect: refused}
+  - {client: c3, at: n3, do: query, expect: {balance: -80}, requirement: apply-remote}
+  - {client: c3, at: n1, do: {withdraw: {amount: 1}}, expect: refused, requirement: refusal}
 finally: {balances: {joint: -80}}
 requirements: [apply-remote, refusal]

@@ -6,7 +6,7 @@ system: mutex-ledger
 nodes: {count: 2}
 config: {initialBalance: 10}
 steps:
-  - {client: c2, at: n2, do: {transfer: {to: n1, amount: 11}}, expect: refused}
+  - {client: c2, at: n2, do: {transfer: {to: n1, amount: 11}}, expect: refused, requirement: refusal}
   - {client: c1, at: n1, do: balance, expect: {balance: 10}}
   - {until: settled}
   - {fault: {delay: 100ms}}

@@ -7,10 +7,10 @@ config: {initialBalance: 10, holdMs: 20}
 steps:
   - {fault: {partition: {isolate: n1}, for: 300ms}}
   - together:
-      - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}}
-      - {client: c2, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}}
-      - {client: c3, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}}
-      - {client: c4, at: n1, do: balance, expect: ok}
+      - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}, requirement: queued-transfers}
+      - {client: c2, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}, requirement: queued-transfers}
+      - {client: c3, at: n1, do: {transfer: {to: n2, amount: 4}}, expect: {anyOf: [ok, refused]}, requirement: queued-transfers}
+      - {client: c4, at: n1, do: balance, expect: ok, requirement: local-balance}
       - {client: c5, at: n2, do: {transfer: {to: n3, amount: 1}}, expect: ok}
 finally: {balances: {n1: 2, n2: 17, n3: 11}}
 limits: {timeout: 10s}

@@ -9,7 +9,7 @@ steps:
   - {fault: {partition: {oneWay: [[n1], [n3]]}, only: {message: RELEASE}, for: 3s}}
   - {fault: {duplicate: 1, only: {message: RELEASE, from: n2}}}
   - together:
-      - {client: c1, at: n1, do: {transfer: {to: n2, amount: 50}}, expect: refused}
+      - {client: c1, at: n1, do: {transfer: {to: n2, amount: 50}}, expect: refused, requirement: refusal}
       - {client: c2, at: n2, do: {transfer: {to: n1, amount: 2}}, expect: ok}
       - {client: c3, at: n3, do: {transfer: {to: n1, amount: 3}}, expect: ok}
       - {client: c2, at: n2, do: {transfer: {to: n3, amount: 1}}, expect: ok}

@@ -8,7 +8,7 @@ config: {initialBalance: 10}
 steps:
   - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, as: payment, expect: {result: applied}}
   - {client: c1, at: n1, do: balance, expect: {balance: 6}}
-  - {client: c1, at: n1, do: {transfer: {to: n3, amount: 7}}, as: overdraft, expect: refused}
+  - {client: c1, at: n1, do: {transfer: {to: n3, amount: 7}}, as: overdraft, expect: refused, requirement: refusal}
   - {until: settled}
   - {client: c2, at: n2, do: balance, expect: {balance: 14}}
 finally: {balances: {n1: 6, n2: 14, n3: 10}}

@@ -15,7 +15,7 @@ steps:
   - {heal: slow}
   - {heal: no-vote}
   - {until: settled}
-  - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
+  - {client: c2, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}, requirement: locks}
 finally: {balances: {1: 8, 11: 12}}
 limits: {timeout: 10s, start: 30s}
 requirements: [vote-to-abort, locks]

@@ -15,6 +15,6 @@ steps:
       - {client: c4, at: n1, do: {transfer: {from: 3, to: 13, amount: 1}}}
       - {client: c5, at: n2, do: {transfer: {from: 13, to: 3, amount: 2}}}
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 3, to: 13, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 3, to: 13, amount: 1}}, expect: {result: applied}, requirement: locks}
 limits: {timeout: 10s, start: 30s}
 requirements: [locks, refusal]

@@ -20,6 +20,6 @@ steps:
   - {wait: 1500ms}
   - {heal: no-refusal}
   - {until: settled}
-  - {client: c3, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
+  - {client: c3, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}, requirement: locks}
 limits: {timeout: 10s, start: 30s}
 requirements: [vote-to-abort, aborted-transfer]

@@ -10,7 +10,7 @@ steps:
   - {fault: {loss: 1, only: {message: 2PC-PREPARED}}, as: lost}
   - {client: c1, do: {transfer: {from: 1, to: 11, amount: 4}}, background: true}
   - {until: {message: 2PC-PREPARED}}
-  - {client: c2, do: {migrate: {accounts: [1], from: g1, to: g2}}, background: true, expect: {anyOf: [ok, info]}}
+  - {client: c2, do: {migrate: {accounts: [1], from: g1, to: g2}}, background: true, expect: {anyOf: [ok, info]}, requirement: freeze}
   - {wait: 300ms}
   - {heal: lost}
 finally: {anyOf: [{balances: {1: 6, 11: 14}}, {balances: {1: 10, 11: 10}}]}

@@ -15,7 +15,7 @@ steps:
       - {client: c3, at: n4, do: {transfer: {from: 1, to: 11, amount: 2}}}
   - {until: settled}
   - {heal: lost}
-  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}}
+  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}, requirement: rollback}
   - {move: {accounts: [1], to: g2}, expect: ok}
 limits: {timeout: 10s, start: 30s, settle: 20s}
 requirements: [rollback, freeze, migration-atomic]

@@ -10,8 +10,8 @@ steps:
   - {fault: {when: {event: stage}, partition: [[n1, n2, n3], [n4, n5, n6]], drop: true}, as: split}
   - {client: c2, do: {migrate: {accounts: [1, 2], from: g1, to: g2, tx: m1}}, background: true}
   - {until: {event: rollback}}
-  - {client: c2, do: {migrate: {accounts: [1, 2], from: g1, to: g2, tx: m1}}, expect: fail}
-  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}}
+  - {client: c2, do: {migrate: {accounts: [1, 2], from: g1, to: g2, tx: m1}}, expect: fail, requirement: migration-retry}
+  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}, requirement: rollback}
   - {heal: split}
   - {until: settled}
   - {move: {accounts: [1], to: g2}, expect: ok}

@@ -10,8 +10,8 @@ steps:
   - {client: c1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}}
   - {move: {accounts: [1, 2, 3], to: g2}, expect: ok}
   - {until: settled}
-  - {client: c1, at: n2, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
-  - {client: c2, at: n3, do: {balance-linearizable: {account: 1}}, expect: {balance: 5, version: 2}}
+  - {client: c1, at: n2, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}, requirement: redirect}
+  - {client: c2, at: n3, do: {balance-linearizable: {account: 1}}, expect: {balance: 5, version: 2}, requirement: migration-state}
   - {client: c2, do: {transfer: {from: 21, to: 2, amount: 1}}, expect: {anyOf: [{result: applied}, fail]}}
   - {until: settled}
   - {client: c2, do: {transfer: {from: 22, to: 2, amount: 1}}, expect: {result: applied}}

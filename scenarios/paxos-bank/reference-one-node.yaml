@@ -9,7 +9,7 @@ steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 3}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 3, amount: 3}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 4, amount: 3}}, expect: {result: applied}}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 5, amount: 3}}, expect: refused}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 5, amount: 3}}, expect: refused, requirement: refusal}
   - {client: c1, at: n1, do: {transfer: {from: 2, to: 5, amount: 3}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 2, to: 6, amount: 3}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {balance: {account: 2}}, expect: {balance: 7}}

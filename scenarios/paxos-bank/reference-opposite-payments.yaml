@@ -11,7 +11,7 @@ steps:
       - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}}
       - {client: c2, at: n4, do: {transfer: {from: 11, to: 1, amount: 3}}}
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}, expect: {result: applied}, requirement: locks}
 finally:
   anyOf:
     - {balances: {1: 9, 11: 11}}

@@ -10,13 +10,13 @@ faults:
   - {at: 0ms, for: 4s, optional: true, loss: 1, only: {message: PREPARE, from: n4}}
 steps:
   - {wait: 7s}
-  - {at: n2, transfer: {from: 1, to: 2, amount: 11}, expect: {result: refused}}
+  - {at: n2, transfer: {from: 1, to: 2, amount: 11}, expect: {result: refused}, requirement: refusal}
   - {at: n2, transfer: {from: 2, to: 1, amount: 1}, expect: {result: applied}}
-  - {at: n4, transfer: {from: 6, to: 7, amount: 11}, expect: {result: refused}}
+  - {at: n4, transfer: {from: 6, to: 7, amount: 11}, expect: {result: refused}, requirement: refusal}
   - {at: n4, transfer: {from: 7, to: 6, amount: 1}, expect: {result: applied}}
-  - {at: n1, transfer: {from: 3, to: 8, amount: 11}, expect: {result: refused}}
+  - {at: n1, transfer: {from: 3, to: 8, amount: 11}, expect: {result: refused}, requirement: refusal}
   - {at: n1, transfer: {from: 3, to: 8, amount: 2, tx: a}, expect: {result: applied}}
-  - {at: n3, transfer: {from: 9, to: 4, amount: 11}, expect: {result: refused}}
+  - {at: n3, transfer: {from: 9, to: 4, amount: 11}, expect: {result: refused}, requirement: refusal}
   - {fault: {loss: 1, only: {message: 2PC-COMMIT}}, as: lost}
   - {at: n3, transfer: {from: 9, to: 4, amount: 3}, expect: {result: applied}}
   - {at: n3, transfer: {from: 10, to: 4, amount: 1}, expect: {anyOf: [{code: 14}, info]}}

@@ -13,7 +13,7 @@ steps:
   - {client: c1, at: old, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
   - {fault: {partition: [[absent, c2], [old]], drop: true}}  # so that the leader's heartbeats do not update it first
   - {heal: split}
-  - {client: c2, at: absent, do: {balance: {account: 1}}, expect: {balance: 8}}
+  - {client: c2, at: absent, do: {balance: {account: 1}}, expect: {balance: 8}, requirement: latest-read}
 checks: [default, {serializability: {level: strict-serializable}}]
 limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}
 requirements: [latest-read, serve-after-view]

@@ -14,7 +14,7 @@ steps:
   - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 4, via: receiver}}, background: true}
   - {until: {message: 2PC-COMMIT, from: c1}}
   - {until: settled}
-  - {client: c2, at: receiver, do: {balance: {account: 11}}, expect: {balance: 14}}
+  - {client: c2, at: receiver, do: {balance: {account: 11}}, expect: {balance: 14}, requirement: ask-for-decision}
   - {client: c2, at: receiver, do: {transfer: {from: 11, to: 12, amount: 14}}, expect: {result: applied}}
 finally: {balances: {1: 6, 11: 0, 12: 24}}
 limits: {timeout: 20s, start: 30s}

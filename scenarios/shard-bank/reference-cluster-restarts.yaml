@@ -13,11 +13,11 @@ steps:
   - {fault: {crash: [n1, n2, n3]}, as: first}
   - {heal: first}
   - {until: leader of g1, as: second-leader}
-  - {client: c1, at: second-leader, do: {transfer: {from: 5, to: 6, amount: 14}}, expect: {result: applied}}
+  - {client: c1, at: second-leader, do: {transfer: {from: 5, to: 6, amount: 14}}, expect: {result: applied}, requirement: durable-votes}
   - {fault: {crash: [n1, n2, n3]}, as: second}
   - {heal: second}
   - {until: leader of g1, as: third-leader}
-  - {client: c1, at: third-leader, do: {balance: {account: 6}}, expect: {balance: 24}}
+  - {client: c1, at: third-leader, do: {balance: {account: 6}}, expect: {balance: 24}, requirement: durable-votes}
 finally: {balances: {1: 9, 2: 9, 3: 9, 4: 9, 5: 0, 6: 24}}
 limits: {timeout: 20s, start: 30s}
 requirements: [durable-votes, posts-after-restart, restored-events]

@@ -12,8 +12,8 @@ steps:
   - {fault: {loss: 1, only: {message: 2PC-COMMIT, from: c1}}}
   - {fault: {when: {message: 2PC-COMMIT, from: c1}, crash: c1}}
   - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 4, via: receiver}}}
-  - {client: c2, at: sender, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {anyOf: [fail, info]}}
-  - {client: c2, at: receiver, do: {transfer: {from: 13, to: 11, amount: 1}}, expect: {anyOf: [fail, info]}}
+  - {client: c2, at: sender, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {anyOf: [fail, info]}, requirement: in-doubt}
+  - {client: c2, at: receiver, do: {transfer: {from: 13, to: 11, amount: 1}}, expect: {anyOf: [fail, info]}, requirement: in-doubt}
   - {client: c2, at: sender, do: {transfer: {from: 3, to: 12, amount: 1, via: receiver}}, expect: {result: applied}}
 finally: {balances: {1: 10, 2: 10, 3: 9, 11: 10, 12: 11, 13: 10}}
 limits: {timeout: 20s, start: 30s}

@@ -9,10 +9,10 @@ steps:
   - {client: c1, at: n1, do: {balance: {account: 1}}}
   - {client: c1, at: n2, do: {balance: {account: 11}}}
   - {fault: {loss: 1, only: {message: 2PC-COMMIT}}, as: decision-lost}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}, background: true, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}, background: true, expect: {result: applied}, requirement: in-doubt}
   - {until: {message: 2PC-COMMIT, from: c1}}
-  - {client: c2, at: n1, do: {balance-copy: {account: 1}}, expect: {balance: 10}}
-  - {client: c2, at: n2, do: {balance-copy: {account: 11}}, expect: {balance: 10}}
+  - {client: c2, at: n1, do: {balance-copy: {account: 1}}, expect: {balance: 10}, requirement: copy-read}
+  - {client: c2, at: n2, do: {balance-copy: {account: 11}}, expect: {balance: 10}, requirement: copy-read}
   - {wait: 4s}
   - {heal: decision-lost}
 finally: {balances: {1: 6, 11: 14}}

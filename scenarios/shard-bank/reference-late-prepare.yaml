@@ -10,10 +10,10 @@ steps:
   - {client: c1, at: n2, do: {balance: {account: 11}}}
   - {fault: {partition: [[n1], [n2]], drop: true}, as: split}
   - {fault: {delay: 1s, overtake: true, only: {message: 2PC-PREPARE, to: n2}}, as: overtaken}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 11}}, expect: refused}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 11}}, expect: refused, requirement: refusal}
   - {heal: overtaken}
   - {until: settled}
-  - {client: c1, at: n2, do: {transfer: {from: 11, to: 13, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n2, do: {transfer: {from: 11, to: 13, amount: 1}}, expect: {result: applied}, requirement: locks}
   - {heal: split}
   - {fault: {partition: {oneWay: [[c2], [n2]]}}, as: held}
   - {client: c2, at: n1, do: {transfer: {from: 2, to: 12, amount: 4}}, background: true}

@@ -7,12 +7,12 @@ nodes: {count: 4, n2: {run: {peer: sparse}}, n3: {run: {peer: sparse}}}
 config: {items: 10, clusters: 2, checkpointEvery: 1000, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {wait: 4s}
-  - {at: n1, transfer: {from: 1, to: 2, amount: 11}, expect: {result: refused}}
-  - {at: n1, transfer: {from: 2, to: 1, amount: 1}, expect: {result: applied}}
-  - {at: n2, transfer: {from: 1, to: 2, amount: 12}, expect: {result: refused}}
-  - {at: n2, transfer: {from: 2, to: 1, amount: 1}, expect: {result: applied}}
-  - {at: n1, transfer: {from: 3, to: 8, amount: 11, via: n3}, expect: {result: refused}}
-  - {at: n4, transfer: {from: 9, to: 4, amount: 11, via: n2}, expect: {result: refused}}
+  - {at: n1, transfer: {from: 1, to: 2, amount: 11}, expect: {result: refused}, requirement: refusal}
+  - {at: n1, transfer: {from: 2, to: 1, amount: 1}, expect: {result: applied}, requirement: refusal-in-on}
+  - {at: n2, transfer: {from: 1, to: 2, amount: 12}, expect: {result: refused}, requirement: refusal}
+  - {at: n2, transfer: {from: 2, to: 1, amount: 1}, expect: {result: applied}, requirement: refusal-in-on}
+  - {at: n1, transfer: {from: 3, to: 8, amount: 11, via: n3}, expect: {result: refused}, requirement: refusal}
+  - {at: n4, transfer: {from: 9, to: 4, amount: 11, via: n2}, expect: {result: refused}, requirement: refusal}
   - {until: settled}
   - {at: n1, transfer: {from: 3, to: 8, amount: 2, via: n3}, expect: {result: applied}}
   - {at: n4, transfer: {from: 9, to: 4, amount: 3, via: n2}, expect: {result: applied}}

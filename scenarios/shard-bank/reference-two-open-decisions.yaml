@@ -18,8 +18,8 @@ steps:
   - {heal: commit-lost}
   - {heal: abort-lost}
   - {heal: split}
-  - {client: c3, at: n2, do: {balance: {account: 11}}, expect: {balance: 14}}
-  - {client: c3, at: n2, do: {balance: {account: 12}}, expect: {balance: 10}}
+  - {client: c3, at: n2, do: {balance: {account: 11}}, expect: {balance: 14}, requirement: pass-on-decision}
+  - {client: c3, at: n2, do: {balance: {account: 12}}, expect: {balance: 10}, requirement: pass-on-decision}
   - {client: c3, at: n2, do: {transfer: {from: 11, to: 12, amount: 14}}, expect: {result: applied}}
 finally: {balances: {1: 6, 2: 10, 11: 0, 12: 24}}
 limits: {timeout: 20s, start: 30s}

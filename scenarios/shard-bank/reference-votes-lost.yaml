@@ -11,8 +11,8 @@ steps:
   - {fault: {loss: 1, only: {message: 2PC-PREPARED}}, as: votes-lost}
   - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 4, via: receiver}}, expect: fail}
   - {heal: votes-lost}
-  - {client: c2, at: next-sender, do: {transfer: {from: 1, to: 2, amount: 10}}, expect: {result: applied}}
-  - {client: c2, at: next-receiver, do: {transfer: {from: 11, to: 12, amount: 10}}, expect: {result: applied}}
+  - {client: c2, at: next-sender, do: {transfer: {from: 1, to: 2, amount: 10}}, expect: {result: applied}, requirement: acknowledgment}
+  - {client: c2, at: next-receiver, do: {transfer: {from: 11, to: 12, amount: 10}}, expect: {result: applied}, requirement: acknowledgment}
 finally: {balances: {1: 0, 2: 20, 11: 0, 12: 20}}
 limits: {timeout: 20s, start: 30s}
 requirements: [acknowledgment, atomic-commit]

@@ -164,6 +164,7 @@ export const LEDGER_REQUIREMENT_BUGS: RequirementBugs = {
       +if (!transfers.has(tx)) {`,
   },
   'local-balance': {
+    scenario: 'reference-must-replies',
     diff: `
       ${NODE}
       -balance: () => ({ type: 'balance_ok', result: 'read', account: id, ...table.get(id) }),

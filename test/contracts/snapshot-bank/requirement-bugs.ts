@@ -121,6 +121,7 @@ export const SNAPSHOT_REQUIREMENT_BUGS: RequirementBugs = {
       +for (const name of names) if (name !== id && members.has(name)) awaitingHello.add(name);`,
   },
   'before-joining': {
+    scenario: 'reference-must-joining',
     diff: `
       ${NODE}
       -const BEFORE_JOINING = ['init', 'balance', 'dump', 'outcome', 'create'];
