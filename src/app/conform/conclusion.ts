@@ -2,15 +2,15 @@
 
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../report/conformance/conformance-run.js';
-import { quoteRequirement } from '../../report/conformance/render-requirements.js';
+import { hasFailed, quoteRequirement } from '../../report/conformance/render-requirements.js';
 import { formatSummaryText } from '../../report/conformance/render-summary.js';
-import { findOwnerOfRule } from '../../report/conformance/requirements.js';
+import { findOwnerOfRule, type RequirementResult } from '../../report/conformance/requirements.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { formatConformanceTable } from '../../report/conformance/table.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { isExplainedByTraffic } from '../../report/explanation/step.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
-import { rerunCommandOf } from '../../report/report.js';
+import { formatUnmetExpectation, rerunCommandOf } from '../../report/report.js';
 import { formatComparison, formatWaiverChoices } from '../../report/terminal/comparison.js';
 import { formatFailureScreen } from '../../report/terminal/failure-screen.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
@@ -117,13 +117,28 @@ export function formatConformanceConclusion(
   return formatFailureScreen({ head, steps, tail: commands }, layout).trimEnd();
 }
 
-/** Quotes the requirement that explains a failed run best: that of its step or its first violation, or else a suspected one. */
+/**
+ * Quotes the requirement that explains a failed run best: that of its first unmet step, of its first violation, or of a later step.
+ * Failing those, it quotes one that the scenario has broken, or else the only suspected one.
+ */
 function quoteRequirementOf({ report }: ConformanceRun, { requirements = [] }: ConformanceSummary): string[] {
+  const quote = (one: RequirementResult) => [`Requirement ${quoteRequirement(one)}`, one.link];
   const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
-  const rule = violationsInReportOrder(report.checks)[0]?.name ?? '';
-  const best =
-    failed.find(({ name }) => name === report.unmet[0]?.requirement) ?? findOwnerOfRule(failed, rule) ?? failed[0];
-  return best === undefined ? [] : [`Requirement ${quoteRequirement(best)}`, best.link];
+  const owner = findOwnerOfRule(failed, violationsInReportOrder(report.checks)[0]?.name ?? '');
+  const step = report.unmet.find(({ requirement }) => requirement !== undefined);
+  const named = requirements.filter(hasFailed).find(({ name }) => name === step?.requirement);
+  const isFirst = step === report.unmet[0];
+  if (step !== undefined && named !== undefined && (isFirst || owner === undefined)) {
+    // The quote makes sense only beside its step.
+    const isInSummary = isFirst && deriveReportOutcome(report).kind === 'missed';
+    return [
+      ...(isInSummary ? [] : splitMessageLines(`Also: ${formatUnmetExpectation(report, step)}`)),
+      ...quote(named),
+    ];
+  }
+  const onlyCandidate = failed.length === 1 ? failed[0] : undefined;
+  const best = owner ?? failed.find(({ status }) => status === 'broken') ?? onlyCandidate;
+  return best === undefined ? [] : quote(best);
 }
 
 function formatSuccess({ scenarios, notRun, notSupported }: ConformanceSummary): string {
