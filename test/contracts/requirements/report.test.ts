@@ -43,6 +43,18 @@ test('a gap quotes its sentence and links to it, in every format', async () => {
   expect(read('a.html')).toMatch(new RegExp(`<a href="[^"]*${link}">`));
 });
 
+test('a failure that needs a probe step is not shrunk', async () => {
+  const diff = `
+    mutex-ledger/javascript/node.mjs
+    -if (names.length === 0) {
+    +{`;
+  const node = ['--node', `node ${writeBuggyExample('mutex-ledger', diff, folder)}`];
+  const scope = ['--sim', '--seeds', '1', '--jobs', '1', '--only', 'init-once', '--out', folder];
+  const { code, out } = await runCli(['conform', 'mutex-ledger', ...node, ...scope]);
+  expect(code).toBe(1);
+  expect(out).toContain('was not shrunk: the failure needs a "probe" step');
+});
+
 test('breaking a should gives a warning, and fails nothing', async () => {
   const { code, out, err } = await conform(
     'hold-time',

@@ -54,6 +54,17 @@ export async function findFailure(
   return failure && { ...failure, isHurried: false };
 }
 
+/**
+ * Whether the scenario violates the rule only with its `probe` steps. A candidate has no such steps, so it could then
+ * fail only for another reason.
+ */
+export async function needsProbes(scenario: Scenario, rule: string, signal: AbortSignal | undefined): Promise<boolean> {
+  if (!scenario.steps?.some((step) => 'probe' in step)) return false;
+  const steps = scenario.steps.filter((step) => !('probe' in step));
+  const run = await checkInterruptibly(signal, withCheckerOf(rule, { ...scenario, steps }), Infinity);
+  return run !== undefined && findRuleViolation(run.checks, rule) === undefined;
+}
+
 /** Returns undefined if the system has a reference implementation, which must run beside it. */
 function readFailure(
   scenario: Scenario,

@@ -14,6 +14,7 @@ import { withClientCommand } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { hasUserPrograms } from '../user-programs.js';
 import { runWorkerPool } from '../worker-pool.js';
+import { needsProbes } from './failure.js';
 import { type ShrinkOptions, type ShrunkScenario, shrink } from './shrink.js';
 import { formatScenarioYaml } from './yaml-writer.js';
 
@@ -116,6 +117,10 @@ export async function shrinkToFile(
   let problem = 'no seed violated it';
   for (const [attempt, failing] of failures.entries()) {
     if (options.signal?.aborted) break;
+    if (await needsProbes(failing, rule, options.signal)) {
+      problem = 'the failure needs a "probe" step, which a shrunk scenario cannot have';
+      continue;
+    }
     const timeoutMs = attempt === 0 ? (options.timeoutMs ?? Infinity) : Math.round(deadline - performance.now());
     let written: ReturnType<typeof writeAndConfirm> | undefined;
     const onReduced = (reduced: ShrunkScenario) =>
