@@ -21,7 +21,7 @@ steps:
   - {wait: 3s}
   - {client: c2, at: n2, do: {send: {to: n1, amount: 17}}, expect: ok}
   - {client: c3, at: n3, do: {send: {to: n1, amount: 19}}, expect: ok}
-  - {client: observer, at: n1, do: {collect: {snapshot: s1}}, as: early-collect, expect: fail, requirement: collect-incomplete}
+  - {client: observer, at: n1, do: {collect: {snapshot: s1}}, as: early-collect, expect: fail}
   - {heal: slow}
   - {until: settled}
   - {client: observer, at: n1, do: {collect: {snapshot: s1}}, expect: {balance: 0}, requirement: record-state}
