@@ -27,7 +27,7 @@ export async function emitDeclarations(): Promise<BuiltFile[]> {
 /** Returns the declarations that are reachable from the library's exports, with relative paths. */
 function readReachable(folder: string): BuiltFile[] {
   const files: BuiltFile[] = [];
-  const reached = new Set(['src/api/exports.d.ts', 'src/api/jest.d.ts']);
+  const reached = new Set(['src/api/exports.d.ts', 'src/api/jest.d.ts', 'src/api/node.d.ts']);
   for (const path of reached) {
     const text = readFileSync(join(folder, path), 'utf8');
     for (const [, module] of text.matchAll(/\b(?:from |import\()'(\.[^']+)\.js'/g))

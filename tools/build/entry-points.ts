@@ -1,6 +1,9 @@
 /** The library's entry points, as listed under `exports` in package.json. */
 export const LIBRARY_ENTRIES = ['src/api/exports.ts', 'src/api/jest.ts'];
 
+/** `touchstone/node`. It has a small bundle of its own, because every start of a user's node loads it. */
+export const NODE_ENTRY = 'src/api/node.ts';
+
 export const COMMAND_ENTRY = 'src/cli/main.ts';
 
 /** The processes and threads that need much of the product. */
@@ -24,4 +27,4 @@ export const STANDALONE_ENTRIES = [
   'src/runtime/nats/embedded-broker/worker.ts',
 ];
 
-export const BUNDLE_ENTRIES = [...LIBRARY_ENTRIES, COMMAND_ENTRY, ...WORKER_ENTRIES, ...STANDALONE_ENTRIES];
+export const BUNDLE_ENTRIES = [...LIBRARY_ENTRIES, NODE_ENTRY, COMMAND_ENTRY, ...WORKER_ENTRIES, ...STANDALONE_ENTRIES];

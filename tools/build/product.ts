@@ -3,7 +3,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runEsbuild } from './bundle.js';
-import { COMMAND_ENTRY, LIBRARY_ENTRIES, STANDALONE_ENTRIES, WORKER_ENTRIES } from './entry-points.js';
+import { COMMAND_ENTRY, LIBRARY_ENTRIES, NODE_ENTRY, STANDALONE_ENTRIES, WORKER_ENTRIES } from './entry-points.js';
 import type { BuiltFile } from './update-dist.js';
 
 const require = createRequire(import.meta.url);
@@ -43,9 +43,17 @@ export async function bundleProduct(): Promise<BuiltFile[]> {
       splitting: true,
       packages: 'external',
     }),
-    ...LIBRARY_ENTRIES.map(createLibraryFiles),
+    // The portable simulator replaces the package `nats`, so it must stay outside. It also caches compiled CommonJS.
+    runEsbuild({
+      ...COMMONJS,
+      entryPoints: [NODE_ENTRY],
+      packages: 'external',
+      supported: { 'dynamic-import': false },
+    }),
+    ...[...LIBRARY_ENTRIES, NODE_ENTRY].map(createModuleFile),
   ]);
-  return [...files.flat(), ...[COMMAND_ENTRY, ...WORKER_ENTRIES].map(createProgramFile)];
+  const programs = [COMMAND_ENTRY, ...WORKER_ENTRIES].map(createProgramFile);
+  return [...files.flat(), ...programs, ...LIBRARY_ENTRIES.map(createLibraryFile)];
 }
 
 const COMMONJS: BuildOptions = { format: 'cjs', outExtension: { '.js': '.cjs' } };
@@ -101,17 +109,20 @@ require('${dist}/start-bundle.cjs').${start}(require.resolve('${dist}/bundle.cjs
   return { path: compiledEntry(entry), contents };
 }
 
+const commonJsPath = (entry: string) => compiledEntry(entry).replace(/js$/, 'cjs');
+
 /** The library uses a plain `require`, so that Jest runs it in the test's own realm. */
-async function createLibraryFiles(entry: string): Promise<BuiltFile[]> {
+function createLibraryFile(entry: string): BuiltFile {
+  // Without the variable, Node.js would scan the whole bundle for exported names.
+  const contents = `const bundle = require('${pathToDist(entry)}/bundle.cjs');\nmodule.exports = bundle['${entry}']();\n`;
+  return { path: commonJsPath(entry), contents };
+}
+
+/** Returns the ES module that exports what an entry's CommonJS file does. */
+async function createModuleFile(entry: string): Promise<BuiltFile> {
   const entryPoints = [join(PACKAGE_ROOT, entry)];
   const { metafile } = await build({ entryPoints, format: 'esm', metafile: true, write: false });
   const names = Object.values(metafile.outputs)[0]!.exports.join(', ');
-  const path = compiledEntry(entry);
-  const commonPath = path.replace(/js$/, 'cjs');
-  // Without the variable, Node.js would scan the whole bundle for exported names.
-  const common = `const bundle = require('${pathToDist(entry)}/bundle.cjs');\nmodule.exports = bundle['${entry}']();\n`;
-  return [
-    { path: commonPath, contents: common },
-    { path, contents: `import library from './${basename(commonPath)}';\nexport const { ${names} } = library;\n` },
-  ];
+  const contents = `import library from './${basename(commonJsPath(entry))}';\nexport const { ${names} } = library;\n`;
+  return { path: compiledEntry(entry), contents };
 }

@@ -140,8 +140,8 @@ test('src/ has no loose files, and checkers/ only its registry', () => {
 
 test('there are no barrel files and no catch-all names such as utils', () => {
   const barrels = nonTests
-    // The public API is the one intended list of re-exports.
-    .filter(({ path }) => path !== 'src/api/exports.ts')
+    // The public API has the only intended lists of re-exports.
+    .filter(({ path }) => path !== 'src/api/exports.ts' && path !== 'src/api/node.ts')
     .filter(({ path, text }) => /(^|\/)index\.ts$/.test(path) || (importsOf(text).length > 0 && onlyReExports(text)))
     .map(({ path }) => path);
   const vague = files

@@ -17,6 +17,8 @@ export interface NodeRuntimePorts {
   capture?(fields: Record<string, unknown>): LazyJson;
   setTimer(ms: number, action: () => void): Timer;
   now(): number;
+  /** The seed if `init` has none, as in Maelstrom's systems. The default is 0. */
+  fallbackSeed?: number;
   disk: Disk;
 }
 
@@ -28,7 +30,7 @@ export interface NodeRuntime {
 }
 
 /**
- * Runs one incarnation of a built-in node program, identically on every host. The runtime assigns message IDs, handles
+ * Runs one incarnation of a node program, identically on every host. The runtime assigns message IDs, handles
  * `init`, and supplies the order evidence.
  */
 export function createNodeRuntime(id: string, program: NodeProgram<never>, ports: NodeRuntimePorts): NodeRuntime {
@@ -42,6 +44,8 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   let timers = 0;
   let syncs = 0;
   let handlers: Handlers | undefined;
+  /** The `onReply` of each unanswered request, by its destination and msg_id. */
+  const replyCallbacks = new Map<string, Handlers[string]>();
 
   function publish(dest: string, body: Body, inReplyTo?: number): number {
     const msgId = body.msg_id ?? ++lastMsgId;
@@ -51,6 +55,20 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
     fullBody.msg_id = msgId;
     ports.publish(dest, capture(fullBody), ++seq, seen());
     return msgId;
+  }
+
+  function send(dest: string, body: Body, onReply?: Handlers[string]): number {
+    const msgId = publish(dest, body);
+    if (onReply !== undefined) replyCallbacks.set(`${dest} ${msgId}`, onReply);
+    return msgId;
+  }
+
+  function takeReplyCallback({ src, body }: Message): Handlers[string] | undefined {
+    if (replyCallbacks.size === 0) return undefined;
+    const key = `${src} ${body.in_reply_to}`;
+    const callback = replyCallbacks.get(key);
+    replyCallbacks.delete(key);
+    return callback;
   }
 
   const seen = () => (deferredTypes === undefined ? lastDelivery : undefined);
@@ -65,12 +83,12 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   const initReply = (): Body => ({ type: 'init_ok', ...(program.features && { features: program.features }) });
 
   function initialize(message: Message): void {
-    const init = message.body as unknown as InitFields & Body;
-    const random = randomSequence(keyedRandom(init.seed, 'node', id));
+    const init = message.body as Body & Pick<InitFields, 'node_ids'> & Partial<InitFields>;
+    const random = randomSequence(keyedRandom(init.seed ?? ports.fallbackSeed ?? 0, 'node', id));
     const context: NodeContext = {
       id,
       peers: init.node_ids.filter((other) => other !== id),
-      send: publish,
+      send,
       reply: (request, body) => void publish(request.src, body, request.body.msg_id),
       after(ms, action) {
         const timer = ++timers;
@@ -110,7 +128,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
         },
       },
     };
-    handlers = program(context, init.config as never);
+    handlers = program(context, (init.config ?? {}) as never);
     context.reply(message, initReply());
   }
 
@@ -120,14 +138,15 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
       const { type, msg_id: msgId } = message.body;
       if (deferredTypes?.has(type)) deliveryNumbers.set(message, delivery);
       else if (deferredTypes !== undefined) reportConsumed(delivery);
-      if (type === 'init' && (message.src === HARNESS || message.src === MAELSTROM_HARNESS)) {
+      // Maelstrom itself sends init from any of its clients.
+      if (type === 'init' && (handlers === undefined || message.src === HARNESS || message.src === MAELSTROM_HARNESS)) {
         // The harness resends init until it gets a reply. Initialize only once, but reply every time.
         if (handlers === undefined) initialize(message);
         else publish(message.src, initReply(), msgId);
         return;
       }
       if (handlers === undefined) throw new Error(`${id} received a message (type ${type}) before init`);
-      const handler = Object.hasOwn(handlers, type) ? handlers[type] : undefined;
+      const handler = takeReplyCallback(message) ?? (Object.hasOwn(handlers, type) ? handlers[type] : undefined);
       if (handler !== undefined) handler(message);
       else if (msgId !== undefined && message.body.in_reply_to === undefined) {
         const text = `${id} has no handler for messages of type ${type}`;

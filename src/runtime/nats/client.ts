@@ -82,7 +82,9 @@ export async function connectNats(
       ? new NoTlsError(message)
       : new Error(message);
   }
-  parseOnArrival(connection as ConnectionInternals);
+  // The connection that the portable simulator gives a node has only the public API.
+  const { protocol } = connection as ConnectionInternals;
+  if (protocol !== undefined) parseOnArrival(protocol);
   const endListeners: ((reason: string) => void)[] = [];
   const errorListeners: ((error: string) => void)[] = [];
   let closing = false;
@@ -112,10 +114,9 @@ export async function connectNats(
   return {
     publish(subject, data, headers, reply) {
       const serverInfo = connection.isClosed() || connection.isDraining() ? undefined : connection.info;
-      if (reply === undefined && serverInfo?.headers === true) {
+      if (protocol !== undefined && reply === undefined && serverInfo?.headers === true) {
         const frame = encodePublication(subject, headers?.text, data);
-        if (frame.length <= serverInfo.max_payload)
-          return (connection as ConnectionInternals).protocol.sendCommand(frame);
+        if (frame.length <= serverInfo.max_payload) return protocol.sendCommand(frame);
       }
       connection.publish(subject, data, { headers: headers as never, reply });
     },
@@ -175,21 +176,21 @@ export function loginOptionsOf(credentials: NatsCredentials | undefined): {
 }
 
 /** Private API of the package, whose version is pinned. */
-type ConnectionInternals = NatsConnection & {
-  protocol: {
-    /** Sends a whole frame. The package's own `publish` builds up to four buffers and concatenates them. */
-    sendCommand(frame: Uint8Array): void;
-    parser: { parse(chunk: Uint8Array): void };
-    transport: { socket: Socket };
-  };
-};
+type ConnectionInternals = NatsConnection & { protocol?: ProtocolInternals };
+
+interface ProtocolInternals {
+  /** Sends a whole frame. The package's own `publish` builds up to four buffers and concatenates them. */
+  sendCommand(frame: Uint8Array): void;
+  parser: { parse(chunk: Uint8Array): void };
+  transport: { socket: Socket };
+}
 
 /**
  * Feeds the socket's data straight to the package's parser. The package passes each chunk through an emulated async
  * generator, which costs more than parsing it. Chunks that are already on that path are parsed in microtasks, and
  * therefore before the next one arrives.
  */
-function parseOnArrival({ protocol: { parser, transport } }: ConnectionInternals): void {
+function parseOnArrival({ parser, transport }: ProtocolInternals): void {
   const { socket } = transport;
   const [queueChunk] = socket.listeners('data') as [(chunk: Buffer) => void];
   socket.on('data', (chunk: Buffer) => {

@@ -1,9 +1,10 @@
 /** Messages between participants use Maelstrom's envelope format. */
 
-export interface Message {
+export interface Message<Content = Body> {
+  /** The sender: a node such as `n1`, a client such as `c1`, or the harness. */
   src: string;
   dest: string;
-  body: Body;
+  body: Content;
 }
 
 export interface Body {

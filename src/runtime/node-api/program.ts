@@ -1,41 +1,100 @@
 import type { Disk } from './disk.js';
 import type { Body, EventFields, Message } from './message.js';
+import type {
+  BodyOf,
+  EventArguments,
+  EventsOf,
+  IfTyped,
+  NodeProtocol,
+  ProtocolAt,
+  ReplyOf,
+  TypeOf,
+  UntypedProtocol,
+} from './protocol.js';
 
 /**
- * A node program, which runs unchanged on every host. It keeps its state in its closure, and its handlers are synchronous.
- * To stay deterministic, it must get time, random numbers and timers from the context, and must not use promises.
+ * A node program, which runs unchanged on every host. It is called when the node starts, and again after each crash. It
+ * keeps its state in its closure, and returns its handlers. It may already send messages and report local events.
+ *
+ * A system's own `program` is simulated without a process. To stay deterministic, it must get time, random numbers and
+ * timers from the context, and must not use promises. A program that is passed to `serve` may also use those of Node.js.
  */
-export interface NodeProgram<Config> {
-  (node: NodeContext, config: Config): Handlers;
+export interface NodeProgram<Config, Protocol extends NodeProtocol = UntypedProtocol> {
+  (node: NodeContext<Protocol>, config: Config): Handlers<Protocol>;
   /** The optional parts of the protocol that the program implements, such as `migration`. `init_ok` lists them. */
   features?: readonly string[];
 }
 
-/** Message handlers by type. A request that has a msg_id but no handler gets error 10 (not supported). */
-export type Handlers = Record<string, (message: Message) => void>;
+/**
+ * Message handlers by type. They run one at a time, in the order of delivery. A handler's result is ignored: it answers
+ * with `node.reply`, at once or later. Without a handler, a request gets error 10 (not supported), and a reply is ignored.
+ */
+export type Handlers<Protocol extends NodeProtocol = UntypedProtocol> = IfTyped<
+  Protocol,
+  { [Type in TypeOf<Protocol>]?: (message: Message<BodyOf<Protocol, Type>>) => void },
+  Record<string, (message: Message) => void>
+>;
 
-export interface NodeContext {
+/** What a program can do. */
+export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
+  /** This node's ID, such as `n1`. */
   readonly id: string;
   /** All other nodes, in scenario order. */
   readonly peers: readonly string[];
-  /** Sends a message and returns its msg_id. If the body has none, it gets the incarnation's next one. */
-  send(dest: string, body: Body): number;
-  /** Replies to a request, setting in_reply_to to the request's msg_id. */
-  reply(request: Message, body: Body): void;
+  /**
+   * Sends a message and returns its msg_id. If the body has none, it gets the incarnation's next one, counted from 1.
+   * With `onReply`, the first reply from `dest` goes to that function instead of a handler. No reply may ever come, so use
+   * `after` to retry.
+   *
+   * @example
+   * node.send('lin-kv', { type: 'read', key: 'x' }, ({ body }) => console.log(body.type === 'error' ? body.code : body.value));
+   */
+  send<Dest extends string, Type extends string>(
+    dest: Dest,
+    body: IfTyped<Protocol, BodyOf<ProtocolAt<Protocol, Dest>> & { type: Type }, Body>,
+    onReply?: (reply: Message<ReplyOf<ProtocolAt<Protocol, Dest>, Type>>) => void,
+  ): number;
+  /**
+   * Replies to a request, setting in_reply_to to the request's msg_id.
+   *
+   * @example
+   * node.reply(request, { type: 'error', code: 12, text: 'the amount must be positive' });
+   */
+  reply<Type extends string>(
+    request: Message<IfTyped<Protocol, { type: Type; msg_id?: number }, Body>>,
+    body: ReplyOf<Protocol, Type>,
+  ): void;
   /** Calls `action` once after `ms` milliseconds of real or virtual time. A `timer` event is recorded first. */
   after(ms: number, action: () => void): Timer;
-  /** Returns the time on the node's clock, in ns. It is negative if a skew sets it back past the start of the run. */
-  now(): number;
-  /** Returns a number in [0, 1), derived from the seed. */
-  random(): number;
-  /** Reports a local event. It is published before any message that is sent after this call. */
-  record(kind: string, fields?: EventFields): void;
   /**
-   * Defers consumption for nodes that process messages in their own order. A message of one of these types counts as consumed
-   * only when it is passed to the returned function. Call this at most once, during initialization. The incarnation then
-   * reports a `recv` event for every message that it consumes, of any type.
+   * Returns the time on the node's clock, in ns. In a process, it counts from the start of that process. Otherwise it counts
+   * from the start of the run, and is negative if a skew sets it back past that.
    */
-  keep(types: readonly string[]): (message: Message) => void;
+  now(): number;
+  /** Returns a number in [0, 1), derived from the seed. Each incarnation of a node may get the same sequence. */
+  random(): number;
+  /**
+   * Reports a local event. It is published before any message that is sent after this call.
+   *
+   * @example
+   * node.record('assert', { name: 'no overdraft', ok: balance >= 0 });
+   */
+  record<Kind extends keyof EventsOf<Protocol> & string>(
+    kind: Kind,
+    ...fields: IfTyped<Protocol, EventArguments<EventsOf<Protocol>[Kind]>, [fields?: EventFields]>
+  ): void;
+  /**
+   * Defers consumption for nodes that process messages in their own order, as snapshot-bank's `manual` requires. The handlers
+   * of these types still run on delivery, and should only queue the message. Pass that same object to the returned function
+   * just before you process it. Call `keep` at most once, before the program returns its handlers. The incarnation then
+   * reports a `recv` event for every message that it consumes, of any type.
+   *
+   * @example
+   * const consume = config.manual ? node.keep(['Transfer', 'SnapshotToken']) : undefined;
+   * // Later, when a client sends `receive`:
+   * consume?.(queue[0]);
+   */
+  keep(types: readonly TypeOf<Protocol>[]): (message: Message<BodyOf<Protocol>>) => void;
   /** The only state that survives a crash. */
   readonly disk: Disk;
 }

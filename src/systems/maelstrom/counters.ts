@@ -1,7 +1,7 @@
 import { findReachableSums } from '../../../checkers/counter/final-values.js';
 import { integerIn } from '../../runtime/node-api/random.js';
-import type { EndedOperation, System } from '../api/system.js';
-import { defineMaelstromSystem, rpcOperation } from './define.js';
+import type { EndedOperation } from '../api/system.js';
+import { defineMaelstromSystem, type MaelstromSystem, rpcOperation } from './define.js';
 
 const MAX_DELTA = 4;
 
@@ -9,7 +9,12 @@ const MAX_DELTA = 4;
 export const growOnlyCounterSystem = defineCounter('g-counter', 'grow-only counter', 0, { add: 1, read: 2 });
 export const upDownCounterSystem = defineCounter('pn-counter', 'counter that also decreases', -5, { add: 1, read: 1 });
 
-function defineCounter(name: string, noun: string, minDelta: number, defaultMix: Record<string, number>): System {
+function defineCounter(
+  name: string,
+  noun: string,
+  minDelta: number,
+  defaultMix: Record<string, number>,
+): MaelstromSystem {
   const delta = { type: 'integer', ...(minDelta === 0 && { minimum: 0 }) };
   const add = { says: 'add to the counter', request: { delta } };
   const read = { says: 'return the value that the node has', reply: { value: { type: 'integer' } } };

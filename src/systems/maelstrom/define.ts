@@ -23,15 +23,19 @@ export interface MaelstromWorkload<Config> extends Omit<SystemDefinition<Config>
   checkOptions?: SystemSpec['checkOptions'];
 }
 
+/** The spec accepts any body for a request, so only `rpcs` has its fields. The types of `touchstone/node` need them. */
+export type MaelstromSystem<Config = Record<string, unknown>> = System<Config> &
+  Pick<MaelstromWorkload<Config>, 'rpcs'>;
+
 /** Builds the system for one of Maelstrom's workloads. It has no reference program. */
 export function defineMaelstromSystem<Config = Record<string, unknown>>({
   rpcs,
   property,
   checkOptions,
   ...definition
-}: MaelstromWorkload<Config>): System<Config> {
+}: MaelstromWorkload<Config>): MaelstromSystem<Config> {
   const checkers = new Set(property.rules.map((rule) => rule.split('/')[0]!));
-  return defineSystem({
+  const system = defineSystem({
     ...definition,
     configSchema: {
       description: `The settings of the ${definition.name} workload. Nodes do not receive them.`,
@@ -51,6 +55,7 @@ export function defineMaelstromSystem<Config = Record<string, unknown>>({
       promises: [property],
     },
   });
+  return { ...system, rpcs };
 }
 
 /** Builds an operation that sends its arguments as one request, and records the fields of the reply. */

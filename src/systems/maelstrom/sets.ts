@@ -8,8 +8,10 @@ import { buildTopology, TOPOLOGY_NAMES, type TopologyName } from './topology.js'
 /** Maelstrom takes null for an empty list, and Go encodes an empty slice as null. */
 const ELEMENTS = { type: ['array', 'null'] };
 
+const NEIGHBORS = { type: 'object', additionalProperties: { type: 'array', items: { type: 'string' } } };
+
 const BROADCAST_RPCS = {
-  topology: { says: 'suggest neighbors to a node', request: { topology: { type: 'object' } } },
+  topology: { says: 'suggest neighbors to a node', request: { topology: NEIGHBORS } },
   broadcast: { says: 'send a message to all nodes, through one of them', request: { message: {} } },
   read: { says: 'return all messages that the node has', reply: { messages: ELEMENTS } },
 };

@@ -1,9 +1,9 @@
 import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
 import type { GenerationContext } from '../../runtime/clients/operation.js';
 import { integerIn } from '../../runtime/node-api/random.js';
-import type { EndedOperation, SetupRequest, System } from '../api/system.js';
+import type { EndedOperation, SetupRequest } from '../api/system.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
-import { closedObjectSchema, defineMaelstromSystem } from './define.js';
+import { closedObjectSchema, defineMaelstromSystem, type MaelstromSystem } from './define.js';
 import { countSchema, distinctKeys, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';
 
 type TxnConfig = { keyCount: number; maxTxnLength: number; maxWritesPerKey: number; consistencyModels: string[] };
@@ -31,7 +31,7 @@ const MICRO_OPERATIONS = { type: 'array', items: { type: 'array', minItems: 3, m
 export const listAppendSystem = defineTransactions('txn-list-append', 'append', 'read and append to lists');
 export const readWriteRegisterSystem = defineTransactions('txn-rw-register', 'w', 'read and write registers');
 
-function defineTransactions(name: string, write: string, purpose: string): System<TxnConfig> {
+function defineTransactions(name: string, write: string, purpose: string): MaelstromSystem<TxnConfig> {
   const says = `run a transaction, a list of ["r", key, null] and ["${write}", key, value]`;
   return defineMaelstromSystem<TxnConfig>({
     name,
@@ -39,7 +39,7 @@ function defineTransactions(name: string, write: string, purpose: string): Syste
     configSchema: closedObjectSchema(CONFIG_FIELDS, []),
     configure: (given) => ({ ...DEFAULTS, ...given }),
     checkOptionsFor: ({ consistencyModels }) => ({ serializability: checkOptionsOfModels(consistencyModels) }),
-    rpcs: { txn: { says, reply: { txn: MICRO_OPERATIONS } } },
+    rpcs: { txn: { says, request: { txn: MICRO_OPERATIONS }, reply: { txn: MICRO_OPERATIONS } } },
     operations: {
       // Histories call the list `ops`.
       txn: {

@@ -1,3 +1,4 @@
+import { BATCH_DEST, EVENT_DEST, parseBatch } from '../../process/batch.js';
 import type { OutputLine } from '../../stdio/output-line.js';
 import type { IncarnationContext } from '../incarnation.js';
 import { type Frame, parseOrderClaims } from './frames.js';
@@ -45,6 +46,11 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
     else context.publish(to, payload, order);
   }
 
+  const publishBatch = (batch: Uint8Array) =>
+    parseBatch(batch, (dest, payload, order) =>
+      publish({ to: dest === EVENT_DEST ? undefined : dest, payload, order }),
+    );
+
   function print(text: string, hasPrompts?: boolean): void {
     log.append(text, context.now(), hasPrompts);
     context.printed(text);
@@ -65,7 +71,8 @@ export function createLinkOutput(context: IncarnationContext, source: OutputSour
       const { words, payload } = frame;
       const word = words[0];
       hasPublished ||= word === 'send' || word === 'event' || word === 'stdout';
-      if (word === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
+      if (word === 'send' && words[1] === BATCH_DEST) publishBatch(payload);
+      else if (word === 'send') publish({ to: words[1]!, payload, order: parseOrderClaims(words[2]!, words[3]!) });
       else if (word === 'event') publish({ to: undefined, payload, order: parseOrderClaims(words[1]!, words[2]!) });
       else if (word === 'stdout') source.onStdout(frame);
       else if (word === 'log') print(decode(frame));

@@ -1,0 +1,24 @@
+/** The public API of `touchstone/node`. Other projects depend on these names. Only `serve` may load any code. */
+export { serve } from '../runtime/hosts/process/serve/serve.js';
+export type { Disk } from '../runtime/node-api/disk.js';
+export type { Message } from '../runtime/node-api/message.js';
+export type { Handlers, NodeContext, NodeProgram, Timer } from '../runtime/node-api/program.js';
+export type { BodyOf, NodeProtocol, ReplyOf } from '../runtime/node-api/protocol.js';
+export type { BankProtocol } from './protocols/bank.js';
+export type { BranchBankProtocol } from './protocols/branch-bank.js';
+export type {
+  BroadcastProtocol,
+  EchoProtocol,
+  GCounterProtocol,
+  GSetProtocol,
+  KafkaProtocol,
+  LinKvProtocol,
+  PnCounterProtocol,
+  TxnListAppendProtocol,
+  TxnRwRegisterProtocol,
+  UniqueIdsProtocol,
+} from './protocols/maelstrom.js';
+export type { MutexLedgerProtocol } from './protocols/mutex-ledger.js';
+export type { PaxosBankProtocol } from './protocols/paxos-bank.js';
+export type { ShardBankProtocol } from './protocols/shard-bank.js';
+export type { SnapshotBankProtocol } from './protocols/snapshot-bank.js';
