@@ -12,6 +12,8 @@ const EXAMPLE_NAMES: Readonly<Record<string, string>> = {
   'txn-rw-register': 'txn',
 };
 
+export const exampleNameOf = (workload: string) => EXAMPLE_NAMES[workload] ?? workload;
+
 const GO_WORKLOADS = ['unique-ids', 'broadcast', 'g-counter'];
 
 const READ_FILES: Readonly<Record<ExampleLanguage, (example: string) => StarterTexts>> = {
@@ -36,7 +38,7 @@ export function describeMaelstromNode(workload: string, language: ExampleLanguag
       `There is no Go starter for ${workload}. Choose another --language, or start from one of these systems: ${GO_WORKLOADS.join(', ')}.`,
     );
   return {
-    files: READ_FILES[language](EXAMPLE_NAMES[workload] ?? workload),
+    files: READ_FILES[language](exampleNameOf(workload)),
     command: NODE_COMMANDS[language] + (isGo ? ` ${workload}` : ''),
     prepare: isGo ? [GO_BUILD] : [],
     formatScenario: () => `# yaml-language-server: $schema=node_modules/touchstone/specs/scenario.schema.json

@@ -4,14 +4,15 @@ import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { BANK_SYSTEMS, SYSTEMS } from '../../engine/catalog/registry.js';
 import { VERSION } from '../../support/package-root.js';
 import { describeBankNode } from './banks.js';
-import { type ExampleLanguage, type ExampleNode, toTypeScript } from './example-node.js';
+import { type ExampleLanguage, type ExampleNode, formatNodeFlags } from './example-node.js';
 import { describeMaelstromNode } from './maelstrom.js';
 import { readIfPresent, type Starter, WORKFLOW_PATH } from './starter.js';
+import { toTypeScript } from './typescript.js';
 
 interface Language {
   /** The language of the example, and how to translate it. */
   source: ExampleLanguage;
-  translate?(node: ExampleNode): ExampleNode;
+  translate?(node: ExampleNode, system: string, folder: string): ExampleNode;
   /** The GitHub workflow step that installs the language. */
   setup: readonly string[];
 }
@@ -31,10 +32,11 @@ export function createNodeStarter(system: string, language: string, folder: stri
   const { source, translate, setup } = STARTER_LANGUAGES[language]!;
   const example = describeExampleNode(system, source, folder);
   rejectOtherSystem(folder, system);
-  const node = translate?.(example) ?? example;
-  const nodeFlags = ` --node "${node.command}"${node.needsStdioFlag ? ' --transport stdio' : ''}`;
+  const node = translate?.(example, system, folder) ?? example;
+  const nodeFlags = formatNodeFlags(node);
   const scenarioFlags = node.isNamedInScenario ? '' : nodeFlags;
   const conform = `conform ${system}${nodeFlags}`;
+  const hasManifest = 'package.json' in node.files || existsSync(join(folder, 'package.json'));
   return {
     files: {
       'scenario.yaml': node.formatScenario(node.command),
@@ -42,12 +44,12 @@ export function createNodeStarter(system: string, language: string, folder: stri
       ...node.files,
     },
     listSteps: (invocation) => [
-      ...node.prepare,
+      ...(node.firstSteps ?? node.prepare),
       `${invocation} run scenario.yaml${scenarioFlags}`,
       `${invocation} explore scenario.yaml${scenarioFlags} --shrink`,
       `${invocation} ${conform} --sim`,
     ],
-    notes: [...node.notes, ...(existsSync(join(folder, 'package.json')) ? [] : [MANIFEST_NOTE])],
+    notes: [...node.notes, ...(hasManifest ? [] : [MANIFEST_NOTE])],
   };
 }
 

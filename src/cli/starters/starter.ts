@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { EXAMPLE_LEFTOVERS } from '../../app/pack-package.js';
+import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from '../../app/pack-package.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 /** What `init` writes and prints. */
@@ -16,6 +16,9 @@ export interface Starter {
 export type StarterTexts = Record<string, string>;
 
 export const WORKFLOW_PATH = '.github/workflows/touchstone.yml';
+
+/** The package named touchstone on the npm registry is not ours, so a project carries its own copy, also for its CI. */
+export const TARBALL_PATH = `vendor/${TARBALL_NAME}`;
 
 /** `path` is relative to examples/. */
 export function readExample(path: string): string {

@@ -1,9 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { packPackage, TARBALL_NAME } from '../../app/pack-package.js';
+import { packPackage } from '../../app/pack-package.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { findSystemName, readExampleFolder, readIfPresent, type Starter, WORKFLOW_PATH } from './starter.js';
+import {
+  findSystemName,
+  readExampleFolder,
+  readIfPresent,
+  type Starter,
+  TARBALL_PATH,
+  WORKFLOW_PATH,
+} from './starter.js';
 
 /** A project in examples/templates, with a package.json and a system.yaml. */
 interface Template {
@@ -26,9 +33,6 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
 
 /** The package has no hidden files, so a template keeps them under other names. */
 const HIDDEN_FILES: Readonly<Record<string, string>> = { gitignore: '.gitignore', 'workflow.yml': WORKFLOW_PATH };
-
-/** The package named touchstone on the npm registry is not ours, so a project carries its own copy, also for its CI. */
-const TARBALL_PATH = `vendor/${TARBALL_NAME}`;
 
 /** Throws UsageError for an unknown template, or if `folder` already has another system. */
 export function createTemplateStarter(name: string, folder: string): Starter {

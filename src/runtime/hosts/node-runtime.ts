@@ -42,10 +42,8 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   const deliveryNumbers = new WeakMap<Message, number>();
   let lastMsgId = 0;
   let timers = 0;
-  let syncs = 0;
   let handlers: Handlers | undefined;
-  /** The `onReply` of each unanswered request, by its destination and msg_id. */
-  const replyCallbacks = new Map<string, Handlers[string]>();
+  const replyCallbacks = createReplyCallbacks();
 
   function publish(dest: string, body: Body, inReplyTo?: number): number {
     const msgId = body.msg_id ?? ++lastMsgId;
@@ -59,16 +57,8 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
 
   function send(dest: string, body: Body, onReply?: Handlers[string]): number {
     const msgId = publish(dest, body);
-    if (onReply !== undefined) replyCallbacks.set(`${dest} ${msgId}`, onReply);
+    if (onReply !== undefined) replyCallbacks.add(dest, msgId, onReply);
     return msgId;
-  }
-
-  function takeReplyCallback({ src, body }: Message): Handlers[string] | undefined {
-    if (replyCallbacks.size === 0) return undefined;
-    const key = `${src} ${body.in_reply_to}`;
-    const callback = replyCallbacks.get(key);
-    replyCallbacks.delete(key);
-    return callback;
   }
 
   const seen = () => (deferredTypes === undefined ? lastDelivery : undefined);
@@ -117,16 +107,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
           reportConsumed(delivery);
         };
       },
-      disk: {
-        ...ports.disk,
-        sync(done) {
-          const sync = ++syncs;
-          ports.disk.sync((error) => {
-            reportInput(NODE_KINDS.synced, { sync, error });
-            done(error);
-          });
-        },
-      },
+      disk: withSyncReports(ports.disk, (fields) => reportInput(NODE_KINDS.synced, fields)),
     };
     handlers = program(context, (init.config ?? {}) as never);
     context.reply(message, initReply());
@@ -146,12 +127,41 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
         return;
       }
       if (handlers === undefined) throw new Error(`${id} received a message (type ${type}) before init`);
-      const handler = takeReplyCallback(message) ?? (Object.hasOwn(handlers, type) ? handlers[type] : undefined);
+      const handler = replyCallbacks.take(message) ?? (Object.hasOwn(handlers, type) ? handlers[type] : undefined);
       if (handler !== undefined) handler(message);
       else if (msgId !== undefined && message.body.in_reply_to === undefined) {
         const text = `${id} has no handler for messages of type ${type}`;
         publish(message.src, { type: 'error', code: ERROR_CODES.notSupported.code, text }, msgId);
       }
+    },
+  };
+}
+
+/** Holds the `onReply` of each unanswered request. */
+function createReplyCallbacks() {
+  const callbacks = new Map<string, Handlers[string]>();
+  return {
+    add: (dest: string, msgId: number, onReply: Handlers[string]) => void callbacks.set(`${dest} ${msgId}`, onReply),
+    take({ src, body }: Message): Handlers[string] | undefined {
+      if (callbacks.size === 0) return undefined;
+      const key = `${src} ${body.in_reply_to}`;
+      const callback = callbacks.get(key);
+      callbacks.delete(key);
+      return callback;
+    },
+  };
+}
+
+function withSyncReports(disk: Disk, report: (fields: EventFields) => void): Disk {
+  let syncs = 0;
+  return {
+    ...disk,
+    sync(done) {
+      const sync = ++syncs;
+      disk.sync((error) => {
+        report({ sync, error });
+        done(error);
+      });
     },
   };
 }
