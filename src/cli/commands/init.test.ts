@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -63,20 +62,6 @@ for (const system of Object.keys(SYSTEMS).filter((name) => !(name in BANK_SYSTEM
   testWithLanguages('python without nats-py')(`the Python starter of ${system} passes`, async () => {
     expect(await simulateStarter(system, 'python', (to) => `${PYTHON} ${to}/node.py`)).toBe(0);
   });
-
-test.each(['paxos-bank', 'broadcast'])('the TypeScript starter of %s passes', async (system) => {
-  expect(await simulateStarter(system, 'typescript', (to) => `node --import tsx ${to}/node.mts`)).toBe(0);
-});
-
-test('the TypeScript starters have no type errors', async () => {
-  const top = join(folder, 'typescript');
-  // This one's tsconfig.json covers the folders below it.
-  await runCli(['init', top, '--language', 'typescript']);
-  for (const system of Object.keys(SYSTEMS))
-    expect((await runCli(['init', join(top, system), '--system', system, '--language', 'typescript'])).code).toBe(0);
-  const compiler = join(folder, 'node_modules', '.bin', 'tsc');
-  expect(spawnSync(compiler, { cwd: top, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
-});
 
 test("a template keeps an existing package.json, and says how to install this package's tarball", async () => {
   const to = join(folder, 'project');

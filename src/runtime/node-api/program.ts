@@ -60,9 +60,9 @@ export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
    * @example
    * node.reply(request, { type: 'error', code: 12, text: 'the amount must be positive' });
    */
-  reply<Type extends string>(
-    request: Message<IfTyped<Protocol, { type: Type; msg_id?: number }, Body>>,
-    body: ReplyOf<Protocol, Type>,
+  reply<Request extends { type: string; msg_id?: number }>(
+    request: Message<IfTyped<Protocol, Request, Body>>,
+    body: ReplyOf<Protocol, Request['type']>,
   ): void;
   /** Calls `action` once after `ms` milliseconds of real or virtual time. A `timer` event is recorded first. */
   after(ms: number, action: () => void): Timer;
