@@ -20,6 +20,8 @@ test.each([
   ['bank', 'go', ['main.go', 'go.mod']],
   ['shard-bank', 'go', ['main.go', 'go.mod', 'internal/cluster/paxos.go']],
   ['mutex-ledger', 'javascript', ['node.mjs', 'link.mjs']],
+  ['mutex-ledger', 'rust', ['Cargo.toml', 'Cargo.lock', 'src/link.rs', '.gitignore']],
+  ['mutex-ledger', 'java', ['pom.xml', 'src/main/java/node/Link.java', '.gitignore']],
   ['bank', 'typescript', ['node.mts', 'tsconfig.json']],
   ['broadcast', 'go', ['main.go', 'go.mod', 'go.sum']],
   ['kafka', 'javascript', ['node.mjs', 'protocol.mjs']],
@@ -114,6 +116,8 @@ test.each([
   [['--language', 'pyton'], 'Did you mean python?'],
   [['--system', 'snapshotbank'], 'Did you mean snapshot-bank?'],
   [['--system', 'lin-kv', '--language', 'go'], 'There is no Go starter for lin-kv.'],
+  [['--system', 'bank', '--language', 'rust'], 'start from --system mutex-ledger and keep its connection module'],
+  [['--system', 'echo', '--language', 'java'], 'There is no java starter for echo.'],
   [['--template', 'ownsystem'], 'Did you mean own-system?'],
   [['--template', 'own-system', '--system', 'bank'], 'cannot be used with'],
 ])('rejects %j', async (args, why) => {

@@ -20,6 +20,8 @@ interface Language {
   clustered: readonly string[];
   /** The command that installs the node's dependencies or builds it. */
   prepare: string;
+  /** The folder that the build creates, which git should ignore. */
+  buildFolder?: string;
 }
 
 const LANGUAGES: Readonly<Record<ExampleLanguage, Language>> = {
@@ -42,6 +44,8 @@ const LANGUAGES: Readonly<Record<ExampleLanguage, Language>> = {
     clustered: ['paxos.mjs', 'replica.mjs'],
     prepare: 'npm install nats@2.29.3',
   },
+  rust: { transport: 'nats', shared: {}, clustered: [], prepare: 'cargo build', buildFolder: 'target' },
+  java: { transport: 'nats', shared: {}, clustered: [], prepare: 'mvn --quiet package', buildFolder: 'target' },
 };
 
 export function describeBankNode(
@@ -49,13 +53,14 @@ export function describeBankNode(
   name: ExampleLanguage,
   folder: string,
 ): ExampleNode {
-  const { transport, manifest, shared, clustered, prepare } = LANGUAGES[name];
+  const { transport, manifest, shared, clustered, prepare, buildFolder } = LANGUAGES[name];
   const { formatScenario, usesPaxos, isStandalone = false } = starter;
   const rootFiles = [...(manifest === undefined ? [] : [manifest]), ...(usesPaxos ? clustered : [])];
   const texts = [
     ...Object.entries(isStandalone ? {} : shared).map(([to, file]) => [to, readExample(file)]),
     ...rootFiles.map((file) => [file, readExample(file)]),
     ...Object.entries(readExampleFolder(join(system, name), listExcludedFiles(system))),
+    ...(buildFolder === undefined ? [] : [['.gitignore', `${buildFolder}/\nnode_modules/\nruns/\n`]]),
   ];
   const rewriteImports = (file: string, text: string) =>
     file.endsWith('.go') ? rewriteGoImports(text, folder) : text.replace(/'\.\.\/\.\.\/(\w+\.mjs)'/g, "'./$1'");

@@ -1,6 +1,6 @@
 import type { Starter } from './starter.js';
 
-export type ExampleLanguage = 'python' | 'go' | 'javascript';
+export type ExampleLanguage = 'python' | 'go' | 'javascript' | 'rust' | 'java';
 
 /** A node from examples/, arranged for a folder of its own. */
 export interface ExampleNode {
@@ -20,6 +20,9 @@ export const NODE_COMMANDS: Readonly<Record<ExampleLanguage, string>> = {
   python: 'python3 node.py',
   go: 'go run .',
   javascript: 'node node.mjs',
+  rust: 'cargo run --quiet',
+  // Every run starts new JVMs, which end before the optimizing compiler pays off.
+  java: 'java -XX:TieredStopAtLevel=1 -jar target/node.jar',
 };
 
 /** With an empty build cache, `go run` can take longer than a node may take to start. */

@@ -16,7 +16,7 @@ export const exampleNameOf = (workload: string) => EXAMPLE_NAMES[workload] ?? wo
 
 const GO_WORKLOADS = ['unique-ids', 'broadcast', 'g-counter'];
 
-const READ_FILES: Readonly<Record<ExampleLanguage, (example: string) => StarterTexts>> = {
+const READ_FILES: Readonly<Partial<Record<ExampleLanguage, (example: string) => StarterTexts>>> = {
   python: (example) => ({
     'node.py': readExample(`maelstrom/python/${example}.py`),
     'protocol.py': readExample('maelstrom/python/protocol.py'),
@@ -38,7 +38,7 @@ export function describeMaelstromNode(workload: string, language: ExampleLanguag
       `There is no Go starter for ${workload}. Choose another --language, or start from one of these systems: ${GO_WORKLOADS.join(', ')}.`,
     );
   return {
-    files: READ_FILES[language](exampleNameOf(workload)),
+    files: READ_FILES[language]!(exampleNameOf(workload)),
     command: NODE_COMMANDS[language] + (isGo ? ` ${workload}` : ''),
     prepare: isGo ? [GO_BUILD] : [],
     formatScenario: () => `# yaml-language-server: $schema=node_modules/touchstone/specs/scenario.schema.json

@@ -15,6 +15,8 @@ interface Language {
   translate?(node: ExampleNode, system: string, folder: string): ExampleNode;
   /** The GitHub workflow step that installs the language. */
   setup: readonly string[];
+  /** Set if only one system has an example. `link` is the file of that example which other systems can use too. */
+  only?: { system: string; link: string };
 }
 
 export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
@@ -22,6 +24,13 @@ export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
   go: { source: 'go', setup: ['uses: actions/setup-go@v7', "with: {go-version: 'stable'}"] },
   javascript: { source: 'javascript', setup: [] },
   typescript: { source: 'javascript', translate: toTypeScript, setup: [] },
+  // GitHub's runners have Rust.
+  rust: { source: 'rust', setup: [], only: { system: 'mutex-ledger', link: 'src/link.rs' } },
+  java: {
+    source: 'java',
+    setup: ['uses: actions/setup-java@v5', "with: {distribution: temurin, java-version: '17'}"],
+    only: { system: 'mutex-ledger', link: 'src/main/java/node/Link.java' },
+  },
 };
 
 /** Returns a node of a built-in system, with a scenario and a workflow. Throws UsageError. */
@@ -29,7 +38,11 @@ export function createNodeStarter(system: string, language: string, folder: stri
   if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
   if (!Object.hasOwn(STARTER_LANGUAGES, language))
     throw unknownValueError('language', language, Object.keys(STARTER_LANGUAGES));
-  const { source, translate, setup } = STARTER_LANGUAGES[language]!;
+  const { source, translate, setup, only } = STARTER_LANGUAGES[language]!;
+  if (only !== undefined && only.system !== system)
+    throw new UsageError(
+      `There is no ${language} starter for ${system}. Choose another --language, or start from --system ${only.system} and keep its connection module, ${only.link}, which serves any system.`,
+    );
   const example = describeExampleNode(system, source, folder);
   rejectOtherSystem(folder, system);
   const node = translate?.(example, system, folder) ?? example;
