@@ -29,7 +29,11 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
     )
     .argument('[folder]', 'the directory to write to', '.')
     .option('--system <name>', 'the system that the node implements (see touchstone list systems)', 'mutex-ledger')
-    .option('--language <name>', `the language of the node: ${Object.keys(STARTER_LANGUAGES).join(', ')}`, 'python')
+    .option(
+      '--language <name>',
+      `the language of the node: ${Object.keys(STARTER_LANGUAGES).join(', ')}; the last two only for mutex-ledger`,
+      'python',
+    )
     .addOption(
       new Option('--database <name>', `write a test of a real server instead: ${DATABASES.join(', ')}`).conflicts([
         'system',
