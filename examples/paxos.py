@@ -3,37 +3,70 @@
 A Paxos instance is identified by a slot (`number` in messages) and a phase. The 'entry' phase holds a transfer. If
 the entry only prepares the transfer, the 'decision' phase of the same slot holds its commit or abort.
 """
-import asyncio, itertools, random
+
+import asyncio
+import itertools
+import random
+
 MAX_BATCH = 1000  # instances per message; a message is limited to 1 MiB
-MESSAGES = {'PREPARE', 'ACK', 'NACK', 'NEW-VIEW', 'ACCEPT', 'ACCEPTED', 'COMMIT', 'HEARTBEAT', 'HEARTBEAT_OK', 'CATCH-UP',
-    'CHECKPOINT'}
+MESSAGES = {
+    'PREPARE',
+    'ACK',
+    'NACK',
+    'NEW-VIEW',
+    'ACCEPT',
+    'ACCEPTED',
+    'COMMIT',
+    'HEARTBEAT',
+    'HEARTBEAT_OK',
+    'CATCH-UP',
+    'CHECKPOINT',
+}
+
 
 class Paxos:
     def __init__(self, node, members, config):
-        self.node, self.members, self.quorum = node, members, len(members) // 2 + 1
-        self.heartbeat_interval, self.election_timeout = config['heartbeatMs'] / 1000, config['patienceMs'] / 1000
-        # Acceptor state: the promised ballot [number, node], the accepted proposals, their highest slot, what is chosen.
-        self.promised, self.accepted, self.last_slot, self.chosen = [0, ''], {}, 0, set()
-        # Execution state: the last executed slot, undecided prepared transfers, the last slot to change each account.
-        self.executed, self.open, self.changed_by = 0, {}, {}
-        # Candidate and leader state. It belongs to the promised ballot; promising a higher ballot ends either role.
-        self.acks, self.is_leader, self.votes, self.round, self.rounds = None, False, {}, 0, {}
+        self.node = node
+        self.members = members
+        self.quorum = len(members) // 2 + 1
+        self.heartbeat_interval = config['heartbeatMs'] / 1000
+        self.election_timeout = config['patienceMs'] / 1000
+
+        # The acceptor's state.
+        self.promised = [0, '']  # a ballot is [number, node]
+        self.accepted = {}  # proposals, by instance
+        self.last_slot = 0
+        self.chosen = set()  # instances
+
+        # The state of execution.
+        self.executed = 0  # the last executed slot
+        self.open = {}  # prepared transfers without a decision, by slot
+        self.changed_by = {}  # the last slot to change each account
+
+        # The state of a candidate or leader. It belongs to the promised ballot; a higher promise ends either role.
+        self.acks = None  # by node; None unless this node is a candidate
+        self.is_leader = False
+        self.votes = {}  # the voters, by instance
+        self.round = 0
+        self.rounds = {}  # (followers, action), by unconfirmed heartbeat round
+
         self.last_requests = {}  # the highest forwarded msg_id, by client
-        self.write = lambda *record: None
+        self.write = lambda *record: None  # records that are replayed must not be logged again
         for method, argument in node.read_log():  # recover the state from before a restart
             getattr(self, method)(argument)
         self.write = node.write
         self.reset_deadline()
         self.tick()
 
-    def send(self, dest, type, **body):
+    def send(self, dest, message_type, **body):
         if dest == self.node.id:
-            self.handle(dest, {'type': type, **body})
+            self.handle(dest, {'type': message_type, **body})
         else:
-            self.node.send(dest, type=type, **body)
-    def broadcast(self, type, **body):
+            self.node.send(dest, type=message_type, **body)
+
+    def broadcast(self, message_type, **body):
         for member in self.members:
-            self.send(member, type, **body)
+            self.send(member, message_type, **body)
 
     def handle(self, src, body):
         match body:
@@ -57,17 +90,20 @@ class Paxos:
                 self.on_ack(src, accepted)
             case {'type': 'ACCEPTED', 'ballot': self.promised, 'accepted': accepted} if self.is_leader:
                 self.on_accepted(src, accepted)
-            case {'type': 'HEARTBEAT_OK', 'ballot': self.promised, 'round': round, 'progress': progress} if self.is_leader:
+            case {'type': 'HEARTBEAT_OK', 'ballot': self.promised, 'round': round, 'progress': progress} if (
+                self.is_leader
+            ):
                 self.catch_up(src, progress)
                 self.on_heartbeat_ok(src, round)
 
     def record_request(self, request):
         """Logs a forwarded request. Returns False if this node has seen it, or a later one of its client."""
         client, msg_id = request
-        if is_new := msg_id > self.last_requests.get(client, -1):
-            self.last_requests[client] = msg_id
-            self.write('record_request', request)
-        return is_new
+        if msg_id <= self.last_requests.get(client, -1):
+            return False
+        self.last_requests[client] = msg_id
+        self.write('record_request', request)
+        return True
 
     # Phase 1: a candidate collects promises and learns which values have been accepted.
     def campaign(self):
@@ -80,16 +116,20 @@ class Paxos:
         self.promise(ballot)
         if leader != self.node.id:  # a leader that hears only itself must time out
             self.reset_deadline()
+
     def promise(self, ballot):
         if ballot > self.promised:
             if self.is_leader:
                 self.node.event('resign')
-            self.promised, self.acks, self.is_leader = ballot, None, False
+            self.promised = ballot
+            self.acks = None
+            self.is_leader = False
             self.write('promise', ballot)
 
     def on_prepare(self, src, ballot, progress):
         if progress['executed'] + MAX_BATCH < self.executed:
-            return self.catch_up(src, progress)  # too far behind for one ACK; the candidate will retry
+            self.catch_up(src, progress)  # too far behind for one ACK; the candidate will retry
+            return
         self.follow(src, ballot)
         self.send(src, 'ACK', ballot=ballot, accepted=self.accepted_after(progress))
 
@@ -97,12 +137,17 @@ class Paxos:
         self.acks[src] = accepted
         if len(self.acks) == self.quorum:
             known = sorted(itertools.chain(*self.acks.values()), key=lambda proposal: proposal['ballot'])
-            self.become_leader({instance_of(proposal): proposal['value'] for proposal in known})  # the highest ballot wins
+            values = {instance_of(proposal): proposal['value'] for proposal in known}  # the highest ballot wins
+            self.become_leader(values)
 
     def become_leader(self, values):
         """Re-proposes every value that may have been chosen, and fills slots without an entry with no-ops."""
-        self.acks, self.is_leader, self.votes, self.rounds = None, True, {}, {}
-        self.view_end = max([self.executed, *(number for number, phase in values)])
+        self.acks = None
+        self.is_leader = True
+        self.votes = {}
+        self.rounds = {}
+        reported_slots = [number for number, phase in values]
+        self.view_end = max([self.executed, *reported_slots])
         no_ops = {(number, 'entry'): None for number in range(self.executed + 1, self.view_end + 1)}
         self.node.event('lead', ballot=self.promised)
         self.propose('NEW-VIEW', {**no_ops, **values})
@@ -112,42 +157,50 @@ class Paxos:
         return self.is_leader and self.executed >= self.view_end
 
     # Phase 2: the leader proposes, the acceptors vote, and a value accepted by a quorum is chosen.
-    def propose(self, type, values):
+    def propose(self, message_type, values):
         for instance in values:
             self.votes.setdefault(instance, set())
         entries = [{'number': number, 'phase': phase, 'value': value} for (number, phase), value in values.items()]
-        self.broadcast(type, ballot=self.promised, entries=entries)
+        self.broadcast(message_type, ballot=self.promised, entries=entries)
 
     def on_accept(self, src, ballot, entries):
         self.follow(src, ballot)
         self.accept([{**entry, 'ballot': ballot} for entry in entries])
-        votes = [{'number': e['number'], 'phase': e['phase'], 'tx': e['value'] and e['value']['tx']} for e in entries]
+        votes = []
+        for entry in entries:
+            tx = None if entry['value'] is None else entry['value']['tx']
+            votes.append({'number': entry['number'], 'phase': entry['phase'], 'tx': tx})
         if src == self.node.id:  # the leader's own vote is not a message, so report it
             self.node.event('accepted', ballot=ballot, accepted=votes)
         self.send(src, 'ACCEPTED', ballot=ballot, accepted=votes)
 
     def accept(self, accepted):
-        if added := [proposal for proposal in accepted if self.accepted.get(instance_of(proposal)) != proposal]:
-            self.accepted.update({instance_of(proposal): proposal for proposal in added})
-            self.last_slot = max(self.last_slot, *(proposal['number'] for proposal in added))
+        added = [proposal for proposal in accepted if self.accepted.get(instance_of(proposal)) != proposal]
+        for proposal in added:
+            self.accepted[instance_of(proposal)] = proposal
+            self.last_slot = max(self.last_slot, proposal['number'])
+        if added:
             self.write('accept', added)
 
     def on_accepted(self, src, accepted):
         for instance in map(instance_of, accepted):
-            self.votes.get(instance, set()).add(src)
-        if chosen := [instance for instance, voters in self.votes.items() if len(voters) >= self.quorum]:
+            if instance in self.votes:
+                self.votes[instance].add(src)
+        chosen = [instance for instance, voters in self.votes.items() if len(voters) >= self.quorum]
+        if chosen:
             for instance in chosen:
                 del self.votes[instance]
             committed = [{'number': number, 'phase': phase} for number, phase in chosen]
             self.broadcast('COMMIT', ballot=self.promised, committed=committed)
 
     def on_commit(self, ballot, instances):
-        # A value accepted here in this ballot or a later one is the chosen value. One from an earlier ballot may differ.
+        # A value accepted here in this ballot or a later one is the chosen value. An earlier one may differ.
         known = [instance for instance in instances if instance in self.accepted]
         self.choose([instance for instance in known if self.accepted[instance]['ballot'] >= ballot])
 
     # Heartbeats, and catch-up for lagging nodes.
-    def reset_deadline(self):  # a follower resets it on a message from the leader, a leader when a quorum replies
+    def reset_deadline(self):
+        """A follower resets it on a message from the leader, and a leader when a quorum replies."""
         self.deadline = asyncio.get_running_loop().time() + self.election_timeout * (1 + random.random())
 
     def tick(self):
@@ -167,26 +220,33 @@ class Paxos:
         self.broadcast('HEARTBEAT', ballot=self.promised, round=self.round)
 
     def on_heartbeat_ok(self, src, round):
-        followers, action = self.rounds.get(round, (set(), None))
+        if round not in self.rounds:
+            return
+        followers, action = self.rounds[round]
         followers.add(src)
-        if action and len(followers) >= self.quorum:
+        if len(followers) >= self.quorum:
             del self.rounds[round]
             action()
 
     def progress(self):
         return {'executed': self.executed, 'open': list(self.open)}
+
     def accepted_after(self, progress):
         """Returns the proposals accepted here that a node with the given progress may lack."""
-        numbers = range(progress['executed'] + 1, self.last_slot + 1)
-        missing = [(n, 'entry') for n in numbers] + [(n, 'decision') for n in (*progress['open'], *numbers)]
-        return [self.accepted[instance] for instance in missing if instance in self.accepted]
+        later_slots = range(progress['executed'] + 1, self.last_slot + 1)
+        entries = [(slot, 'entry') for slot in later_slots]
+        decisions = [(slot, 'decision') for slot in (*progress['open'], *later_slots)]
+        return [self.accepted[instance] for instance in entries + decisions if instance in self.accepted]
+
     def catch_up(self, dest, progress):
-        if chosen := [proposal for proposal in self.accepted_after(progress) if instance_of(proposal) in self.chosen]:
+        chosen = [proposal for proposal in self.accepted_after(progress) if instance_of(proposal) in self.chosen]
+        if chosen:
             self.send(dest, 'CATCH-UP', chosen=chosen[:MAX_BATCH])
 
     # Execution: chosen entries run in slot order, and chosen decisions run immediately.
     def choose(self, instances):
-        if added := set(map(tuple, instances)) - self.chosen:
+        added = set(map(tuple, instances)) - self.chosen  # the log returns instances as lists
+        if added:
             self.chosen |= added
             self.write('choose', list(added))
             while instance := self.next_instance():
@@ -197,10 +257,11 @@ class Paxos:
             if (number, 'decision') in self.chosen:
                 return number, 'decision'
         entry = self.executed + 1, 'entry'
-        if entry in self.chosen:
-            value = self.accepted[entry]['value']
-            if value is None or not self.open.keys() & value['on'].values():  # else it waits for a decision
-                return entry
+        if entry not in self.chosen:
+            return None
+        value = self.accepted[entry]['value']
+        waits_for_decision = value is not None and any(slot in self.open for slot in value['on'].values())
+        return None if waits_for_decision else entry
 
     def execute(self, number, phase):
         value = self.accepted[number, phase]['value']
@@ -208,9 +269,12 @@ class Paxos:
             value = {**self.open.pop(number), **value}
         else:
             self.executed = number
-            if value is None or value['tx'] in self.node.outcomes or value['on'] != self.last_changes(value['on']):
-                return  # a no-op, a duplicate, or an entry from a deposed leader whose accounts have changed since
-            self.changed_by.update(dict.fromkeys(value['on'], number))
+            if value is None or value['tx'] in self.node.outcomes:
+                return  # a no-op or a duplicate
+            if value['on'] != self.last_changes(value['on']):
+                return  # an entry from a deposed leader, whose accounts have changed since
+            for account in value['on']:
+                self.changed_by[account] = number
             if 'prepares' in value:
                 self.open[number] = value
         self.node.event('execute', number=number, phase=phase, tx=value['tx'])
@@ -218,17 +282,24 @@ class Paxos:
 
     # Call the following only while this node is serving.
     def submit(self, transfer, accounts):
-        self.propose('ACCEPT', {(self.last_slot + 1, 'entry'): {**transfer, 'on': self.last_changes(accounts)}})
+        instance = self.last_slot + 1, 'entry'
+        value = {**transfer, 'on': self.last_changes(accounts)}
+        self.propose('ACCEPT', {instance: value})
+
     def last_changes(self, accounts):
         return {account: self.changed_by.get(account, 0) for account in accounts}
+
     def decide(self, tx, **decision):
-        instance = next(number for number, transfer in self.open.items() if transfer['tx'] == tx), 'decision'
+        slot = next(number for number, transfer in self.open.items() if transfer['tx'] == tx)
+        instance = slot, 'decision'
         if instance not in self.votes:  # a leader may propose only one value per instance in a ballot
             self.propose('ACCEPT', {instance: {'tx': tx, **decision}})
+
     def in_progress(self):
         """Returns the transfers that are prepared but undecided, or proposed but not yet executed."""
         proposed = [self.accepted[number, 'entry']['value'] for number in range(self.executed + 1, self.last_slot + 1)]
         return [*self.open.values(), *proposed]
+
 
 def instance_of(proposal):
     return proposal['number'], proposal['phase']

@@ -2,23 +2,38 @@
 
 A subclass sets read_modes, and implements on_message(src, body), after_message() and on_applied(transfer).
 """
-import itertools, json, os, zlib
-import link, paxos
+
+import json
+import os
+import zlib
+import link
+import paxos
+
+PAGE_SIZE = 1000  # accounts in one reply to dump
+TRANSFER_FIELDS = ('tx', 'from', 'to', 'amount')
+CHECKSUM_PREFIX_BYTES = 9  # eight hex digits and a space
+
 
 class Replica(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.groups, self.group_of = [], {}, {}  # all nodes; clusters by name; cluster by account
-        self.accounts, self.outcomes = {}, {}  # this cluster's accounts; (state, details) by tx
+        self.node_ids = []  # the nodes of all clusters
+        self.groups = {}  # clusters, by name
+        self.group_of = {}  # the cluster's name, by account
+        self.accounts = {}  # only those of this cluster
+        self.outcomes = {}  # (state, details), by tx
         self.paxos = None  # until the log has been replayed at startup
         self.disk = open(os.path.join(os.environ['TOUCHSTONE_DATA_DIR'], 'log'), 'a+b', buffering=0)
         self.is_synced = False  # writes from before a restart may not have reached the disk yet
 
-    def init(self, names, config):
-        self.names, self.groups = names, config['groups']
+    def init(self, node_ids, config):
+        self.node_ids = node_ids
+        self.groups = config['groups']
         for name, group in self.groups.items():
-            for first, last in (span.split('..') for span in group['accounts']):
-                self.group_of.update({str(account): name for account in range(int(first), int(last) + 1)})
+            for account_range in group['accounts']:
+                first, last = account_range.split('..')
+                for account in range(int(first), int(last) + 1):
+                    self.group_of[str(account)] = name
         own = [account for account in self.group_of if self.id in self.holders(account)]
         self.accounts = {account: {'version': 0, 'balance': config['initialBalance']} for account in own}
         self.timeout = config['patienceMs'] / 1000
@@ -29,25 +44,31 @@ class Replica(link.Node):
 
     def hear(self, src, body):
         match body:
-            case {'type': 'init', 'node_ids': names, 'config': config}:
-                if not self.names:  # init may be delivered more than once
-                    self.init(names, config)
+            case {'type': 'init', 'node_ids': node_ids, 'config': config}:
+                if not self.node_ids:  # init may be delivered more than once
+                    self.init(node_ids, config)
                 self.reply(src, body, type='init_ok')
             case {'type': 'dump'}:
-                rest = list(self.accounts)
-                rest = rest[rest.index(body['after']) + 1:] if 'after' in body else rest
-                held = [{'tx': transfer['tx'], 'account': account, 'change': change}
-                    for transfer in self.paxos.open.values() for account, change in self.changes(transfer).items()]
-                page = [{'account': account, **self.accounts[account]} for account in rest[:1000]]
-                self.reply(src, body, type='dump_ok', accounts=page, more=len(rest) > 1000, held=held)
+                self.reply(src, body, **self.dump(body))
             case {'type': 'outcome', 'tx': tx}:
                 outcome = {'commit': 'applied', 'abort': 'never'}.get(self.state(tx), 'unknown')
                 self.reply(src, body, type='outcome_ok', tx=tx, outcome=outcome)
-            case {'type': type} if type in paxos.MESSAGES:
+            case {'type': message_type} if message_type in paxos.MESSAGES:
                 self.paxos.handle(src, body)
             case _:
                 self.on_message(src, body)
         self.after_message()
+
+    def dump(self, body):
+        names = list(self.accounts)
+        if 'after' in body:
+            names = names[names.index(body['after']) + 1 :]
+        page = [{'account': name, **self.accounts[name]} for name in names[:PAGE_SIZE]]
+        held = []
+        for transfer in self.paxos.open.values():
+            for account, change in self.changes(transfer).items():
+                held.append({'tx': transfer['tx'], 'account': account, 'change': change})
+        return {'type': 'dump_ok', 'accounts': page, 'more': len(names) > PAGE_SIZE, 'held': held}
 
     # Inspecting requests.
     def is_valid_request(self, body):
@@ -55,26 +76,37 @@ class Replica(link.Node):
             return body.get('account') in self.accounts and body.get('read') in self.read_modes
         tx, sender, receiver, amount = map(body.get, TRANSFER_FIELDS)
         has_valid_accounts = sender != receiver and sender in self.group_of and receiver in self.group_of
-        return has_valid_accounts and type(tx) is str and tx != '' and type(amount) is int and amount > 0
+        has_tx = type(tx) is str and tx != ''
+        is_positive = type(amount) is int and amount > 0
+        return has_valid_accounts and has_tx and is_positive
+
     def state(self, tx):
-        return self.outcomes.get(tx, (None, None))[0]
+        """Returns 'prepared', 'commit', 'abort', or None if nothing is chosen."""
+        state, _details = self.outcomes.get(tx, (None, None))
+        return state
+
     def changes(self, transfer):
         """Returns the changes that a transfer makes in this cluster, by account."""
         changes = {transfer['from']: -transfer['amount'], transfer['to']: transfer['amount']}
         return {account: change for account, change in changes.items() if account in self.accounts}
+
     def would_overdraw(self, transfer):
-        return any(self.accounts[account]['balance'] + change < 0 for account, change in self.changes(transfer).items())
+        changes = self.changes(transfer)
+        return any(self.accounts[account]['balance'] + change < 0 for account, change in changes.items())
 
     # Applies a chosen entry or decision to the accounts.
     def apply(self, transfer):
-        tx, changes, legs = transfer['tx'], self.changes(transfer), []
+        tx = transfer['tx']
+        changes = self.changes(transfer)
+        legs = []
         for account, change in changes.items():
-            version, balance = self.accounts[account].values()
+            version = self.accounts[account]['version']
+            balance = self.accounts[account]['balance']
             legs.append({'account': account, 'previous': version, 'version': version + 1, 'balance': balance + change})
         match transfer:
-            case {'never': 'allowed', 'from': sender}:
+            case {'never': 'allowed', 'from': sender}:  # insufficient funds
                 self.outcomes[tx] = 'abort', {'account': sender, **self.accounts[sender]}
-            case {'never': 'prepared'}:
+            case {'never': 'prepared'}:  # aborted before any prepare
                 self.outcomes[tx] = 'abort', None
             case {'decision': 'abort'}:
                 self.outcomes[tx] = 'abort', None
@@ -84,7 +116,8 @@ class Replica(link.Node):
                 for account, change in changes.items():
                     self.event('hold', tx=tx, account=account, change=change)
             case _:
-                self.outcomes[tx] = 'commit', [*legs, *filter(None, [transfer.get('share')])]
+                other_cluster_legs = [transfer['share']] if transfer.get('share') else []
+                self.outcomes[tx] = 'commit', legs + other_cluster_legs
                 for leg in legs:
                     account = leg['account']
                     self.accounts[account] = {'version': leg['version'], 'balance': leg['balance']}
@@ -95,22 +128,31 @@ class Replica(link.Node):
     def write(self, *record):
         self.disk.write(log_line(json.dumps(record).encode()))
         self.is_synced = False
+
     def read_log(self):
         """Returns the records before the first damaged one, and discards the rest. No message depended on them."""
         self.disk.seek(0)
-        lines = self.disk.read().splitlines(keepends=True)
-        intact = list(itertools.takewhile(lambda line: line == log_line(line[9:-1]), lines))
-        self.disk.truncate(sum(map(len, intact)))
-        return [json.loads(line[9:]) for line in intact]
+        records = []
+        intact_bytes = 0
+        for line in self.disk.read().splitlines(keepends=True):
+            text = line[CHECKSUM_PREFIX_BYTES:-1]
+            if line != log_line(text):
+                break
+            records.append(json.loads(text))
+            intact_bytes += len(line)
+        self.disk.truncate(intact_bytes)
+        return records
+
     def publish(self, subject, content):
         if not self.is_synced:
             os.fdatasync(self.disk.fileno())  # an error ends the process, because a retry would not write the data
             self.is_synced = True
         super().publish(subject, content)
 
+
 def log_line(text):
     return b'%08x %s\n' % (zlib.crc32(text), text)
 
-TRANSFER_FIELDS = ('tx', 'from', 'to', 'amount')
+
 def transfer_of(body):
     return {field: body[field] for field in TRANSFER_FIELDS}

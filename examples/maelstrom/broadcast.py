@@ -28,7 +28,8 @@ def learn(new, sender):
 
 def handle(src, body):
     global node_id
-    kind, fields = body["type"], {}
+    kind = body["type"]
+    fields = {}
     with lock:
         if kind == "init":
             node_id = body["node_id"]

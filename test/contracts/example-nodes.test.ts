@@ -50,8 +50,8 @@ const EXAMPLES: Example[] = [
     language: 'python',
     first: 3,
     scenario: 'read-waits',
-    line: 'if self.has_applied(**entry[1])',
-    buggyLine: "if entry[1]['type'] == 'query' or self.has_applied(**entry[1])",
+    line: 'if self.is_ready(body):',
+    buggyLine: "if body['type'] == 'query' or self.is_ready(body):",
     message:
       /read-your-writes\/stale-read: c1 read balance 100 at n2\. The write set in the reply lacks n1:1, c1's own deposit c1-1 \(amount 40\), which n1\b/,
   },
@@ -70,8 +70,8 @@ const EXAMPLES: Example[] = [
     language: 'python',
     first: 2,
     scenario: 'opposite-payments',
-    line: 'decision=type[4:].lower()',
-    buggyLine: "decision='abort'",
+    line: "decision='commit')",
+    buggyLine: "decision='abort')",
     message: /atomic-commit\/split: n\d applied c\d-\d, but n\d aborted it\. Only half of the transaction took effect/,
   },
   {
@@ -107,8 +107,8 @@ const EXAMPLES: Example[] = [
     system: 'mutex-ledger',
     language: 'python',
     scenario: 'who-comes-first',
-    line: ':{block[field]},',
-    buggyLine: ':{block[field]}',
+    line: ':{text},',
+    buggyLine: ':{text}',
     message: /hash-chain\/hash: the hash of n1's block 1 \(c1-1\) does not match its contents/,
   },
   {

@@ -50,10 +50,11 @@ type bank struct {
 }
 
 func main() {
-	var b *bank
-	for decoder := json.NewDecoder(os.Stdin); ; {
-		var m message
-		err := decoder.Decode(&m)
+	var node *bank
+	decoder := json.NewDecoder(os.Stdin)
+	for {
+		var msg message
+		err := decoder.Decode(&msg)
 		if err == io.EOF {
 			return
 		}
@@ -62,23 +63,29 @@ func main() {
 			must(err)
 		}
 		switch {
-		case m.Body.Type == "init":
-			b = &bank{id: m.Dest, primary: m.Body.NodeIDs[0], balances: m.Body.Config.Balances, results: map[string]string{}}
-			b.replayLog()
-			b.send(m.Src, fields{"type": "init_ok", "in_reply_to": m.Body.MsgID})
-		case m.Body.Type == "forward":
-			go b.serve(m.Body.Client, m.Body.Request)
-		case b.id == b.primary:
-			go b.serve(m.Src, m.Body.request)
+		case msg.Body.Type == "init":
+			node = &bank{
+				id:       msg.Dest,
+				primary:  msg.Body.NodeIDs[0],
+				balances: msg.Body.Config.Balances,
+				results:  map[string]string{},
+			}
+			node.replayLog()
+			node.send(msg.Src, fields{"type": "init_ok", "in_reply_to": msg.Body.MsgID})
+		case msg.Body.Type == "forward":
+			go node.serve(msg.Body.Client, msg.Body.Request)
+		case node.id == node.primary:
+			go node.serve(msg.Src, msg.Body.request)
 		default:
-			b.send(b.primary, fields{"type": "forward", "client": m.Src, "request": m.Body.request})
+			node.send(node.primary, fields{"type": "forward", "client": msg.Src, "request": msg.Body.request})
 		}
 	}
 }
 
 func (b *bank) replayLog() {
+	path := filepath.Join(os.Getenv("TOUCHSTONE_DATA_DIR"), "transfers.jsonl")
 	var err error
-	b.file, err = os.OpenFile(filepath.Join(os.Getenv("TOUCHSTONE_DATA_DIR"), "transfers.jsonl"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	b.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
 	must(err)
 	saved, err := io.ReadAll(b.file)
 	must(err)
@@ -96,38 +103,38 @@ func (b *bank) replayLog() {
 }
 
 // serve runs in a goroutine of its own for each request.
-func (b *bank) serve(client string, r request) {
-	reply := b.execute(r)
-	reply["in_reply_to"] = r.MsgID
+func (b *bank) serve(client string, req request) {
+	reply := b.execute(req)
+	reply["in_reply_to"] = req.MsgID
 	b.send(client, reply)
 }
 
-func (b *bank) execute(r request) fields {
+func (b *bank) execute(req request) fields {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	accounts := map[string][]string{"transfer": {r.From, r.To}, "balance": {r.Account}}
-	for _, account := range accounts[r.Type] {
+	accounts := map[string][]string{"transfer": {req.From, req.To}, "balance": {req.Account}}
+	for _, account := range accounts[req.Type] {
 		if _, exists := b.balances[account]; !exists {
 			return fields{"type": "error", "code": 20, "text": "no such account"}
 		}
 	}
-	switch r.Type {
+	switch req.Type {
 	case "transfer":
-		if r.Tx == "" || r.Amount <= 0 {
+		if req.Tx == "" || req.Amount <= 0 {
 			return fields{"type": "error", "code": 12, "text": "expected a tx and a positive amount"}
 		}
-		if b.results[r.Tx] == "" {
+		if b.results[req.Tx] == "" {
 			// If the sync fails, the node exits before it replies.
-			must(json.NewEncoder(b.file).Encode(r))
+			must(json.NewEncoder(b.file).Encode(req))
 			must(b.file.Sync())
-			b.apply(r)
+			b.apply(req)
 			writeLine(fields{"kind": "monotonic", "key": "transfers", "value": len(b.results)})
 		} else {
 			writeLine(fields{"kind": "reached", "name": "repeated transfer"})
 		}
-		return fields{"type": "transfer_ok", "result": b.results[r.Tx]}
+		return fields{"type": "transfer_ok", "result": b.results[req.Tx]}
 	case "balance":
-		return fields{"type": "balance_ok", "balance": b.balances[r.Account]}
+		return fields{"type": "balance_ok", "balance": b.balances[req.Account]}
 	case "read":
 		return fields{"type": "read_ok", "balances": maps.Clone(b.balances)}
 	default:
@@ -135,16 +142,17 @@ func (b *bank) execute(r request) fields {
 	}
 }
 
-func (b *bank) apply(t request) {
-	b.results[t.Tx] = "refused"
-	if b.balances[t.From] >= t.Amount {
-		b.balances[t.From] -= t.Amount
-		b.balances[t.To] += t.Amount
-		b.results[t.Tx] = "applied"
+func (b *bank) apply(transfer request) {
+	b.results[transfer.Tx] = "refused"
+	if b.balances[transfer.From] >= transfer.Amount {
+		b.balances[transfer.From] -= transfer.Amount
+		b.balances[transfer.To] += transfer.Amount
+		b.results[transfer.Tx] = "applied"
 	}
 	// Invariants, which Touchstone checks across all nodes and restarts.
-	writeLine(fields{"kind": "agree", "key": fmt.Sprint("transfer/", len(b.results)), "value": []string{t.Tx, b.results[t.Tx]}})
-	writeLine(fields{"kind": "assert", "name": "no overdraft", "ok": b.balances[t.From] >= 0, "account": t.From})
+	key := fmt.Sprint("transfer/", len(b.results))
+	writeLine(fields{"kind": "agree", "key": key, "value": []string{transfer.Tx, b.results[transfer.Tx]}})
+	writeLine(fields{"kind": "assert", "name": "no overdraft", "ok": b.balances[transfer.From] >= 0, "account": transfer.From})
 }
 
 func (b *bank) send(dest string, body fields) {

@@ -50,7 +50,8 @@ class Bank:
         if any(request.get(field) not in self.balances for field in account_fields):
             return {'type': 'error', 'code': 20, 'text': 'no such account'}
         if request['type'] == 'transfer':
-            tx, amount = request.get('tx'), request.get('amount')
+            tx = request.get('tx')
+            amount = request.get('amount')
             if not (isinstance(tx, str) and tx and isinstance(amount, int) and amount > 0):
                 return {'type': 'error', 'code': 12, 'text': 'expected a tx and a positive amount'}
             if request['tx'] not in self.results:
@@ -87,7 +88,8 @@ def main():
     bank = None
     for line in sys.stdin:
         message = json.loads(line)
-        bank = bank or Bank(message['body'])  # The first message is init.
+        if bank is None:
+            bank = Bank(message['body'])  # The first message is init.
         bank.handle(message['src'], message['body'])
 
 

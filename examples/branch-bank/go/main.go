@@ -14,6 +14,9 @@ import (
 
 type fields = stdio.Fields
 
+// maxRetransmittedWrites limits what is resent to one branch at a time.
+const maxRetransmittedWrites = 4
+
 // A message has the fields of all incoming messages.
 type message struct {
 	src     string
@@ -73,35 +76,41 @@ func main() {
 }
 
 func (n *node) deliver(src string, body json.RawMessage) error {
-	m := &message{src: src}
-	if err := json.Unmarshal(body, m); err != nil {
-		n.Reply(src, m.MsgID, stdio.Failure(12, err.Error()))
+	msg := &message{src: src}
+	if err := json.Unmarshal(body, msg); err != nil {
+		n.Reply(src, msg.MsgID, stdio.Failure(12, err.Error()))
 		return nil
 	}
-	switch m.Type {
+	switch msg.Type {
 	case "query", "deposit", "withdraw", "propagate_deposit", "propagate_withdraw":
-		n.serveOrHold(m)
+		n.serveOrHold(msg)
 	case "propagate_deposit_ok", "propagate_withdraw_ok":
-		n.unacknowledged[src] = slices.DeleteFunc(n.unacknowledged[src], func(w pendingWrite) bool { return w.seq == m.Seq })
+		isAcknowledged := func(write pendingWrite) bool { return write.seq == msg.Seq }
+		n.unacknowledged[src] = slices.DeleteFunc(n.unacknowledged[src], isAcknowledged)
 	default:
-		n.Reply(src, m.MsgID, n.serveHarness(m))
+		n.Reply(src, msg.MsgID, n.serveHarness(msg))
 	}
 	return nil
 }
 
 // serveOrHold holds a client's request or a remote write until all the writes that it depends on have been applied.
-func (n *node) serveOrHold(m *message) {
-	event := fields{"kind": "receive", "clock": n.tick(m.Clock), "interface": m.Type, "from": m.src}
-	if m.By != "" {
-		event["by"], event["seq"] = m.By, m.Seq
+func (n *node) serveOrHold(msg *message) {
+	event := fields{"kind": "receive", "clock": n.tick(msg.Clock), "interface": msg.Type, "from": msg.src}
+	if msg.By != "" {
+		event["by"] = msg.By
+		event["seq"] = msg.Seq
 	}
-	n.Event(withRequestNumber(event, m))
-	if m.Type != "query" && (m.Tx == "" || m.Amount <= 0) {
-		n.Reply(m.src, m.MsgID, stdio.Failure(12, "expected a tx and a positive amount"))
+	n.Event(withRequestNumber(event, msg))
+	if msg.Type != "query" && (msg.Tx == "" || msg.Amount <= 0) {
+		n.Reply(msg.src, msg.MsgID, stdio.Failure(12, "expected a tx and a positive amount"))
 		return
 	}
-	n.waiting = append(n.waiting, m)
-	for i := slices.IndexFunc(n.waiting, n.isReady); i >= 0; i = slices.IndexFunc(n.waiting, n.isReady) {
+	n.waiting = append(n.waiting, msg)
+	for {
+		i := slices.IndexFunc(n.waiting, n.isReady)
+		if i < 0 {
+			break
+		}
 		ready := n.waiting[i]
 		n.waiting = slices.Delete(n.waiting, i, i+1)
 		if slices.Contains(n.others, ready.src) {
@@ -110,47 +119,55 @@ func (n *node) serveOrHold(m *message) {
 			n.Reply(ready.src, ready.MsgID, n.serveClient(ready))
 		}
 	}
-	if slices.Contains(n.waiting, m) && !slices.Contains(n.others, m.src) {
-		n.Event(fields{"kind": "hold", "interface": m.Type, "from": m.src})
+	if slices.Contains(n.waiting, msg) && !slices.Contains(n.others, msg.src) {
+		n.Event(fields{"kind": "hold", "interface": msg.Type, "from": msg.src})
 	}
 }
 
-func (n *node) isReady(m *message) bool {
-	for by, seq := range m.Seen {
+func (n *node) isReady(msg *message) bool {
+	for by, seq := range msg.Seen {
 		if seq > n.writes[by] {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(m.Also, func(id [2]any) bool { return int(id[1].(float64)) > n.writes[id[0].(string)] })
-}
-
-func (n *node) serveClient(m *message) fields {
-	if m.Type == "query" {
-		return stdio.Merge(fields{"type": "query_ok", "result": "read"}, n.account())
-	}
-	if n.transactions[m.Tx] == nil {
-		if m.Type == "deposit" || m.Amount <= n.balance {
-			n.accept(m)
-		} else {
-			n.transactions[m.Tx] = &transaction{kind: m.Type, amount: m.Amount, outcome: fields{"result": "refused"}}
+	for _, write := range msg.Also {
+		by := write[0].(string)
+		seq := int(write[1].(float64))
+		if seq > n.writes[by] {
+			return false
 		}
 	}
-	t := n.transactions[m.Tx]
-	if t.kind != m.Type || t.amount != m.Amount {
-		return stdio.Failure(12, m.Tx+" is already used by another transaction")
+	return true
+}
+
+func (n *node) serveClient(msg *message) fields {
+	if msg.Type == "query" {
+		return stdio.Merge(fields{"type": "query_ok", "result": "read"}, n.account())
 	}
-	if t.response == nil {
-		t.response = stdio.Merge(fields{"type": m.Type + "_ok", "tx": m.Tx}, t.outcome, n.account())
+	if n.transactions[msg.Tx] == nil {
+		if msg.Type == "deposit" || msg.Amount <= n.balance {
+			n.accept(msg)
+		} else {
+			n.transactions[msg.Tx] = &transaction{kind: msg.Type, amount: msg.Amount, outcome: fields{"result": "refused"}}
+		}
 	}
-	return t.response
+	known := n.transactions[msg.Tx]
+	if known.kind != msg.Type || known.amount != msg.Amount {
+		return stdio.Failure(12, msg.Tx+" is already used by another transaction")
+	}
+	if known.response == nil {
+		known.response = stdio.Merge(fields{"type": msg.Type + "_ok", "tx": msg.Tx}, known.outcome, n.account())
+	}
+	return known.response
 }
 
 // accept applies a client's write, and sends it to every other branch.
-func (n *node) accept(m *message) {
-	seen, seq := maps.Clone(n.writes), n.writes[n.ID]+1
-	n.apply(n.ID, seq, m.Type, m)
-	body := withRequestNumber(fields{"type": "propagate_" + m.Type, "by": n.ID, "seq": seq, "tx": m.Tx,
-		"amount": m.Amount, "balance": n.balance, "seen": seen}, m)
+func (n *node) accept(msg *message) {
+	seen := maps.Clone(n.writes)
+	seq := n.writes[n.ID] + 1
+	n.apply(n.ID, seq, msg.Type, msg)
+	body := withRequestNumber(fields{"type": "propagate_" + msg.Type, "by": n.ID, "seq": seq, "tx": msg.Tx,
+		"amount": msg.Amount, "balance": n.balance, "seen": seen}, msg)
 	for _, branch := range n.others {
 		n.unacknowledged[branch] = append(n.unacknowledged[branch], pendingWrite{seq, body, time.Now()})
 		n.Send(branch, stdio.Merge(body, fields{"clock": n.tick(0)}))
@@ -160,7 +177,7 @@ func (n *node) accept(m *message) {
 func (n *node) retransmit() {
 	for _, branch := range n.others {
 		pending := n.unacknowledged[branch]
-		for _, write := range pending[:min(4, len(pending))] {
+		for _, write := range pending[:min(maxRetransmittedWrites, len(pending))] {
 			if time.Since(write.since) >= n.retransmitInterval {
 				n.Send(branch, stdio.Merge(write.body, fields{"clock": n.tick(0)}))
 			}
@@ -168,51 +185,54 @@ func (n *node) retransmit() {
 	}
 }
 
-func (n *node) applyRemoteWrite(m *message) fields {
-	if m.Seq > n.writes[m.By] {
-		n.apply(m.By, m.Seq, strings.TrimPrefix(m.Type, "propagate_"), m)
+func (n *node) applyRemoteWrite(msg *message) fields {
+	if msg.Seq > n.writes[msg.By] {
+		n.apply(msg.By, msg.Seq, strings.TrimPrefix(msg.Type, "propagate_"), msg)
 	}
-	return fields{"type": m.Type + "_ok", "by": m.By, "seq": m.Seq}
+	return fields{"type": msg.Type + "_ok", "by": msg.By, "seq": msg.Seq}
 }
 
-func (n *node) apply(by string, seq int, kind string, m *message) {
-	change := m.Amount
+func (n *node) apply(by string, seq int, kind string, msg *message) {
+	change := msg.Amount
 	if kind == "withdraw" {
 		change = -change
 	}
 	n.balance += change
 	n.writes[by] = seq
-	n.transactions[m.Tx] = &transaction{kind: kind, amount: m.Amount, outcome: fields{"result": "applied", "write": []any{by, seq}}}
-	n.Event(fields{"kind": "apply", "by": by, "seq": seq, "tx": m.Tx, "account": "joint", "change": change, "balance": n.balance})
+	outcome := fields{"result": "applied", "write": []any{by, seq}}
+	n.transactions[msg.Tx] = &transaction{kind: kind, amount: msg.Amount, outcome: outcome}
+	n.Event(fields{"kind": "apply", "by": by, "seq": seq, "tx": msg.Tx, "account": "joint",
+		"change": change, "balance": n.balance})
 }
 
-func (n *node) serveHarness(m *message) fields {
-	switch m.Type {
+func (n *node) serveHarness(msg *message) fields {
+	switch msg.Type {
 	case "init":
-		n.others = slices.DeleteFunc(m.NodeIDs, func(id string) bool { return id == n.ID })
-		n.balance = m.Config.InitialBalance
-		n.retransmitInterval = time.Duration(m.Config.RetransmitMs) * time.Millisecond
+		n.others = slices.DeleteFunc(msg.NodeIDs, func(id string) bool { return id == n.ID })
+		n.balance = msg.Config.InitialBalance
+		n.retransmitInterval = time.Duration(msg.Config.RetransmitMs) * time.Millisecond
 		n.Every(n.retransmitInterval, n.retransmit)
 		return fields{"type": "init_ok"}
 	case "dump":
-		version, accounts := 0, []fields{}
+		version := 0
+		accounts := []fields{}
 		for _, seq := range n.writes {
 			version += seq
 		}
-		if m.After == nil {
+		if msg.After == nil {
 			accounts = append(accounts, stdio.Merge(n.account(), fields{"version": version}))
 		}
 		return fields{"type": "dump_ok", "accounts": accounts, "more": false}
 	case "outcome":
 		outcome := "unknown"
-		if t := n.transactions[m.Tx]; t != nil && t.outcome["result"] == "applied" {
+		if known := n.transactions[msg.Tx]; known != nil && known.outcome["result"] == "applied" {
 			outcome = "applied"
-		} else if t != nil {
+		} else if known != nil {
 			outcome = "never"
 		}
-		return fields{"type": "outcome_ok", "tx": m.Tx, "outcome": outcome}
+		return fields{"type": "outcome_ok", "tx": msg.Tx, "outcome": outcome}
 	default:
-		return stdio.Failure(10, "unknown message type: "+m.Type)
+		return stdio.Failure(10, "unknown message type: "+msg.Type)
 	}
 }
 
@@ -225,9 +245,9 @@ func (n *node) tick(received int) int {
 	return n.clock
 }
 
-func withRequestNumber(f fields, m *message) fields {
-	if m.Request != nil {
-		f["request"] = *m.Request
+func withRequestNumber(object fields, msg *message) fields {
+	if msg.Request != nil {
+		object["request"] = *msg.Request
 	}
-	return f
+	return object
 }

@@ -1,29 +1,46 @@
 """An example node for branch-bank. It implements specs/README.md and specs/branch-bank/README.md."""
-import asyncio, collections, sys
+
+import asyncio
+import collections
+import sys
+
 sys.path.append(f'{sys.path[0]}/../..')  # finds link.py in examples/ if there is no copy next to this file
 import link
+
+MAX_RETRANSMITTED_WRITES = 4  # to one branch at a time
+
 
 class Node(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.clock = [], 0
+        self.node_ids = []
+        self.clock = 0
         self.writes = collections.Counter()  # version vector: for each branch, how many of its writes are applied here
         self.transactions = {}  # by tx: the kind and amount, the outcome, and the reply that the client got
         self.waiting = []  # requests and remote writes that depend on a write that has not arrived yet
         self.unacknowledged = {}  # by branch, then by sequence number: (time first sent, message)
 
-    def init(self, names, config):
-        self.names, self.balance, self.retransmit_interval = names, config['initialBalance'], config['retransmitMs'] / 1000
-        self.unacknowledged = {name: {} for name in names if name != self.id}
+    def init(self, node_ids, config):
+        self.node_ids = node_ids
+        self.balance = config['initialBalance']
+        self.retransmit_interval = config['retransmitMs'] / 1000
+        self.unacknowledged = {branch: {} for branch in node_ids if branch != self.id}
         self.retransmit()
 
     def tick(self, received=0):
         self.clock = max(self.clock, received) + 1
         return self.clock
+
     def account(self):
         return {'account': 'joint', 'balance': self.balance, 'seen': dict(self.writes)}
-    def has_applied(self, seen={}, also=(), **_):
-        return all(self.writes[by] >= seq for by, seq in (*seen.items(), *also))
+
+    def has_applied(self, by, seq):
+        """A write is identified by the branch that accepted it, and its sequence number there."""
+        return self.writes[by] >= seq
+
+    def is_ready(self, body):
+        dependencies = [*body.get('seen', {}).items(), *body.get('also', [])]
+        return all(self.has_applied(by, seq) for by, seq in dependencies)
 
     def hear(self, src, body):
         match body['type']:
@@ -35,35 +52,45 @@ class Node(link.Node):
             case 'propagate_deposit_ok' | 'propagate_withdraw_ok':
                 self.unacknowledged[src].pop(body['seq'], None)
             case 'init':
-                if not self.names:  # init may be delivered more than once
+                if not self.node_ids:  # init may be delivered more than once
                     self.init(body['node_ids'], body['config'])
                 self.reply(src, body, type='init_ok')
             case 'dump':
                 accounts = [] if 'after' in body else [{'version': self.writes.total(), **self.account()}]
                 self.reply(src, body, type='dump_ok', accounts=accounts, more=False)
             case 'outcome':
-                transaction = self.transactions.get(body['tx'], {'outcome': {'result': None}})
-                outcome = {'applied': 'applied', 'refused': 'never', None: 'unknown'}[transaction['outcome']['result']]
-                self.reply(src, body, type='outcome_ok', tx=body['tx'], outcome=outcome)
+                self.reply(src, body, type='outcome_ok', tx=body['tx'], outcome=self.find_outcome(body['tx']))
             case other:
                 self.reply(src, body, type='error', code=10, text=f'unknown message type: {other}')
 
+    def find_outcome(self, tx):
+        if tx not in self.transactions:
+            return 'unknown'
+        result = self.transactions[tx]['outcome']['result']
+        return 'applied' if result == 'applied' else 'never'
+
     # A client request or a remote write waits until all the writes that it depends on have been applied.
     def serve_or_hold(self, src, body):
-        tx, amount = body.get('tx'), body.get('amount')
-        if body['type'] != 'query' and (type(tx) is not str or not tx or type(amount) is not int or amount <= 0):
-            return self.reply(src, body, type='error', code=12, text='expected a tx and a positive amount')
+        if body['type'] != 'query' and not is_valid_write(body):
+            self.reply(src, body, type='error', code=12, text='expected a tx and a positive amount')
+            return
         self.waiting.append((src, body))
-        while ready := next((entry for entry in self.waiting if self.has_applied(**entry[1])), None):
+        while ready := self.find_ready():
             self.waiting.remove(ready)
             self.serve(*ready)
-        if (src, body) in self.waiting and src not in self.names:
+        if (src, body) in self.waiting and src not in self.node_ids:
             self.event('hold', interface=body['type'], **{'from': src})
+
+    def find_ready(self):
+        for src, body in self.waiting:
+            if self.is_ready(body):
+                return src, body
+        return None
 
     def serve(self, src, body):
         match body:
             case {'type': 'propagate_deposit' | 'propagate_withdraw' as interface, 'by': by, 'seq': seq}:
-                if not self.has_applied({by: seq}):
+                if not self.has_applied(by, seq):
                     self.apply(by, seq, interface.removeprefix('propagate_'), body['tx'], body['amount'])
                 self.reply(src, body, type=f'{interface}_ok', by=by, seq=seq)
             case {'type': 'query'}:
@@ -72,10 +99,12 @@ class Node(link.Node):
                 self.reply(src, body, **self.handle_request(body))
 
     def handle_request(self, body):
-        kind, tx, amount = body['type'], body['tx'], body['amount']
+        kind = body['type']
+        tx = body['tx']
+        amount = body['amount']
         if tx not in self.transactions:
             if kind == 'deposit' or amount <= self.balance:
-                self.accept(kind, tx, amount, {field: body[field] for field in ('request',) if field in body})
+                self.accept(kind, tx, amount, body.get('request'))
             else:
                 self.transactions[tx] = {'arguments': (kind, amount), 'outcome': {'result': 'refused'}}
         transaction = self.transactions[tx]
@@ -93,22 +122,42 @@ class Node(link.Node):
         self.event('apply', by=by, seq=seq, tx=tx, account='joint', change=change, balance=self.balance)
 
     # A write accepted here is sent to every other branch and retransmitted until that branch acknowledges it.
-    def accept(self, kind, tx, amount, request):
-        before, seq = dict(self.writes), self.writes[self.id] + 1
+    def accept(self, kind, tx, amount, request_number):
+        before = dict(self.writes)
+        seq = self.writes[self.id] + 1
         self.apply(self.id, seq, kind, tx, amount)
-        message = {'type': f'propagate_{kind}', 'by': self.id, 'seq': seq, 'tx': tx, 'amount': amount,
-            'balance': self.balance, 'seen': before, **request}
+        message = {
+            'type': f'propagate_{kind}',
+            'by': self.id,
+            'seq': seq,
+            'tx': tx,
+            'amount': amount,
+            'balance': self.balance,
+            'seen': before,
+        }
+        if request_number is not None:
+            message['request'] = request_number
         for branch, messages in self.unacknowledged.items():
             messages[seq] = self.now(), message
             self.send(branch, **message, clock=self.tick())
+
     def retransmit(self):
         for branch, messages in self.unacknowledged.items():
-            for since, message in list(messages.values())[:4]:
-                if self.now() - since >= self.retransmit_interval:
+            oldest = list(messages.values())[:MAX_RETRANSMITTED_WRITES]
+            for first_sent, message in oldest:
+                if self.now() - first_sent >= self.retransmit_interval:
                     self.send(branch, **message, clock=self.tick())
         asyncio.get_running_loop().call_later(self.retransmit_interval, self.retransmit)
+
     def now(self):
         return asyncio.get_running_loop().time()
+
+
+def is_valid_write(body):
+    tx = body.get('tx')
+    amount = body.get('amount')
+    return type(tx) is str and tx != '' and type(amount) is int and amount > 0
+
 
 if __name__ == '__main__':
     asyncio.run(link.main(Node()))

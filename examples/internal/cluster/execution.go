@@ -8,15 +8,19 @@ import (
 // This file executes the log. Chosen entries run in slot order, and chosen decisions run immediately.
 
 func (p *Paxos) choose(instances []instance) {
-	added := slices.DeleteFunc(instances, func(i instance) bool { return p.chosen[i] })
+	added := slices.DeleteFunc(instances, func(candidate instance) bool { return p.chosen[candidate] })
 	if len(added) == 0 {
 		return
 	}
-	for _, i := range added {
-		p.chosen[i] = true
+	for _, candidate := range added {
+		p.chosen[candidate] = true
 	}
 	p.persist(record{Choose: added})
-	for next, isReady := p.nextInstance(); isReady; next, isReady = p.nextInstance() {
+	for {
+		next, isReady := p.nextInstance()
+		if !isReady {
+			return
+		}
 		p.execute(p.accepted[next])
 	}
 }
@@ -43,7 +47,8 @@ func (p *Paxos) execute(chosen proposal) {
 	var value Value
 	if chosen.Phase == "decision" {
 		value = p.open[chosen.Number]
-		value.Decision, value.Share = chosen.Value.Decision, chosen.Value.Share
+		value.Decision = chosen.Value.Decision
+		value.Share = chosen.Value.Share
 		delete(p.open, chosen.Number)
 	} else {
 		p.executed = chosen.Number

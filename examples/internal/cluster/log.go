@@ -35,14 +35,14 @@ func openLog() (recovered []record, write func(record)) {
 		if !bytes.Equal(line, formatLine(data)) {
 			break
 		}
-		var r record
-		must(json.Unmarshal(data, &r))
-		recovered = append(recovered, r)
+		var change record
+		must(json.Unmarshal(data, &change))
+		recovered = append(recovered, change)
 		intact += len(line)
 	}
 	must(file.Truncate(int64(intact)))
-	return recovered, func(r record) {
-		data, err := json.Marshal(r)
+	return recovered, func(change record) {
+		data, err := json.Marshal(change)
 		must(err)
 		_, err = file.Write(formatLine(data))
 		must(err)

@@ -55,16 +55,18 @@ type heartbeatRound struct {
 
 // start replays the log, and starts the timer.
 func (p *Paxos) start(heartbeat time.Duration) {
-	p.accepted, p.chosen = map[instance]proposal{}, map[instance]bool{}
-	p.open, p.changedBy = map[int]Value{}, map[string]int{}
+	p.accepted = map[instance]proposal{}
+	p.chosen = map[instance]bool{}
+	p.open = map[int]Value{}
+	p.changedBy = map[string]int{}
 	p.lastRequests = map[string]int{}
 	recovered, write := openLog()
 	p.persist = func(record) {}
-	for _, r := range recovered {
-		p.promise(r.Promise)
-		p.accept(r.Accept)
-		p.choose(r.Choose)
-		p.RecordRequest(r.Client, r.MsgID)
+	for _, change := range recovered {
+		p.promise(change.Promise)
+		p.accept(change.Accept)
+		p.choose(change.Choose)
+		p.RecordRequest(change.Client, change.MsgID)
 	}
 	p.persist = write
 	p.resetDeadline()
@@ -82,7 +84,7 @@ func (p *Paxos) RecordRequest(client string, msgID int) bool {
 }
 
 func (p *Paxos) handle(src string, body []byte) {
-	var m struct {
+	var msg struct {
 		Type                      string
 		Ballot                    Ballot
 		Progress                  progress
@@ -90,47 +92,50 @@ func (p *Paxos) handle(src string, body []byte) {
 		Entries, Accepted, Chosen []proposal
 		Committed                 []instance
 	}
-	must(json.Unmarshal(body, &m))
-	if slices.Contains([]string{"PREPARE", "NEW-VIEW", "ACCEPT", "HEARTBEAT"}, m.Type) && m.Ballot.isBelow(p.promised) {
+	must(json.Unmarshal(body, &msg))
+	claimsLeadership := slices.Contains([]string{"PREPARE", "NEW-VIEW", "ACCEPT", "HEARTBEAT"}, msg.Type)
+	if claimsLeadership && msg.Ballot.isBelow(p.promised) {
 		p.send(src, fields{"type": "NACK", "ballot": p.promised})
 		return
 	}
-	isCurrent := m.Ballot == p.promised
-	switch m.Type {
+	isCurrent := msg.Ballot == p.promised
+	switch msg.Type {
 	case "NACK":
-		p.promise(m.Ballot)
+		p.promise(msg.Ballot)
 	case "PREPARE":
-		if m.Progress.Executed+maxBatch < p.executed { // too far behind for one ACK
-			p.catchUp(src, m.Progress)
+		if msg.Progress.Executed+maxBatch < p.executed { // too far behind for one ACK
+			p.catchUp(src, msg.Progress)
 			return
 		}
-		p.follow(src, m.Ballot)
-		p.send(src, fields{"type": "ACK", "ballot": m.Ballot, "accepted": p.acceptedAfter(m.Progress)})
+		p.follow(src, msg.Ballot)
+		p.send(src, fields{"type": "ACK", "ballot": msg.Ballot, "accepted": p.acceptedAfter(msg.Progress)})
 	case "ACK":
 		if isCurrent && p.acks != nil {
-			if p.acks[src] = m.Accepted; p.isQuorum(len(p.acks)) {
+			p.acks[src] = msg.Accepted
+			if p.isQuorum(len(p.acks)) {
 				p.becomeLeader()
 			}
 		}
 	case "NEW-VIEW", "ACCEPT":
-		p.onAccept(src, m.Ballot, m.Entries)
+		p.onAccept(src, msg.Ballot, msg.Entries)
 	case "ACCEPTED":
 		if isCurrent && p.isLeader {
-			p.onAccepted(src, m.Accepted)
+			p.onAccepted(src, msg.Accepted)
 		}
 	case "COMMIT":
 		// A value accepted here in this ballot or a later one is the chosen value. One from an earlier ballot may differ.
-		p.choose(slices.DeleteFunc(m.Committed, func(i instance) bool { return p.accepted[i].Ballot.isBelow(m.Ballot) }))
+		mayDiffer := func(committed instance) bool { return p.accepted[committed].Ballot.isBelow(msg.Ballot) }
+		p.choose(slices.DeleteFunc(msg.Committed, mayDiffer))
 	case "CATCH-UP":
-		p.accept(m.Chosen)
-		p.choose(instancesOf(m.Chosen))
+		p.accept(msg.Chosen)
+		p.choose(instancesOf(msg.Chosen))
 	case "HEARTBEAT":
-		p.follow(src, m.Ballot)
-		p.send(src, fields{"type": "HEARTBEAT_OK", "ballot": m.Ballot, "round": m.Round, "progress": p.progress()})
+		p.follow(src, msg.Ballot)
+		p.send(src, fields{"type": "HEARTBEAT_OK", "ballot": msg.Ballot, "round": msg.Round, "progress": p.progress()})
 	case "HEARTBEAT_OK":
 		if isCurrent && p.isLeader {
-			p.catchUp(src, m.Progress)
-			p.onHeartbeatOK(src, m.Round)
+			p.catchUp(src, msg.Progress)
+			p.onHeartbeatOK(src, msg.Round)
 		}
 	case "CHECKPOINT": // This example does not install checkpoints.
 	}
@@ -152,7 +157,9 @@ func (p *Paxos) broadcast(body fields) {
 	}
 }
 
-func (p *Paxos) isQuorum(count int) bool { return 2*count > len(p.members) }
+func (p *Paxos) isQuorum(count int) bool {
+	return 2*count > len(p.members)
+}
 
 // Campaign starts phase 1, in which a candidate collects promises and learns which values have been accepted.
 func (p *Paxos) Campaign() {
@@ -176,7 +183,9 @@ func (p *Paxos) promise(ballot Ballot) {
 	if p.isLeader {
 		p.link.Event(fields{"kind": "resign"})
 	}
-	p.promised, p.acks, p.isLeader = ballot, nil, false
+	p.promised = ballot
+	p.acks = nil
+	p.isLeader = false
 	p.persist(record{Promise: ballot})
 }
 
@@ -184,19 +193,23 @@ func (p *Paxos) promise(ballot Ballot) {
 func (p *Paxos) becomeLeader() {
 	highest := map[instance]proposal{}
 	p.viewEnd = p.executed
-	for _, reported := range slices.Concat(slices.Collect(maps.Values(p.acks))...) {
-		if highest[reported.instance].Ballot.isBelow(reported.Ballot) {
-			highest[reported.instance] = reported
+	for _, ack := range p.acks {
+		for _, reported := range ack {
+			if highest[reported.instance].Ballot.isBelow(reported.Ballot) {
+				highest[reported.instance] = reported
+			}
+			p.viewEnd = max(p.viewEnd, reported.Number)
 		}
-		p.viewEnd = max(p.viewEnd, reported.Number)
 	}
 	for slot := p.executed + 1; slot <= p.viewEnd; slot++ {
 		if _, isReported := highest[entryAt(slot)]; !isReported {
 			highest[entryAt(slot)] = proposal{instance: entryAt(slot)}
 		}
 	}
-	p.acks, p.isLeader = nil, true
-	p.votes, p.rounds = map[instance]map[string]bool{}, map[int]heartbeatRound{}
+	p.acks = nil
+	p.isLeader = true
+	p.votes = map[instance]map[string]bool{}
+	p.rounds = map[int]heartbeatRound{}
 	p.link.Event(fields{"kind": "lead", "ballot": p.promised})
 	p.propose("NEW-VIEW", slices.Collect(maps.Values(highest))...)
 }
@@ -246,11 +259,12 @@ func (p *Paxos) accept(proposals []proposal) {
 
 func (p *Paxos) onAccepted(src string, accepted []proposal) {
 	var committed []instance
-	for _, i := range instancesOf(accepted) {
-		if voters := p.votes[i]; voters != nil {
-			if voters[src] = true; p.isQuorum(len(voters)) {
-				delete(p.votes, i)
-				committed = append(committed, i)
+	for _, voted := range instancesOf(accepted) {
+		if voters := p.votes[voted]; voters != nil {
+			voters[src] = true
+			if p.isQuorum(len(voters)) {
+				delete(p.votes, voted)
+				committed = append(committed, voted)
 			}
 		}
 	}
@@ -269,8 +283,8 @@ func (p *Paxos) tick() {
 	} else if p.isLeader {
 		p.ConfirmLeadership(p.resetDeadline)
 		var pending []proposal // A proposal or a vote may have been lost.
-		for i := range p.votes {
-			pending = append(pending, p.accepted[i])
+		for undecided := range p.votes {
+			pending = append(pending, p.accepted[undecided])
 		}
 		if pending != nil {
 			p.propose("ACCEPT", pending...)
@@ -287,7 +301,8 @@ func (p *Paxos) ConfirmLeadership(action func()) {
 
 func (p *Paxos) onHeartbeatOK(src string, round int) {
 	if pending, isPending := p.rounds[round]; isPending {
-		if pending.followers[src] = true; p.isQuorum(len(pending.followers)) {
+		pending.followers[src] = true
+		if p.isQuorum(len(pending.followers)) {
 			delete(p.rounds, round)
 			pending.action()
 		}
@@ -308,8 +323,8 @@ func (p *Paxos) acceptedAfter(theirs progress) []proposal {
 		instances = append(instances, entryAt(slot), decisionAt(slot))
 	}
 	proposals := []proposal{}
-	for _, i := range instances {
-		if accepted, isAccepted := p.accepted[i]; isAccepted {
+	for _, missing := range instances {
+		if accepted, isAccepted := p.accepted[missing]; isAccepted {
 			proposals = append(proposals, accepted)
 		}
 	}
@@ -324,12 +339,18 @@ func (p *Paxos) catchUp(dest string, theirs progress) {
 }
 
 // Ballot returns the promised ballot, which belongs to the current leader or candidate.
-func (p *Paxos) Ballot() Ballot { return p.promised }
+func (p *Paxos) Ballot() Ballot {
+	return p.promised
+}
 
-func (p *Paxos) IsLeaderOrCandidate() bool { return p.isLeader || p.acks != nil }
+func (p *Paxos) IsLeaderOrCandidate() bool {
+	return p.isLeader || p.acks != nil
+}
 
 // IsServing reports whether this node leads, and has executed everything that earlier leaders may have committed.
-func (p *Paxos) IsServing() bool { return p.isLeader && p.executed >= p.viewEnd }
+func (p *Paxos) IsServing() bool {
+	return p.isLeader && p.executed >= p.viewEnd
+}
 
 // Submit proposes an entry that changes these accounts. The node must be serving.
 func (p *Paxos) Submit(value Value, accounts ...string) {

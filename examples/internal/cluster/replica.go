@@ -51,29 +51,31 @@ type Hooks struct {
 // Run serves messages until standard input ends.
 func (r *Replica) Run(hooks Hooks) {
 	must(stdio.Run(func(link *stdio.Link) (stdio.Handler, error) {
-		r.Link, r.hooks = link, hooks
+		r.Link = link
+		r.hooks = hooks
 		return r.deliver, nil
 	}))
 }
 
 func (r *Replica) deliver(src string, body json.RawMessage) (err error) {
-	var m struct {
+	var msg struct {
 		Type  string
 		MsgID int `json:"msg_id"`
 		After string
 		Tx    any // The system's own handler rejects a tx that is not a string.
 	}
-	must(json.Unmarshal(body, &m))
+	must(json.Unmarshal(body, &msg))
 	switch {
-	case m.Type == "init":
+	case msg.Type == "init":
 		r.init(body)
-		r.Reply(src, m.MsgID, fields{"type": "init_ok"})
-	case m.Type == "dump":
-		r.Reply(src, m.MsgID, r.dump(m.After))
-	case m.Type == "outcome":
+		r.Reply(src, msg.MsgID, fields{"type": "init_ok"})
+	case msg.Type == "dump":
+		r.Reply(src, msg.MsgID, r.dump(msg.After))
+	case msg.Type == "outcome":
 		outcomes := map[string]string{"commit": "applied", "abort": "never", "prepared": "unknown", "": "unknown"}
-		r.Reply(src, m.MsgID, fields{"type": "outcome_ok", "tx": m.Tx, "outcome": outcomes[r.Outcomes[fmt.Sprint(m.Tx)].State]})
-	case slices.Contains(paxosMessages, m.Type):
+		state := r.Outcomes[fmt.Sprint(msg.Tx)].State
+		r.Reply(src, msg.MsgID, fields{"type": "outcome_ok", "tx": msg.Tx, "outcome": outcomes[state]})
+	case slices.Contains(paxosMessages, msg.Type):
 		r.Paxos.handle(src, body)
 	default:
 		err = r.hooks.OnMessage(src, body)
@@ -85,31 +87,36 @@ func (r *Replica) deliver(src string, body json.RawMessage) (err error) {
 }
 
 func (r *Replica) init(body []byte) {
-	var m struct {
+	var msg struct {
 		NodeIDs []string `json:"node_ids"`
 		Config  struct {
 			Groups                                  map[string]group
 			InitialBalance, HeartbeatMs, PatienceMs int
 		}
 	}
-	must(json.Unmarshal(body, &m))
-	r.NodeIDs, r.groups, r.Timeout = m.NodeIDs, m.Config.Groups, time.Duration(m.Config.PatienceMs)*time.Millisecond
-	r.Accounts, r.Outcomes, r.GroupOf = map[string]*Account{}, map[string]Outcome{}, map[string]string{}
+	must(json.Unmarshal(body, &msg))
+	r.NodeIDs = msg.NodeIDs
+	r.groups = msg.Config.Groups
+	r.Timeout = time.Duration(msg.Config.PatienceMs) * time.Millisecond
+	r.Accounts = map[string]*Account{}
+	r.Outcomes = map[string]Outcome{}
+	r.GroupOf = map[string]string{}
 	paxos := &Paxos{link: r.Link, timeout: r.Timeout, apply: r.apply}
 	paxos.isExecuted = func(tx string) bool { return r.Outcomes[tx].State != "" }
-	for name, g := range r.groups {
-		isOwn := slices.Contains(g.Nodes, r.ID)
+	for name, group := range r.groups {
+		isOwn := slices.Contains(group.Nodes, r.ID)
 		if isOwn {
-			paxos.members = g.Nodes
+			paxos.members = group.Nodes
 		}
-		for _, account := range g.listAccounts() {
-			if r.GroupOf[account] = name; isOwn {
-				r.Accounts[account] = &Account{Name: account, Balance: m.Config.InitialBalance}
+		for _, account := range group.listAccounts() {
+			r.GroupOf[account] = name
+			if isOwn {
+				r.Accounts[account] = &Account{Name: account, Balance: msg.Config.InitialBalance}
 				r.order = append(r.order, r.Accounts[account])
 			}
 		}
 	}
-	paxos.start(time.Duration(m.Config.HeartbeatMs) * time.Millisecond)
+	paxos.start(time.Duration(msg.Config.HeartbeatMs) * time.Millisecond)
 	r.Paxos = paxos
 	r.hooks.OnInit()
 }
@@ -127,72 +134,75 @@ func (g group) listAccounts() (accounts []string) {
 }
 
 func (r *Replica) dump(after string) fields {
-	rest := r.order[slices.Index(r.order, r.Accounts[after])+1:]
+	start := slices.Index(r.order, r.Accounts[after]) + 1 // 0 if after is empty
+	rest := r.order[start:]
+	page := rest[:min(maxBatch, len(rest))]
 	held := []fields{}
-	for _, t := range r.Paxos.Open() {
-		for _, account := range r.LocalAccounts(t.Transfer) {
-			held = append(held, fields{"tx": t.Tx, "account": account, "change": t.changeTo(account)})
+	for _, transfer := range r.Paxos.Open() {
+		for _, account := range r.LocalAccounts(transfer.Transfer) {
+			held = append(held, fields{"tx": transfer.Tx, "account": account, "change": transfer.changeTo(account)})
 		}
 	}
-	return fields{"type": "dump_ok", "accounts": rest[:min(maxBatch, len(rest))], "more": len(rest) > maxBatch, "held": held}
+	return fields{"type": "dump_ok", "accounts": page, "more": len(rest) > maxBatch, "held": held}
 }
 
 // apply applies a chosen entry or decision to the accounts.
-func (r *Replica) apply(v Value) {
+func (r *Replica) apply(value Value) {
 	var legs []Leg
-	for _, name := range r.LocalAccounts(v.Transfer) {
+	for _, name := range r.LocalAccounts(value.Transfer) {
 		before := r.Accounts[name]
-		legs = append(legs, Leg{Account{name, before.Version + 1, before.Balance + v.changeTo(name)}, before.Version})
+		after := Account{Name: name, Version: before.Version + 1, Balance: before.Balance + value.changeTo(name)}
+		legs = append(legs, Leg{Account: after, Previous: before.Version})
 	}
 	switch {
-	case v.Never == "allowed":
-		sender := *r.Accounts[v.From]
-		r.Outcomes[v.Tx] = Outcome{State: "abort", Overdrawn: &sender}
-	case v.Never == "prepared":
-		r.Outcomes[v.Tx] = Outcome{State: "abort"}
-	case v.Decision == "abort":
-		r.Outcomes[v.Tx] = Outcome{State: "abort"}
-		r.Event(fields{"kind": "release", "tx": v.Tx, "account": legs[0].Name})
-	case v.Prepares && v.Decision == "":
-		r.Outcomes[v.Tx] = Outcome{State: "prepared", Legs: legs}
-		r.Event(fields{"kind": "hold", "tx": v.Tx, "account": legs[0].Name, "change": v.changeTo(legs[0].Name)})
+	case value.Never == "allowed":
+		sender := *r.Accounts[value.From]
+		r.Outcomes[value.Tx] = Outcome{State: "abort", Overdrawn: &sender}
+	case value.Never == "prepared":
+		r.Outcomes[value.Tx] = Outcome{State: "abort"}
+	case value.Decision == "abort":
+		r.Outcomes[value.Tx] = Outcome{State: "abort"}
+		r.Event(fields{"kind": "release", "tx": value.Tx, "account": legs[0].Name})
+	case value.Prepares && value.Decision == "":
+		r.Outcomes[value.Tx] = Outcome{State: "prepared", Legs: legs}
+		r.Event(fields{"kind": "hold", "tx": value.Tx, "account": legs[0].Name, "change": value.changeTo(legs[0].Name)})
 	default:
 		for _, leg := range legs {
 			*r.Accounts[leg.Name] = leg.Account
-			r.Event(stdio.Merge(leg.Fields(), fields{"kind": "post", "tx": v.Tx, "change": v.changeTo(leg.Name)}))
+			r.Event(stdio.Merge(leg.Fields(), fields{"kind": "post", "tx": value.Tx, "change": value.changeTo(leg.Name)}))
 		}
-		if v.Share != nil {
-			legs = append(legs, *v.Share)
+		if value.Share != nil {
+			legs = append(legs, *value.Share)
 		}
-		r.Outcomes[v.Tx] = Outcome{State: "commit", Legs: legs}
+		r.Outcomes[value.Tx] = Outcome{State: "commit", Legs: legs}
 	}
 	// While the log is replayed, Paxos is not set yet. The messages were sent before the restart.
 	if r.Paxos != nil && r.hooks.OnApplied != nil {
-		r.hooks.OnApplied(v)
+		r.hooks.OnApplied(value)
 	}
 }
 
 // IsValid reports whether a transfer has a tx, a positive amount and two accounts that exist.
-func (r *Replica) IsValid(t Transfer) bool {
-	return t.Tx != "" && t.Amount > 0 && t.From != t.To && r.GroupOf[t.From] != "" && r.GroupOf[t.To] != ""
+func (r *Replica) IsValid(transfer Transfer) bool {
+	return transfer.Tx != "" && transfer.Amount > 0 && transfer.From != transfer.To && r.GroupOf[transfer.From] != "" && r.GroupOf[transfer.To] != ""
 }
 
 // LocalAccounts returns the accounts of a transfer that belong to this cluster.
-func (r *Replica) LocalAccounts(t Transfer) []string {
-	return slices.DeleteFunc([]string{t.From, t.To}, func(name string) bool { return r.Accounts[name] == nil })
+func (r *Replica) LocalAccounts(transfer Transfer) []string {
+	return slices.DeleteFunc([]string{transfer.From, transfer.To}, func(name string) bool { return r.Accounts[name] == nil })
 }
 
 // OtherCluster returns the nodes that hold the other account of a transfer between clusters.
-func (r *Replica) OtherCluster(t Transfer) []string {
-	if r.Accounts[t.From] != nil {
-		return r.groups[r.GroupOf[t.To]].Nodes
+func (r *Replica) OtherCluster(transfer Transfer) []string {
+	if r.Accounts[transfer.From] != nil {
+		return r.groups[r.GroupOf[transfer.To]].Nodes
 	}
-	return r.groups[r.GroupOf[t.From]].Nodes
+	return r.groups[r.GroupOf[transfer.From]].Nodes
 }
 
 // WouldOverdraw reports whether the sender's account is in this cluster and holds less than the amount.
-func (r *Replica) WouldOverdraw(t Transfer) bool {
-	return r.Accounts[t.From] != nil && r.Accounts[t.From].Balance < t.Amount
+func (r *Replica) WouldOverdraw(transfer Transfer) bool {
+	return r.Accounts[transfer.From] != nil && r.Accounts[transfer.From].Balance < transfer.Amount
 }
 
 // ReadBalance returns the reply to a read of this replica's copy of an account.

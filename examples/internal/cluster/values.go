@@ -27,8 +27,13 @@ type instance struct {
 	Phase  string `json:"phase"`
 }
 
-func entryAt(slot int) instance    { return instance{slot, "entry"} }
-func decisionAt(slot int) instance { return instance{slot, "decision"} }
+func entryAt(slot int) instance {
+	return instance{slot, "entry"}
+}
+
+func decisionAt(slot int) instance {
+	return instance{slot, "decision"}
+}
 
 type proposal struct {
 	instance
@@ -84,4 +89,9 @@ type Outcome struct {
 	Legs  []Leg
 	// Overdrawn is the sender's account, if the transfer was refused for insufficient funds.
 	Overdrawn *Account
+}
+
+// IsDecided reports whether the transfer has committed or aborted.
+func (o Outcome) IsDecided() bool {
+	return o.State == "commit" || o.State == "abort"
 }

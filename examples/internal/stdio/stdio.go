@@ -33,24 +33,33 @@ type Link struct {
 
 // Run creates a node with start, and passes each message to its handler until standard input ends.
 func Run(start func(*Link) (Handler, error)) error {
-	l := &Link{ID: os.Getenv("TOUCHSTONE_NODE")}
-	handle, err := start(l)
-	for decoder := json.NewDecoder(os.Stdin); err == nil; {
+	link := &Link{ID: os.Getenv("TOUCHSTONE_NODE")}
+	handle, err := start(link)
+	if err != nil {
+		return err
+	}
+	decoder := json.NewDecoder(os.Stdin)
+	for {
 		var message struct {
 			ID   int
 			Src  string
 			Body json.RawMessage
 		}
-		if err = decoder.Decode(&message); err == io.EOF {
+		err = decoder.Decode(&message)
+		if err == io.EOF {
 			return nil
-		} else if err == nil {
-			l.Do(func() {
-				l.Delivery = message.ID
-				err = handle(message.Src, message.Body)
-			})
+		}
+		if err != nil {
+			return err
+		}
+		link.Do(func() {
+			link.Delivery = message.ID
+			err = handle(message.Src, message.Body)
+		})
+		if err != nil {
+			return err
 		}
 	}
-	return err
 }
 
 // Do runs action while no handler or timer runs. They must not call it themselves.

@@ -68,7 +68,8 @@ func (b *broadcaster) gossipForever() {
 
 func (b *broadcaster) gossipTo(neighbor string) {
 	b.mutex.Lock()
-	batch, end := b.messages[b.acknowledged[neighbor]:], len(b.messages)
+	batch := b.messages[b.acknowledged[neighbor]:]
+	end := len(b.messages)
 	b.mutex.Unlock()
 	if len(batch) == 0 {
 		return

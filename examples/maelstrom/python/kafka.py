@@ -9,8 +9,11 @@ async def send(body):
 
 
 async def poll(body):
-    logs = {key: list(enumerate(await load(f"log {key}", []))) for key in body["offsets"]}
-    return {"msgs": {key: logs[key][start:] for key, start in body["offsets"].items()}}
+    messages = {}
+    for key, start in body["offsets"].items():
+        log = await load(f"log {key}", [])
+        messages[key] = list(enumerate(log))[start:]
+    return {"msgs": messages}
 
 
 async def commit_offsets(body):

@@ -4,7 +4,8 @@ from protocol import rpc, serve
 
 
 async def read(body):
-    return {"value": (await rpc("lin-kv", body))["value"]}
+    reply = await rpc("lin-kv", body)
+    return {"value": reply["value"]}
 
 
 async def forward(body):

@@ -5,7 +5,12 @@ import itertools
 import json
 import sys
 
-TIMEOUT, NOT_SUPPORTED, KEY_MISSING, PRECONDITION_FAILED = 0, 10, 20, 22
+# Error codes.
+TIMEOUT = 0
+NOT_SUPPORTED = 10
+KEY_MISSING = 20
+PRECONDITION_FAILED = 22
+
 RPC_TIMEOUT_SECONDS = 1
 
 node_id = None
@@ -42,7 +47,8 @@ async def rpc(dest, body):
 async def load(key, initial):
     """Reads a value from the lin-kv service."""
     try:
-        return (await rpc("lin-kv", {"type": "read", "key": key}))["value"]
+        reply = await rpc("lin-kv", {"type": "read", "key": key})
+        return reply["value"]
     except RpcError as error:
         if error.code != KEY_MISSING:
             raise
@@ -90,7 +96,8 @@ async def _handle(handlers, src, body):
     try:
         if kind not in handlers:
             raise RpcError(NOT_SUPPORTED, f"unknown request {kind}")
-        reply = {**(await handlers[kind](body) or {}), "type": f"{kind}_ok"}
+        fields = await handlers[kind](body) or {}
+        reply = {**fields, "type": f"{kind}_ok"}
     except RpcError as error:
         reply = {"type": "error", "code": error.code, "text": str(error)}
     if "msg_id" in body:

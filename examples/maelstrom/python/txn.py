@@ -5,7 +5,8 @@ from protocol import serve, update
 
 def execute(operations, before):
     """Returns the new database, and the operations with their reads filled in."""
-    database, results = dict(before), []
+    database = dict(before)
+    results = []
     for kind, key, value in operations:
         name = str(key)
         if kind == "append":
@@ -17,8 +18,13 @@ def execute(operations, before):
 
 
 async def txn(body):
-    before = await update("root", {}, lambda database: execute(body["txn"], database)[0])
-    return {"txn": execute(body["txn"], before)[1]}
+    def change(database):
+        after, _results = execute(body["txn"], database)
+        return after
+
+    before = await update("root", {}, change)
+    _after, results = execute(body["txn"], before)
+    return {"txn": results}
 
 
 serve(txn=txn)

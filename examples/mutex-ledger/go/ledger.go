@@ -26,11 +26,11 @@ func (b block) fields() fields {
 func (b block) computeHash(profile string) string {
 	text := b.From + b.To + strconv.Itoa(b.Amount) + b.Prev
 	if profile == "netstring" {
-		var s strings.Builder
+		var netstrings strings.Builder
 		for _, part := range []string{strconv.Itoa(b.Height), b.Prev, b.From, b.To, strconv.Itoa(b.Amount), b.Tx} {
-			fmt.Fprintf(&s, "%d:%s,", len(part), part)
+			fmt.Fprintf(&netstrings, "%d:%s,", len(part), part)
 		}
-		text = s.String()
+		text = netstrings.String()
 	}
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:])
@@ -59,7 +59,7 @@ type ledger struct {
 }
 
 func newLedger(balances map[string]int, profile string) *ledger {
-	l := &ledger{
+	created := &ledger{
 		profile: profile,
 		head:    strings.Repeat("0", 64),
 		applied: map[string]bool{},
@@ -67,27 +67,28 @@ func newLedger(balances map[string]int, profile string) *ledger {
 		table:   map[string]account{},
 	}
 	for name, balance := range balances {
-		l.table[name] = account{Balance: balance}
+		created.table[name] = account{Balance: balance}
 	}
-	return l
+	return created
 }
 
 // next builds the block that would extend the chain.
 func (l *ledger) next(from, to string, amount int, tx string) block {
-	b := block{Height: l.height + 1, Prev: l.head, From: from, To: to, Amount: amount, Tx: tx}
-	b.Hash = b.computeHash(l.profile)
-	return b
+	next := block{Height: l.height + 1, Prev: l.head, From: from, To: to, Amount: amount, Tx: tx}
+	next.Hash = next.computeHash(l.profile)
+	return next
 }
 
 // isValidNext reports whether a block at the next height links to the head and has the correct hash.
-func (l *ledger) isValidNext(b block) bool {
-	return b.Prev == l.head && b.Hash == b.computeHash(l.profile)
+func (l *ledger) isValidNext(next block) bool {
+	return next.Prev == l.head && next.Hash == next.computeHash(l.profile)
 }
 
-func (l *ledger) append(b block) []leg {
-	l.height, l.head = b.Height, b.Hash
-	l.applied[b.Tx] = true
-	return []leg{l.move(b.From, -b.Amount), l.move(b.To, b.Amount)}
+func (l *ledger) append(next block) []leg {
+	l.height = next.Height
+	l.head = next.Hash
+	l.applied[next.Tx] = true
+	return []leg{l.move(next.From, -next.Amount), l.move(next.To, next.Amount)}
 }
 
 func (l *ledger) move(name string, change int) leg {

@@ -7,7 +7,8 @@ import "encoding/json"
 // advance requests the lock if a transfer is waiting, and enters the critical section as soon as that is allowed.
 func (n *node) advance() {
 	if n.current == nil && len(n.waiting) > 0 {
-		n.current, n.waiting = n.waiting[0], n.waiting[1:]
+		n.current = n.waiting[0]
+		n.waiting = n.waiting[1:]
 		n.requests++
 		stamp := n.tick(0)
 		n.queue[n.id] = stamp
@@ -40,59 +41,60 @@ func (n *node) decideAndLeave() {
 	for _, from := range done.requests {
 		n.reply(from, done.response)
 	}
-	n.current, n.inside = nil, false
+	n.current = nil
+	n.inside = false
 	n.advance()
 }
 
 // decide applies or refuses a transfer. It runs in the critical section, where the local table is up to date.
-func (n *node) decide(t *transfer) fields {
-	if n.ledger.applied[t.Tx] {
-		return failure(30, "another account has already used tx "+t.Tx)
+func (n *node) decide(pending *transfer) fields {
+	if n.ledger.applied[pending.Tx] {
+		return failure(30, "another account has already used tx "+pending.Tx)
 	}
 	own := n.ledger.table[n.id]
-	if own.Balance < t.Amount {
-		n.event("refuse", fields{"request": n.requests, "tx": t.Tx, "account": n.id,
+	if own.Balance < pending.Amount {
+		n.event("refuse", fields{"request": n.requests, "tx": pending.Tx, "account": n.id,
 			"version": own.Version, "balance": own.Balance})
-		return fields{"type": "transfer_ok", "result": "refused", "tx": t.Tx, "account": n.id,
+		return fields{"type": "transfer_ok", "result": "refused", "tx": pending.Tx, "account": n.id,
 			"version": own.Version, "balance": own.Balance}
 	}
-	b := n.ledger.next(n.id, t.To, t.Amount, t.Tx)
-	legs := n.append(b)
-	n.broadcast("BLOCK", b.fields())
-	return fields{"type": "transfer_ok", "result": "applied", "tx": t.Tx, "account": n.id, "legs": legs}
+	next := n.ledger.next(n.id, pending.To, pending.Amount, pending.Tx)
+	legs := n.append(next)
+	n.broadcast("BLOCK", next.fields())
+	return fields{"type": "transfer_ok", "result": "applied", "tx": pending.Tx, "account": n.id, "legs": legs}
 }
 
 // onBlock buffers a block until its predecessor has been applied. Each link is FIFO, but blocks from different
 // nodes can arrive out of order.
 func (n *node) onBlock(body []byte) error {
-	var b block
-	if err := json.Unmarshal(body, &b); err != nil {
+	var received block
+	if err := json.Unmarshal(body, &received); err != nil {
 		return err
 	}
-	if b.Height <= n.ledger.height {
-		n.event("reject", b.fields())
+	if received.Height <= n.ledger.height {
+		n.event("reject", received.fields())
 		return nil
 	}
-	n.ledger.early[b.Height] = b
+	n.ledger.early[received.Height] = received
 	for {
 		height := n.ledger.height + 1
-		b, found := n.ledger.early[height]
+		next, found := n.ledger.early[height]
 		if !found {
 			return nil
 		}
 		delete(n.ledger.early, height)
-		if n.ledger.isValidNext(b) {
-			n.append(b)
+		if n.ledger.isValidNext(next) {
+			n.append(next)
 		} else {
-			n.event("reject", b.fields())
+			n.event("reject", next.fields())
 		}
 	}
 }
 
-func (n *node) append(b block) []leg {
-	n.event("block", b.fields())
+func (n *node) append(next block) []leg {
+	n.event("block", next.fields())
 	// An invariant, which Touchstone checks.
-	funds := n.ledger.table[b.From].Balance
-	n.event("assert", fields{"name": "no overdraft", "ok": funds >= b.Amount, "funds": funds})
-	return n.ledger.append(b)
+	funds := n.ledger.table[next.From].Balance
+	n.event("assert", fields{"name": "no overdraft", "ok": funds >= next.Amount, "funds": funds})
+	return n.ledger.append(next)
 }

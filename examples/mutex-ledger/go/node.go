@@ -113,9 +113,9 @@ func (n *node) tick(received int) int {
 	return n.clock
 }
 
-func (n *node) event(kind string, f fields) {
-	f["kind"] = kind
-	n.link.Event(f)
+func (n *node) event(kind string, event fields) {
+	event["kind"] = kind
+	n.link.Event(event)
 }
 
 func (n *node) send(dest string, body fields) int {
@@ -134,7 +134,8 @@ func (n *node) reply(to request, body fields) {
 func (n *node) broadcast(kind string, body fields) map[string]int {
 	ids := map[string]int{}
 	for _, peer := range n.peers {
-		body["type"], body["clock"] = kind, n.tick(0)
+		body["type"] = kind
+		body["clock"] = n.tick(0)
 		ids[peer] = n.send(peer, body)
 	}
 	return ids

@@ -1,22 +1,51 @@
 """An example node for mutex-ledger. It implements specs/README.md and specs/mutex-ledger/README.md."""
-import asyncio, collections, hashlib, sys
+
+import asyncio
+import collections
+import hashlib
+import sys
+
 sys.path.append(f'{sys.path[0]}/../..')  # finds link.py in examples/ if there is no copy next to this file
 import link
 from link import main  # re-exported for nodes that extend this one
 
 HASHED_FIELDS = ('height', 'prev', 'from', 'to', 'amount', 'tx')
 
+
 class Node(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.clock, self.request = [], 0, 0
-        self.last_msg_id, self.outcomes = collections.Counter(), {}  # by node; by tx
-        self.head, self.height, self.early = '0' * 64, 0, {}  # early: blocks that arrived out of order, by height
-        self.queue, self.awaited = {}, set()  # request timestamps by node; (node, msg_id) of unanswered REQUESTs
-        self.transfers, self.backlog, self.current, self.inside = {}, collections.deque(), None, False
+        self.node_ids = []
+        self.clock = 0
+        self.last_msg_id = collections.Counter()  # by node
+
+        self.height = 0
+        self.head_hash = '0' * 64
+        self.early_blocks = {}  # blocks that arrived before their predecessors, by height
+        self.outcomes = {}  # by tx
+
+        self.transfers = {}  # by tx
+        self.backlog = collections.deque()  # the txs that wait for their turn
+        self.current_tx = None  # the tx for which this node has requested the lock
+        self.request_number = 0
+        self.queue = {}  # the stamps of pending lock requests, by node
+        self.awaited = set()  # (node, msg_id) of each unanswered REQUEST
+        self.is_in_critical_section = False
+
+    def init(self, node_ids, config):
+        self.node_ids = node_ids
+        self.config = config
+        self.table = {name: {'version': 0, 'balance': balance} for name, balance in config['balances'].items()}
 
     def broadcast(self, **body):
-        return {(node, self.send(node, clock=self.tick(), **body)) for node in self.names if node != self.id}
+        """Sends a message to every other node, and returns the (node, msg_id) pairs."""
+        sent = set()
+        for node in self.node_ids:
+            if node != self.id:
+                msg_id = self.send(node, clock=self.tick(), **body)
+                sent.add((node, msg_id))
+        return sent
+
     def tick(self, received=0):
         self.clock = max(self.clock, received) + 1
         return self.clock
@@ -28,38 +57,48 @@ class Node(link.Node):
             self.reply(src, body, **response)
         self.advance()
 
-    def handle_request(self, src, body):  # from a client or the harness; returns None if it will reply later
+    def handle_request(self, src, body):
+        """Returns the reply to a client or the harness, or None if it will be sent later."""
         match body['type']:
             case 'init':
-                if not self.names:  # init may be delivered more than once
-                    self.names, self.config = body['node_ids'], body['config']
-                    self.table = {name: {'version': 0, 'balance': b} for name, b in self.config['balances'].items()}
+                if not self.node_ids:  # init may be delivered more than once
+                    self.init(body['node_ids'], body['config'])
                 return {'type': 'init_ok'}
             case 'balance':
                 return {'type': 'balance_ok', 'result': 'read', 'account': self.id, **self.table[self.id]}
             case 'dump':
                 names = sorted(name for name in self.table if name > body.get('after', ''))
-                return {'type': 'dump_ok', 'accounts': [{'account': n, **self.table[n]} for n in names], 'more': False}
+                accounts = [{'account': name, **self.table[name]} for name in names]
+                return {'type': 'dump_ok', 'accounts': accounts, 'more': False}
             case 'outcome':
                 return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.outcomes.get(body['tx'], 'unknown')}
             case 'transfer':
-                tx, to, amount = body.get('tx'), body.get('to'), body.get('amount')
-                is_positive = type(amount) is int and amount > 0
-                if type(tx) is not str or not tx or not is_positive or to == self.id or to not in self.names:
-                    return {'type': 'error', 'code': 12, 'text': 'expected a tx, a positive amount, another node'}
-                transfer = self.transfers.setdefault(tx, {'to': to, 'amount': amount, 'requests': [], 'response': None})
-                if (transfer['to'], transfer['amount']) != (to, amount):
-                    return {'type': 'error', 'code': 12, 'text': f'{tx} is already used by another transfer'}
-                if not transfer['requests']:
-                    self.backlog.append(tx)
-                transfer['requests'].append((src, body))
-                return transfer['response']
-        return {'type': 'error', 'code': 10, 'text': f"unknown message type: {body['type']}"}
+                return self.on_transfer(src, body)
+        return error(10, f'unknown message type: {body["type"]}')
 
-    def on_message(self, src, body):  # from another node
+    def on_transfer(self, src, body):
+        tx = body.get('tx')
+        to = body.get('to')
+        amount = body.get('amount')
+        has_tx = type(tx) is str and tx != ''
+        is_positive = type(amount) is int and amount > 0
+        is_other_node = to != self.id and to in self.node_ids
+        if not (has_tx and is_positive and is_other_node):
+            return error(12, 'expected a tx, a positive amount, another node')
+        if tx not in self.transfers:
+            self.transfers[tx] = {'to': to, 'amount': amount, 'requests': [], 'response': None}
+            self.backlog.append(tx)
+        transfer = self.transfers[tx]
+        if transfer['to'] != to or transfer['amount'] != amount:
+            return error(12, f'{tx} is already used by another transfer')
+        transfer['requests'].append((src, body))
+        return transfer['response']
+
+    def on_message(self, src, body):
+        """Handles a message from another node."""
         self.tick(body.get('clock', body.get('stamp', 0)))
         if body['msg_id'] <= self.last_msg_id[src]:
-            return
+            return  # a duplicate
         self.last_msg_id[src] = body['msg_id']
         match body['type']:
             case 'REQUEST':
@@ -70,63 +109,104 @@ class Node(link.Node):
             case 'RELEASE':
                 self.queue.pop(src, None)
             case 'BLOCK':
-                self.early[max(body['height'], self.height + 1)] = {field: body[field] for field in (*HASHED_FIELDS, 'hash')}
-                while block := self.early.pop(self.height + 1, None):
-                    is_valid = block == {**block, 'height': self.height + 1, 'prev': self.head, 'hash': self.hash(block)}
-                    self.append(block) if is_valid else self.event('reject', **block)
+                self.on_block({field: body[field] for field in (*HASHED_FIELDS, 'hash')})
+
+    def on_block(self, received):
+        # A block for a height that is taken is examined at once, and rejected.
+        self.early_blocks[max(received['height'], self.height + 1)] = received
+        while block := self.early_blocks.pop(self.height + 1, None):
+            extends_head = block['height'] == self.height + 1 and block['prev'] == self.head_hash
+            if extends_head and block['hash'] == self.hash(block):
+                self.append(block)
+            else:
+                self.event('reject', **block)
 
     # Lamport's mutual exclusion: request the lock, and enter the critical section as soon as that is allowed.
     def advance(self):
-        if self.current is None and self.backlog:
-            self.current, self.request = self.backlog.popleft(), self.request + 1
-            stamp = self.queue[self.id] = self.tick()
-            self.event('request', request=self.request, clock=stamp, tx=self.current)
-            self.awaited = self.broadcast(type='REQUEST', request=self.request, stamp=stamp)
-        if self.current is not None and not self.inside and not self.awaited and self.is_first_in_queue():
-            self.inside = True
-            self.event('enter', request=self.request, clock=self.tick())
+        if self.current_tx is None and self.backlog:
+            self.current_tx = self.backlog.popleft()
+            self.request_number += 1
+            stamp = self.tick()
+            self.queue[self.id] = stamp
+            self.event('request', request=self.request_number, clock=stamp, tx=self.current_tx)
+            self.awaited = self.broadcast(type='REQUEST', request=self.request_number, stamp=stamp)
+        is_waiting = self.current_tx is not None and not self.is_in_critical_section
+        if is_waiting and not self.awaited and self.is_first_in_queue():
+            self.is_in_critical_section = True
+            self.event('enter', request=self.request_number, clock=self.tick())
             asyncio.get_running_loop().call_later(self.config['holdMs'] / 1000, self.decide_and_leave)
+
     def is_first_in_queue(self):
-        return min(self.queue, key=lambda node: (self.queue[node], node)) == self.id
+        first = min(self.queue, key=lambda node: (self.queue[node], node))
+        return first == self.id
 
     def decide_and_leave(self):
-        tx, transfer, own = self.current, self.transfers[self.current], self.table[self.id]
-        response = {'type': 'transfer_ok', 'tx': tx, 'account': self.id}
-        if tx in self.outcomes:
-            response = {'type': 'error', 'code': 30, 'text': f'another account has already used tx {tx}'}
-        elif own['balance'] < transfer['amount']:
-            self.event('refuse', request=self.request, tx=tx, account=self.id, **own)
-            response.update(result='refused', **own)
-            self.outcomes[tx] = 'never'
-        else:
-            block = dict(zip(HASHED_FIELDS, (self.height + 1, self.head, self.id, transfer['to'], transfer['amount'], tx)))
-            block['hash'] = self.hash(block)
-            response.update(result='applied', legs=self.append(block))
-            self.broadcast(type='BLOCK', **block)
-        self.event('leave', request=self.request, clock=self.tick())
+        transfer = self.transfers[self.current_tx]
+        transfer['response'] = self.decide(self.current_tx, transfer['to'], transfer['amount'])
+        self.event('leave', request=self.request_number, clock=self.tick())
         del self.queue[self.id]
-        self.broadcast(type='RELEASE', request=self.request)
+        self.broadcast(type='RELEASE', request=self.request_number)
         for src, body in transfer['requests']:
-            self.reply(src, body, **response)
-        transfer['response'], self.current, self.inside = response, None, False
+            self.reply(src, body, **transfer['response'])
+        self.current_tx = None
+        self.is_in_critical_section = False
         self.advance()
 
+    def decide(self, tx, to, amount):
+        """Applies or refuses a transfer. It runs in the critical section, where the local table is up to date."""
+        if tx in self.outcomes:
+            return error(30, f'another account has already used tx {tx}')
+        response = {'type': 'transfer_ok', 'tx': tx, 'account': self.id}
+        own = self.table[self.id]
+        if own['balance'] < amount:
+            self.event('refuse', request=self.request_number, tx=tx, account=self.id, **own)
+            self.outcomes[tx] = 'never'
+            return {**response, 'result': 'refused', **own}
+        block = {
+            'height': self.height + 1,
+            'prev': self.head_hash,
+            'from': self.id,
+            'to': to,
+            'amount': amount,
+            'tx': tx,
+        }
+        block['hash'] = self.hash(block)
+        legs = self.append(block)
+        self.broadcast(type='BLOCK', **block)
+        return {**response, 'result': 'applied', 'legs': legs}
+
     def append(self, block):
+        """Returns the sender's leg, and then the recipient's."""
         self.event('block', **block)
         funds = self.table[block['from']]['balance']
         self.event('assert', name='no overdraft', ok=funds >= block['amount'], funds=funds)  # Touchstone checks it
-        self.outcomes[block['tx']], self.height, self.head, legs = 'applied', block['height'], block['hash'], []
-        for name, change in ((block['from'], -block['amount']), (block['to'], block['amount'])):
-            version, balance = self.table[name].values()
-            self.table[name] = {'version': version + 1, 'balance': balance + change}
-            legs.append({'account': name, 'previous': version, **self.table[name]})
-        return legs
+        self.outcomes[block['tx']] = 'applied'
+        self.height = block['height']
+        self.head_hash = block['hash']
+        debit = self.change_balance(block['from'], -block['amount'])
+        credit = self.change_balance(block['to'], block['amount'])
+        return [debit, credit]
+
+    def change_balance(self, name, change):
+        before = self.table[name]
+        self.table[name] = {'version': before['version'] + 1, 'balance': before['balance'] + change}
+        return {'account': name, 'previous': before['version'], **self.table[name]}
 
     def hash(self, block):
-        text = ''.join(f'{len(str(block[field]).encode())}:{block[field]},' for field in HASHED_FIELDS)
         if self.config['hashProfile'] == 'concatenation':
             text = '{from}{to}{amount}{prev}'.format(**block)
+        else:
+            text = ''.join(format_netstring(str(block[field])) for field in HASHED_FIELDS)
         return hashlib.sha256(text.encode()).hexdigest()
+
+
+def format_netstring(text):
+    return f'{len(text.encode())}:{text},'
+
+
+def error(code, text):
+    return {'type': 'error', 'code': code, 'text': text}
+
 
 if __name__ == '__main__':
     asyncio.run(main(Node()))

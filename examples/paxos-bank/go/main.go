@@ -49,7 +49,7 @@ func main() {
 }
 
 func (n *node) onMessage(src string, body json.RawMessage) error {
-	var m struct {
+	var msg struct {
 		Type, From, To string
 		MsgID          int `json:"msg_id"`
 		Question       json.RawMessage
@@ -58,177 +58,183 @@ func (n *node) onMessage(src string, body json.RawMessage) error {
 		Command        cluster.Transfer
 		Share          *cluster.Leg
 	}
-	err := json.Unmarshal(body, &m)
+	err := json.Unmarshal(body, &msg)
 	switch {
-	case m.Type == "transfer" || m.Type == "balance":
+	case msg.Type == "transfer" || msg.Type == "balance":
 		n.onRequest(src, body, "")
 		return nil
-	case m.Type == "FORWARD":
-		n.onRequest(m.From, m.Question, src)
-	case m.Type == "ANSWER":
+	case msg.Type == "FORWARD":
+		n.onRequest(msg.From, msg.Question, src)
+	case msg.Type == "ANSWER":
 		// Ignore a duplicate, and a reply to a request that was forwarded before a restart.
-		if id := (requestID{m.To, m.Answers}); n.forwarded[id] {
+		id := requestID{client: msg.To, MsgID: msg.Answers}
+		if n.forwarded[id] {
 			delete(n.forwarded, id)
-			n.Reply(m.To, m.Answers, m.Answer)
+			n.Reply(msg.To, msg.Answers, msg.Answer)
 		}
-	case strings.HasPrefix(m.Type, "2PC-"):
+	case strings.HasPrefix(msg.Type, "2PC-"):
 		if n.Paxos.IsServing() { // Only the leader acts for its cluster.
-			n.onOtherCluster(m.Type, m.Command, m.Share)
+			n.onOtherCluster(msg.Type, msg.Command, msg.Share)
 		}
 	default:
-		n.Reply(src, m.MsgID, stdio.Failure(10, "unknown message type: "+m.Type))
+		n.Reply(src, msg.MsgID, stdio.Failure(10, "unknown message type: "+msg.Type))
 	}
 	return err
 }
 
 // onRequest serves a client's request on the leader. A follower forwards it.
 func (n *node) onRequest(client string, body json.RawMessage, forwardedBy string) {
-	r := request{requestID: requestID{client: client}, forwardedBy: forwardedBy}
-	err := json.Unmarshal(body, &r)
-	isValid := n.Accounts[r.Account] != nil && slices.Contains(readModes, r.Read)
-	if r.Type == "transfer" {
-		isValid = n.IsValid(r.Transfer) && n.Accounts[r.From] != nil
+	req := request{requestID: requestID{client: client}, forwardedBy: forwardedBy}
+	err := json.Unmarshal(body, &req)
+	isValid := n.Accounts[req.Account] != nil && slices.Contains(readModes, req.Read)
+	if req.Type == "transfer" {
+		isValid = n.IsValid(req.Transfer) && n.Accounts[req.From] != nil
 	}
 	leader := n.Paxos.Ballot().Node
 	switch {
-	case forwardedBy != "" && r.Type == "transfer" && !n.Paxos.RecordRequest(client, r.MsgID):
+	case forwardedBy != "" && req.Type == "transfer" && !n.Paxos.RecordRequest(client, req.MsgID):
 		// A duplicate of a FORWARD must not apply a transfer that was rejected.
 	case err != nil || !isValid:
-		n.respond(r, stdio.Failure(12, "expected valid accounts (the sender in this cluster), a positive amount and a tx"))
-	case r.Read == "eventual",
-		r.Read == "own-writes" && n.Accounts[r.Account].Version >= r.Since,
-		r.Read == "leader" && n.Paxos.IsServing():
-		n.respond(r, n.ReadBalance(r.Account))
-	case n.Paxos.IsServing() && r.Type == "transfer":
-		n.startTransfer(r)
+		n.respond(req, stdio.Failure(12, "expected valid accounts (the sender in this cluster), a positive amount and a tx"))
+	case req.Read == "eventual",
+		req.Read == "own-writes" && n.Accounts[req.Account].Version >= req.Since,
+		req.Read == "leader" && n.Paxos.IsServing():
+		n.respond(req, n.ReadBalance(req.Account))
+	case n.Paxos.IsServing() && req.Type == "transfer":
+		n.startTransfer(req)
 	case n.Paxos.IsServing():
-		n.Paxos.ConfirmLeadership(func() { n.readWhenUnlocked(r) })
+		n.Paxos.ConfirmLeadership(func() { n.readWhenUnlocked(req) })
 	case forwardedBy != "" || leader == "" || leader == n.ID:
-		n.respond(r, stdio.Failure(11, "no leader is known"))
+		n.respond(req, stdio.Failure(11, "no leader is known"))
 	default:
-		n.forwarded[r.requestID] = true
+		n.forwarded[req.requestID] = true
 		n.Send(leader, fields{"type": "FORWARD", "from": client, "question": body})
 	}
 }
 
-func (n *node) respond(r request, response fields) {
-	if r.forwardedBy == "" {
-		n.Reply(r.client, r.MsgID, response)
+func (n *node) respond(req request, response fields) {
+	if req.forwardedBy == "" {
+		n.Reply(req.client, req.MsgID, response)
 	} else {
-		n.Send(r.forwardedBy, fields{"type": "ANSWER", "to": r.client, "answers": r.MsgID, "answer": response})
+		n.Send(req.forwardedBy, fields{"type": "ANSWER", "to": req.client, "answers": req.MsgID, "answer": response})
 	}
 }
 
 // readWhenUnlocked waits for the lock, because the other cluster may already have acknowledged a prepared transfer.
-func (n *node) readWhenUnlocked(r request) {
-	if n.Paxos.Open().HaveLocked(r.Account) {
-		n.blockedReads = append(n.blockedReads, r)
+func (n *node) readWhenUnlocked(req request) {
+	if n.Paxos.Open().HaveLocked(req.Account) {
+		n.blockedReads = append(n.blockedReads, req)
 	} else {
-		n.respond(r, n.ReadBalance(r.Account))
+		n.respond(req, n.ReadBalance(req.Account))
 	}
 }
 
-func (n *node) startTransfer(r request) {
-	if state := n.Outcomes[r.Tx].State; state == "commit" || state == "abort" {
-		n.respondWithOutcome(r)
+func (n *node) startTransfer(req request) {
+	if n.Outcomes[req.Tx].IsDecided() {
+		n.respondWithOutcome(req)
 		return
 	}
-	if from, to := n.GroupOf[r.From], n.GroupOf[r.To]; from != to {
-		r.Clusters = []string{from, to}
+	if n.GroupOf[req.From] != n.GroupOf[req.To] {
+		req.Clusters = []string{n.GroupOf[req.From], n.GroupOf[req.To]}
 	}
-	if !n.submit(r.Transfer) {
-		n.respond(r, stdio.Failure(30, "another transfer has locked an account"))
-	} else if state := n.Outcomes[r.Tx].State; state == "commit" || state == "abort" { // in a cluster of one
-		n.respondWithOutcome(r)
+	if !n.submit(req.Transfer) {
+		n.respond(req, stdio.Failure(30, "another transfer has locked an account"))
+	} else if n.Outcomes[req.Tx].IsDecided() { // in a cluster of one
+		n.respondWithOutcome(req)
 	} else {
-		n.waiting[r.Tx] = append(n.waiting[r.Tx], r)
+		n.waiting[req.Tx] = append(n.waiting[req.Tx], req)
 	}
 }
 
-func (n *node) respondWithOutcome(r request) {
-	switch outcome := n.Outcomes[r.Tx]; {
+func (n *node) respondWithOutcome(req request) {
+	outcome := n.Outcomes[req.Tx]
+	switch {
 	case outcome.State == "commit":
-		n.respond(r, fields{"type": "transfer_ok", "result": "applied", "tx": r.Tx, "legs": outcome.Legs})
+		n.respond(req, fields{"type": "transfer_ok", "result": "applied", "tx": req.Tx, "legs": outcome.Legs})
 	case outcome.Overdrawn != nil:
-		n.respond(r, stdio.Merge(fields{"type": "transfer_ok", "result": "refused", "tx": r.Tx}, outcome.Overdrawn.Fields()))
+		n.respond(req, stdio.Merge(fields{"type": "transfer_ok", "result": "refused", "tx": req.Tx}, outcome.Overdrawn.Fields()))
 	default:
-		n.respond(r, stdio.Failure(14, "aborted: the other cluster did not vote to commit"))
+		n.respond(req, stdio.Failure(14, "aborted: the other cluster did not vote to commit"))
 	}
 }
 
 // submit proposes a transfer to the cluster. It returns false if another transfer has locked one of its accounts.
-func (n *node) submit(t cluster.Transfer) bool {
-	accounts, inProgress := n.LocalAccounts(t), n.Paxos.InProgress()
+func (n *node) submit(transfer cluster.Transfer) bool {
+	accounts := n.LocalAccounts(transfer)
+	inProgress := n.Paxos.InProgress()
 	switch {
-	case inProgress.Has(t.Tx):
+	case inProgress.Has(transfer.Tx):
 	case inProgress.HaveLocked(accounts...):
 		return false
-	case n.WouldOverdraw(t):
-		n.Paxos.Submit(cluster.Value{Transfer: t, Never: "allowed"}, accounts...)
+	case n.WouldOverdraw(transfer):
+		n.Paxos.Submit(cluster.Value{Transfer: transfer, Never: "allowed"}, accounts...)
 	default:
-		n.Paxos.Submit(cluster.Value{Transfer: t, Prepares: t.Clusters != nil}, accounts...)
+		n.Paxos.Submit(cluster.Value{Transfer: transfer, Prepares: transfer.Clusters != nil}, accounts...)
 	}
 	return true
 }
 
 // The rest is two-phase commit. The sender's cluster coordinates. Each step is chosen in the log before it is announced.
 
-func (n *node) onApplied(v cluster.Value) {
-	state := n.Outcomes[v.Tx].State
+func (n *node) onApplied(value cluster.Value) {
+	state := n.Outcomes[value.Tx].State
 	if state != "prepared" {
-		requests, reads := n.waiting[v.Tx], n.blockedReads
-		delete(n.waiting, v.Tx)
+		requests := n.waiting[value.Tx]
+		reads := n.blockedReads
+		delete(n.waiting, value.Tx)
 		n.blockedReads = nil
-		for _, r := range requests {
-			n.respondWithOutcome(r)
+		for _, req := range requests {
+			n.respondWithOutcome(req)
 		}
-		for _, r := range reads {
-			n.readWhenUnlocked(r)
+		for _, req := range reads {
+			n.readWhenUnlocked(req)
 		}
 	}
-	switch isCoordinator := n.Accounts[v.From] != nil; {
-	case !n.Paxos.IsServing() || v.Clusters == nil || v.Never == "allowed":
+	isCoordinator := n.Accounts[value.From] != nil
+	switch {
+	case !n.Paxos.IsServing() || value.Clusters == nil || value.Never == "allowed":
 	case state == "prepared" && isCoordinator:
-		n.sendToOtherCluster("2PC-PREPARE", v.Transfer)
+		n.sendToOtherCluster("2PC-PREPARE", value.Transfer)
 	case state == "prepared":
-		n.sendToOtherCluster("2PC-PREPARED", v.Transfer)
-	case isCoordinator || v.Never != "":
-		n.sendToOtherCluster("2PC-"+strings.ToUpper(state), v.Transfer)
+		n.sendToOtherCluster("2PC-PREPARED", value.Transfer)
+	case isCoordinator || value.Never != "":
+		n.sendToOtherCluster("2PC-"+strings.ToUpper(state), value.Transfer)
 	default:
-		n.sendToOtherCluster("2PC-ACK", v.Transfer)
+		n.sendToOtherCluster("2PC-ACK", value.Transfer)
 	}
 }
 
-func (n *node) sendToOtherCluster(kind string, t cluster.Transfer) {
-	body := fields{"type": kind, "command": t}
+func (n *node) sendToOtherCluster(kind string, transfer cluster.Transfer) {
+	body := fields{"type": kind, "command": transfer}
 	if kind == "2PC-PREPARED" {
-		body["share"] = n.Outcomes[t.Tx].Legs[0]
+		body["share"] = n.Outcomes[transfer.Tx].Legs[0]
 	}
-	for _, dest := range n.OtherCluster(t) {
+	for _, dest := range n.OtherCluster(transfer) {
 		n.Send(dest, body)
 	}
 }
 
-func (n *node) onOtherCluster(kind string, t cluster.Transfer, share *cluster.Leg) {
-	switch state := n.Outcomes[t.Tx].State; {
+func (n *node) onOtherCluster(kind string, transfer cluster.Transfer, share *cluster.Leg) {
+	state := n.Outcomes[transfer.Tx].State
+	switch {
 	case kind == "2PC-ACK": // A participant that missed the decision asks for it.
 	case state == "":
-		isProposed := kind == "2PC-PREPARE" && n.submit(t) || n.Paxos.InProgress().Has(t.Tx)
+		isProposed := kind == "2PC-PREPARE" && n.submit(transfer) || n.Paxos.InProgress().Has(transfer.Tx)
 		if !isProposed { // Make sure that it is never prepared.
-			n.Paxos.Submit(cluster.Value{Transfer: t, Never: "prepared"})
+			n.Paxos.Submit(cluster.Value{Transfer: transfer, Never: "prepared"})
 		}
 	case kind == "2PC-PREPARE" && state == "abort":
-		n.sendToOtherCluster("2PC-ABORT", t)
+		n.sendToOtherCluster("2PC-ABORT", transfer)
 	case kind == "2PC-PREPARE":
-		n.sendToOtherCluster("2PC-PREPARED", t)
+		n.sendToOtherCluster("2PC-PREPARED", transfer)
 	case state == "prepared" && kind == "2PC-ABORT":
-		n.Paxos.Decide(t.Tx, "abort", nil)
+		n.Paxos.Decide(transfer.Tx, "abort", nil)
 	case state == "prepared":
-		n.Paxos.Decide(t.Tx, "commit", share)
+		n.Paxos.Decide(transfer.Tx, "commit", share)
 	case kind == "2PC-PREPARED":
-		n.sendToOtherCluster("2PC-"+strings.ToUpper(state), t)
+		n.sendToOtherCluster("2PC-"+strings.ToUpper(state), transfer)
 	default:
-		n.sendToOtherCluster("2PC-ACK", t)
+		n.sendToOtherCluster("2PC-ACK", transfer)
 	}
 }
 
@@ -237,15 +243,15 @@ func (n *node) retryOpenTransfers() {
 	if !n.Paxos.IsServing() {
 		return
 	}
-	for _, v := range n.Paxos.Open() {
-		n.attempts[v.Tx]++
+	for _, value := range n.Paxos.Open() {
+		n.attempts[value.Tx]++
 		switch {
-		case n.Accounts[v.From] == nil:
-			n.sendToOtherCluster("2PC-PREPARED", v.Transfer)
-		case n.attempts[v.Tx] <= maxPrepareAttempts:
-			n.sendToOtherCluster("2PC-PREPARE", v.Transfer)
+		case n.Accounts[value.From] == nil:
+			n.sendToOtherCluster("2PC-PREPARED", value.Transfer)
+		case n.attempts[value.Tx] <= maxPrepareAttempts:
+			n.sendToOtherCluster("2PC-PREPARE", value.Transfer)
 		default:
-			n.Paxos.Decide(v.Tx, "abort", nil)
+			n.Paxos.Decide(value.Tx, "abort", nil)
 		}
 	}
 }

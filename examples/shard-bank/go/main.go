@@ -24,8 +24,13 @@ type request struct {
 	isStale         bool // it was already pending at the last timer tick
 }
 
-func (r *request) isDecision() bool { return r.Type == "2PC-COMMIT" || r.Type == "2PC-ABORT" }
-func (r *request) isNew() bool      { return r.Type == "transfer" || r.Type == "2PC-PREPARE" }
+func (r *request) isDecision() bool {
+	return r.Type == "2PC-COMMIT" || r.Type == "2PC-ABORT"
+}
+
+func (r *request) isNew() bool {
+	return r.Type == "transfer" || r.Type == "2PC-PREPARE"
+}
 
 type node struct {
 	cluster.Replica
@@ -44,19 +49,19 @@ func main() {
 
 // onMessage queues a request. A contact server that receives one tries to become the leader.
 func (n *node) onMessage(src string, body json.RawMessage) error {
-	r := &request{src: src, ballotOnArrival: n.Paxos.Ballot()}
-	err := json.Unmarshal(body, r)
+	req := &request{src: src, ballotOnArrival: n.Paxos.Ballot()}
+	err := json.Unmarshal(body, req)
 	switch {
-	case r.Type == "2PC-ASK":
-		n.onAsk(r)
-	case r.Type != "balance" && !r.isNew() && !r.isDecision():
-		n.reply(r, stdio.Failure(10, "unknown message type: "+r.Type))
-	case err != nil || !n.isValid(r):
-		n.reply(r, stdio.Failure(12, "expected valid accounts (one in this cluster), a positive amount and a tx"))
-	case r.Read == "copy":
-		n.reply(r, n.ReadBalance(r.Account))
+	case req.Type == "2PC-ASK":
+		n.onAsk(req)
+	case req.Type != "balance" && !req.isNew() && !req.isDecision():
+		n.reply(req, stdio.Failure(10, "unknown message type: "+req.Type))
+	case err != nil || !n.isValid(req):
+		n.reply(req, stdio.Failure(12, "expected valid accounts (one in this cluster), a positive amount and a tx"))
+	case req.Read == "copy":
+		n.reply(req, n.ReadBalance(req.Account))
 	default:
-		n.pending = append(n.pending, r)
+		n.pending = append(n.pending, req)
 		if !n.Paxos.IsLeaderOrCandidate() {
 			n.Paxos.Campaign()
 		}
@@ -64,46 +69,46 @@ func (n *node) onMessage(src string, body json.RawMessage) error {
 	return nil
 }
 
-func (n *node) isValid(r *request) bool {
-	if r.Type == "balance" {
-		return n.Accounts[r.Account] != nil && (r.Read == "latest" || r.Read == "copy")
+func (n *node) isValid(req *request) bool {
+	if req.Type == "balance" {
+		return n.Accounts[req.Account] != nil && (req.Read == "latest" || req.Read == "copy")
 	}
 	localAccounts := 1 // The client coordinates a transfer between clusters.
-	if r.Type == "transfer" {
+	if req.Type == "transfer" {
 		localAccounts = 2
 	}
-	return n.IsValid(r.Transfer) && len(n.LocalAccounts(r.Transfer)) == localAccounts
+	return n.IsValid(req.Transfer) && len(n.LocalAccounts(req.Transfer)) == localAccounts
 }
 
 // tryServe replies to a request if it has a result. Otherwise the leader proposes its next step.
-func (n *node) tryServe(r *request) (isDone bool) {
-	if r.Type == "balance" {
+func (n *node) tryServe(req *request) (isDone bool) {
+	if req.Type == "balance" {
 		if n.Paxos.IsServing() {
-			n.read(r)
+			n.read(req)
 		}
 		return n.Paxos.IsServing()
 	}
-	if n.Paxos.IsServing() && n.responseTo(r) == nil {
-		n.proposeStep(r)
+	if n.Paxos.IsServing() && n.responseTo(req) == nil {
+		n.proposeStep(req)
 	}
-	response := n.responseTo(r)
+	response := n.responseTo(req)
 	// A decision passed on by another cluster needs no reply.
-	if response != nil && !slices.Contains(n.NodeIDs, r.src) {
-		n.reply(r, response)
+	if response != nil && !slices.Contains(n.NodeIDs, req.src) {
+		n.reply(req, response)
 	}
 	return response != nil
 }
 
-func (n *node) read(r *request) {
+func (n *node) read(req *request) {
 	replyWithLatest := func() {
-		if n.Paxos.Open().HaveLocked(r.Account) {
-			n.reply(r, stdio.Failure(30, "the account is locked by a transfer that the other cluster may have committed"))
+		if n.Paxos.Open().HaveLocked(req.Account) {
+			n.reply(req, stdio.Failure(30, "the account is locked by a transfer that the other cluster may have committed"))
 		} else {
-			n.reply(r, n.ReadBalance(r.Account))
+			n.reply(req, n.ReadBalance(req.Account))
 		}
 	}
 	// If a quorum has promised this node's ballot since the request arrived, leadership is already confirmed.
-	if r.ballotOnArrival != n.Paxos.Ballot() {
+	if req.ballotOnArrival != n.Paxos.Ballot() {
 		replyWithLatest()
 	} else {
 		n.Paxos.ConfirmLeadership(replyWithLatest)
@@ -111,56 +116,59 @@ func (n *node) read(r *request) {
 }
 
 // responseTo returns the reply to a request about a transfer, or nil if there is no result yet.
-func (n *node) responseTo(r *request) fields {
-	switch outcome := n.Outcomes[r.Tx]; {
-	case outcome.State == "" || outcome.State == "prepared" && r.Type != "2PC-PREPARE":
+func (n *node) responseTo(req *request) fields {
+	outcome := n.Outcomes[req.Tx]
+	switch {
+	case outcome.State == "" || outcome.State == "prepared" && req.Type != "2PC-PREPARE":
 		return nil
-	case r.Type == "2PC-"+strings.ToUpper(outcome.State):
-		return fields{"type": "2PC-ACK", "tx": r.Tx}
-	case r.isDecision():
+	case req.Type == "2PC-"+strings.ToUpper(outcome.State):
+		return fields{"type": "2PC-ACK", "tx": req.Tx}
+	case req.isDecision():
 		return stdio.Failure(22, "the decision was to "+outcome.State)
 	case outcome.Overdrawn != nil:
 		types := map[string]string{"transfer": "transfer_ok", "2PC-PREPARE": "2PC-REFUSED"}
-		return stdio.Merge(fields{"type": types[r.Type], "result": "refused", "tx": r.Tx}, outcome.Overdrawn.Fields())
+		return stdio.Merge(fields{"type": types[req.Type], "result": "refused", "tx": req.Tx}, outcome.Overdrawn.Fields())
 	case outcome.State == "abort":
 		return stdio.Failure(14, "aborted: another transfer had locked an account")
-	case r.Type == "transfer":
-		return fields{"type": "transfer_ok", "result": "applied", "tx": r.Tx, "legs": outcome.Legs}
+	case req.Type == "transfer":
+		return fields{"type": "transfer_ok", "result": "applied", "tx": req.Tx, "legs": outcome.Legs}
 	default:
-		return fields{"type": "2PC-PREPARED", "tx": r.Tx, "leg": outcome.Legs[0]}
+		return fields{"type": "2PC-PREPARED", "tx": req.Tx, "leg": outcome.Legs[0]}
 	}
 }
 
 // proposeStep is the participant's side of two-phase commit. Each step is chosen in the cluster's log.
-func (n *node) proposeStep(r *request) {
-	accounts, inProgress := n.LocalAccounts(r.Transfer), n.Paxos.InProgress()
+func (n *node) proposeStep(req *request) {
+	accounts := n.LocalAccounts(req.Transfer)
+	inProgress := n.Paxos.InProgress()
 	switch {
-	case n.Outcomes[r.Tx].State == "prepared" && r.isDecision():
-		n.Paxos.Decide(r.Tx, strings.ToLower(strings.TrimPrefix(r.Type, "2PC-")), nil)
-	case inProgress.Has(r.Tx): // It is already proposed, so wait for the result.
-	case !r.isNew() || inProgress.HaveLocked(accounts...):
+	case n.Outcomes[req.Tx].State == "prepared" && req.isDecision():
+		decision := strings.ToLower(strings.TrimPrefix(req.Type, "2PC-"))
+		n.Paxos.Decide(req.Tx, decision, nil)
+	case inProgress.Has(req.Tx): // It is already proposed, so wait for the result.
+	case !req.isNew() || inProgress.HaveLocked(accounts...):
 		// Abort for good: either the transfer was never prepared here, or another transfer has locked an account.
-		n.Paxos.Submit(cluster.Value{Transfer: r.Transfer, Never: "prepared"})
-	case n.WouldOverdraw(r.Transfer):
-		n.Paxos.Submit(cluster.Value{Transfer: r.Transfer, Never: "allowed"}, accounts...)
+		n.Paxos.Submit(cluster.Value{Transfer: req.Transfer, Never: "prepared"})
+	case n.WouldOverdraw(req.Transfer):
+		n.Paxos.Submit(cluster.Value{Transfer: req.Transfer, Never: "allowed"}, accounts...)
 	default:
-		n.Paxos.Submit(cluster.Value{Transfer: r.Transfer, Prepares: len(accounts) == 1}, accounts...)
+		n.Paxos.Submit(cluster.Value{Transfer: req.Transfer, Prepares: len(accounts) == 1}, accounts...)
 	}
 }
 
 // retryPending resumes unfinished work, because clients crash and other contact servers take over.
 func (n *node) retryPending() {
-	hasStale := slices.ContainsFunc(n.pending, func(r *request) bool { return r.isStale })
+	hasStale := slices.ContainsFunc(n.pending, func(req *request) bool { return req.isStale })
 	// Drop old requests, which the client retries elsewhere. Keep decisions: this node may be the only one that has them.
-	n.pending = slices.DeleteFunc(n.pending, func(r *request) bool { return r.isStale && !r.isDecision() })
-	for _, r := range n.pending {
-		r.isStale = true
+	n.pending = slices.DeleteFunc(n.pending, func(req *request) bool { return req.isStale && !req.isDecision() })
+	for _, req := range n.pending {
+		req.isStale = true
 	}
 	open := n.Paxos.Open()
-	for _, v := range open {
-		if n.Paxos.IsServing() && n.openAtLastTick.Has(v.Tx) {
-			for _, dest := range n.OtherCluster(v.Transfer) {
-				n.sendAbout(dest, "2PC-ASK", v.Transfer)
+	for _, value := range open {
+		if n.Paxos.IsServing() && n.openAtLastTick.Has(value.Tx) {
+			for _, dest := range n.OtherCluster(value.Transfer) {
+				n.sendAbout(dest, "2PC-ASK", value.Transfer)
 			}
 		}
 	}
@@ -170,18 +178,19 @@ func (n *node) retryPending() {
 	}
 }
 
-func (n *node) onAsk(r *request) {
-	if state := n.Outcomes[r.Tx].State; state == "commit" || state == "abort" {
-		n.sendAbout(r.src, "2PC-"+strings.ToUpper(state), r.Transfer)
-	} else if state == "" && n.Paxos.IsServing() {
-		n.proposeStep(r) // Make sure that it is never prepared here.
+func (n *node) onAsk(req *request) {
+	outcome := n.Outcomes[req.Tx]
+	if outcome.IsDecided() {
+		n.sendAbout(req.src, "2PC-"+strings.ToUpper(outcome.State), req.Transfer)
+	} else if outcome.State == "" && n.Paxos.IsServing() {
+		n.proposeStep(req) // Make sure that it is never prepared here.
 	}
 }
 
-func (n *node) sendAbout(dest, kind string, t cluster.Transfer) {
-	n.Send(dest, fields{"type": kind, "tx": t.Tx, "from": t.From, "to": t.To, "amount": t.Amount})
+func (n *node) sendAbout(dest, kind string, transfer cluster.Transfer) {
+	n.Send(dest, fields{"type": kind, "tx": transfer.Tx, "from": transfer.From, "to": transfer.To, "amount": transfer.Amount})
 }
 
-func (n *node) reply(r *request, body fields) {
-	n.Reply(r.src, r.MsgID, body)
+func (n *node) reply(req *request, body fields) {
+	n.Reply(req.src, req.MsgID, body)
 }

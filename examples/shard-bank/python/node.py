@@ -1,8 +1,14 @@
 """An example node for shard-bank. It implements specs/README.md, specs/shard-bank/ and specs/paxos-bank/."""
-import asyncio, functools, random, sys
+
+import asyncio
+import functools
+import random
+import sys
+
 sys.path.append(f'{sys.path[0]}/../..')  # finds link.py, paxos.py and replica.py in examples/ if they are not here
 import link
 from replica import Replica, transfer_of
+
 
 class Node(Replica):
     read_modes = ['latest', 'copy']
@@ -11,6 +17,7 @@ class Node(Replica):
         super().__init__()
         self.requests = {}  # by (client, msg_id)
         self.pending = set()  # the requests and transfers that were unfinished at the last timer tick
+
     def init(self, *args):
         super().init(*args)
         self.retry_pending()
@@ -29,8 +36,7 @@ class Node(Replica):
 
     # A contact server that receives a request tries to become the leader.
     def on_request(self, src, body):
-        local_accounts = 2 if body['type'] == 'transfer' else 1  # the client coordinates cross-cluster transfers
-        if not self.is_valid_request(body) or (body['type'] != 'balance' and len(self.changes(body)) != local_accounts):
+        if not self.is_valid_request(body) or not self.is_for_this_cluster(body):
             self.fail(src, body, 12, 'expected valid accounts (one in this cluster), a positive amount and a tx')
         elif body.get('read') == 'copy':
             self.reply_with_balance(src, body)
@@ -38,6 +44,12 @@ class Node(Replica):
             self.requests[src, body['msg_id']] = {**body, 'ballot_on_arrival': self.paxos.promised}
             if not self.paxos.is_leader and self.paxos.acks is None:
                 self.paxos.campaign()
+
+    def is_for_this_cluster(self, body):
+        if body['type'] == 'balance':
+            return True
+        local_accounts = 2 if body['type'] == 'transfer' else 1  # the client coordinates cross-cluster transfers
+        return len(self.changes(body)) == local_accounts
 
     def after_message(self):
         """Replies to the requests that now have a result. The leader proposes the next step for the others."""
@@ -52,7 +64,7 @@ class Node(Replica):
                 self.propose_step(body)
             if response := self.response_to(body):
                 del self.requests[src, msg_id]
-                if src not in self.names:  # a decision passed on by another cluster needs no reply
+                if src not in self.node_ids:  # a decision passed on by another cluster needs no reply
                     self.reply(src, body, **response)
 
     def response_to(self, body):
@@ -65,9 +77,10 @@ class Node(Replica):
                 return {'type': '2PC-PREPARED', 'tx': body['tx'], 'leg': details[0]}
             case 'transfer' | '2PC-PREPARE', 'abort' if details is None:
                 return {'type': 'error', 'code': 14, 'text': 'aborted: another transfer had locked an account'}
-            case 'transfer' | '2PC-PREPARE' as type, 'abort':
-                name = 'transfer_ok' if type == 'transfer' else '2PC-REFUSED'
-                return {'type': name, 'result': 'refused', 'tx': body['tx'], **details}
+            case 'transfer', 'abort':
+                return {'type': 'transfer_ok', 'result': 'refused', 'tx': body['tx'], **details}
+            case '2PC-PREPARE', 'abort':
+                return {'type': '2PC-REFUSED', 'result': 'refused', 'tx': body['tx'], **details}
             case ('2PC-COMMIT', 'commit') | ('2PC-ABORT', 'abort'):
                 return {'type': '2PC-ACK', 'tx': body['tx']}
             case ('2PC-COMMIT', 'abort') | ('2PC-ABORT', 'commit'):
@@ -76,6 +89,7 @@ class Node(Replica):
     def reply_with_balance(self, src, body):
         account = body['account']
         self.reply(src, body, type='balance_ok', result='read', account=account, **self.accounts[account])
+
     def reply_with_latest(self, src, body):
         if any(body['account'] in transfer['on'] for transfer in self.paxos.open.values()):
             self.fail(src, body, 30, 'the account is locked by a transfer that the other cluster may have committed')
@@ -84,7 +98,9 @@ class Node(Replica):
 
     # The participant side of two-phase commit. Each step is chosen in the cluster's log.
     def propose_step(self, body):
-        transfer, changes, in_progress = transfer_of(body), self.changes(body), self.paxos.in_progress()
+        transfer = transfer_of(body)
+        changes = self.changes(body)
+        in_progress = self.paxos.in_progress()
         is_new = body['type'] in ('transfer', '2PC-PREPARE')
         if self.state(body['tx']) == 'prepared' and not is_new:
             self.paxos.decide(body['tx'], decision='commit' if body['type'] == '2PC-COMMIT' else 'abort')
@@ -95,8 +111,10 @@ class Node(Replica):
             self.paxos.submit({**transfer, 'never': 'prepared'}, [])
         elif self.would_overdraw(transfer):
             self.paxos.submit({**transfer, 'never': 'allowed'}, changes)
+        elif len(changes) == 2:
+            self.paxos.submit(transfer, changes)
         else:
-            self.paxos.submit(transfer if len(changes) == 2 else {**transfer, 'prepares': True}, changes)
+            self.paxos.submit({**transfer, 'prepares': True}, changes)
 
     def on_applied(self, transfer):
         pass  # after_message() replies to the waiting requests
@@ -105,22 +123,30 @@ class Node(Replica):
     def retry_pending(self):
         asyncio.get_running_loop().call_later(self.timeout * (1 + random.random()), self.retry_pending)
         in_doubt = {transfer['tx']: transfer for transfer in self.paxos.open.values()}
-        pending, self.pending = self.pending, {*self.requests, *in_doubt}
+        overdue = self.pending
+        self.pending = {*self.requests, *in_doubt}
         # Drop old requests, which the client retries elsewhere. Keep decisions: no other node may have them.
-        self.requests = {key: body for key, body in self.requests.items()
-            if key not in pending or body['type'] in ('2PC-COMMIT', '2PC-ABORT')}
+        for key, body in list(self.requests.items()):
+            if key in overdue and body['type'] not in ('2PC-COMMIT', '2PC-ABORT'):
+                del self.requests[key]
         if self.paxos.is_serving:
-            for transfer in (transfer_of(in_doubt[tx]) for tx in in_doubt.keys() & pending):
-                for node in {*self.holders(transfer['from']), *self.holders(transfer['to'])} - {*self.paxos.members}:
-                    self.send(node, type='2PC-ASK', **transfer)
-        elif self.requests.keys() & pending:
+            for tx in in_doubt.keys() & overdue:
+                self.ask_other_cluster(transfer_of(in_doubt[tx]))
+        elif self.requests.keys() & overdue:
             self.paxos.campaign()
 
+    def ask_other_cluster(self, transfer):
+        participants = {*self.holders(transfer['from']), *self.holders(transfer['to'])}
+        for node in participants - set(self.paxos.members):
+            self.send(node, type='2PC-ASK', **transfer)
+
     def on_ask(self, src, body):
-        if (state := self.state(body['tx'])) in ('commit', 'abort'):
+        state = self.state(body['tx'])
+        if state in ('commit', 'abort'):
             self.send(src, type=f'2PC-{state.upper()}', **transfer_of(body))
         elif state is None and self.paxos.is_serving:
             self.propose_step(body)  # make sure that it is never prepared here; a prepared node is in doubt too
+
 
 if __name__ == '__main__':
     asyncio.run(link.main(Node()))

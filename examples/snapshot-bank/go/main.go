@@ -76,96 +76,98 @@ func main() {
 }
 
 func (n *node) deliver(src string, body json.RawMessage) error {
-	m := &message{messageID: messageID{src: src}, delivery: n.Delivery}
-	if err := json.Unmarshal(body, m); err != nil {
-		n.reply(m, stdio.Failure(12, err.Error()))
+	msg := &message{messageID: messageID{src: src}, delivery: n.Delivery}
+	if err := json.Unmarshal(body, msg); err != nil {
+		n.reply(msg, stdio.Failure(12, err.Error()))
 	} else if n.manual != nil {
-		n.deliverManually(m)
+		n.deliverManually(msg)
 	} else {
-		n.consume(m)
+		n.consume(msg)
 	}
 	return nil
 }
 
 // consume returns false for a duplicate.
-func (n *node) consume(m *message) bool {
-	if !slices.Contains(n.names, m.src) {
-		if response := n.serve(m); response != nil {
-			n.reply(m, response)
+func (n *node) consume(msg *message) bool {
+	if !slices.Contains(n.names, msg.src) {
+		if response := n.serve(msg); response != nil {
+			n.reply(msg, response)
 		}
 		return true
 	}
-	for name, count := range m.Vclock {
+	for name, count := range msg.Vclock {
 		n.vclock[name] = max(n.vclock[name], count)
 	}
-	if n.consumed[m.messageID] {
+	if n.consumed[msg.messageID] {
 		return false
 	}
-	n.consumed[m.messageID] = true
-	switch m.Type {
+	n.consumed[msg.messageID] = true
+	switch msg.Type {
 	case "Transfer":
-		n.change("credit", m, m.Amount)
-		n.recordInFlight(m)
+		n.change("credit", msg, msg.Amount)
+		n.recordInFlight(msg)
 	case "SnapshotToken":
-		if n.snapshots[m.Snapshot] == nil {
-			n.record(m.Snapshot, false)
+		if n.snapshots[msg.Snapshot] == nil {
+			n.record(msg.Snapshot, false)
 		}
-		n.closeChannel(m.Snapshot, m.src)
+		n.closeChannel(msg.Snapshot, msg.src)
 	case "Hello":
-		n.members[m.src] = true
-		n.sendTo(m.src, fields{"type": "Hello_ok", "in_reply_to": m.MsgID})
+		n.members[msg.src] = true
+		n.sendTo(msg.src, fields{"type": "Hello_ok", "in_reply_to": msg.MsgID})
 	case "Hello_ok":
-		delete(n.awaitingHello, m.src)
+		delete(n.awaitingHello, msg.src)
 		n.replyToCreates()
 	}
 	return true
 }
 
 // serve returns the reply to a request from a client or the harness, or nil if it will come later.
-func (n *node) serve(m *message) fields {
-	switch m.Type {
+func (n *node) serve(msg *message) fields {
+	switch msg.Type {
 	case "init":
-		return n.init(m)
+		return n.init(msg)
 	case "balance":
 		return stdio.Merge(fields{"type": "balance_ok", "result": "read"}, n.account())
 	case "dump":
 		accounts := []fields{}
-		if m.After == nil {
+		if msg.After == nil {
 			accounts = append(accounts, n.account())
 		}
 		return fields{"type": "dump_ok", "accounts": accounts, "more": false}
 	case "outcome":
 		outcomes := map[any]string{"applied": "applied", "refused": "never", nil: "unknown"}
-		return fields{"type": "outcome_ok", "tx": m.Tx, "outcome": outcomes[n.transfers[m.Tx].response["result"]]}
+		result := n.transfers[msg.Tx].response["result"]
+		return fields{"type": "outcome_ok", "tx": msg.Tx, "outcome": outcomes[result]}
 	case "create":
-		n.create(m)
+		n.create(msg)
 		return nil
 	}
 	switch {
 	case !n.members[n.ID]:
 		return stdio.Failure(11, "this node has not joined yet")
-	case m.Type == "send":
-		return n.send(m)
-	case m.Type == "snapshot":
-		return n.startSnapshot(m.Snapshot)
-	case m.Type == "collect":
-		return n.collect(m.Snapshot)
-	case n.manual != nil && m.Type == "receive":
-		return n.receive(m.From)
-	case n.manual != nil && (m.Type == "receiveAll" || m.Type == "keep"):
-		n.drain(m)
+	case msg.Type == "send":
+		return n.send(msg)
+	case msg.Type == "snapshot":
+		return n.startSnapshot(msg.Snapshot)
+	case msg.Type == "collect":
+		return n.collect(msg.Snapshot)
+	case n.manual != nil && msg.Type == "receive":
+		return n.receive(msg.From)
+	case n.manual != nil && (msg.Type == "receiveAll" || msg.Type == "keep"):
+		n.drain(msg)
 		return nil
 	default:
-		return stdio.Failure(10, "unknown message type: "+m.Type)
+		return stdio.Failure(10, "unknown message type: "+msg.Type)
 	}
 }
 
-func (n *node) init(m *message) fields {
-	n.names, n.balance = m.NodeIDs, m.Config.Balances[n.ID]
+func (n *node) init(msg *message) fields {
+	n.names = msg.NodeIDs
+	n.balance = msg.Config.Balances[n.ID]
 	for _, name := range n.names {
-		n.members[name] = !slices.Contains(m.Config.Late, name)
+		n.members[name] = !slices.Contains(msg.Config.Late, name)
 	}
-	if m.Config.Manual {
+	if msg.Config.Manual {
 		n.manual = &manualChannels{waiting: map[string][]*message{}}
 	}
 	if n.members[n.ID] {
@@ -174,39 +176,40 @@ func (n *node) init(m *message) fields {
 	return fields{"type": "init_ok"}
 }
 
-func (n *node) send(m *message) fields {
-	if m.Tx == "" || m.Amount <= 0 {
+func (n *node) send(msg *message) fields {
+	if msg.Tx == "" || msg.Amount <= 0 {
 		return stdio.Failure(12, "expected a tx and a positive amount")
 	}
-	if m.To == n.ID || !n.members[m.To] {
-		return stdio.Failure(1, m.To+" is not another node that has joined")
+	if msg.To == n.ID || !n.members[msg.To] {
+		return stdio.Failure(1, msg.To+" is not another node that has joined")
 	}
-	if earlier, isRepeated := n.transfers[m.Tx]; isRepeated {
-		if earlier.to != m.To || earlier.amount != m.Amount {
-			return stdio.Failure(12, m.Tx+" is already used by another transfer")
+	if earlier, isRepeated := n.transfers[msg.Tx]; isRepeated {
+		if earlier.to != msg.To || earlier.amount != msg.Amount {
+			return stdio.Failure(12, msg.Tx+" is already used by another transfer")
 		}
 		return earlier.response
 	}
-	response := stdio.Merge(fields{"type": "send_ok", "tx": m.Tx, "result": "refused"}, n.account())
-	if m.Amount <= n.balance {
-		response = stdio.Merge(response, n.change("debit", m, -m.Amount), fields{"result": "applied"})
-		n.sendTo(m.To, fields{"type": "Transfer", "tx": m.Tx, "amount": m.Amount})
+	response := stdio.Merge(fields{"type": "send_ok", "tx": msg.Tx, "result": "refused"}, n.account())
+	if msg.Amount <= n.balance {
+		debited := n.change("debit", msg, -msg.Amount)
+		response = stdio.Merge(response, debited, fields{"result": "applied"})
+		n.sendTo(msg.To, fields{"type": "Transfer", "tx": msg.Tx, "amount": msg.Amount})
 	}
-	n.transfers[m.Tx] = transfer{m.To, m.Amount, response}
+	n.transfers[msg.Tx] = transfer{msg.To, msg.Amount, response}
 	return response
 }
 
-func (n *node) change(kind string, m *message, change int) fields {
+func (n *node) change(kind string, msg *message, change int) fields {
 	n.version++
 	n.balance += change
 	changed := stdio.Merge(n.account(), fields{"previous": n.version - 1})
-	n.report(kind, stdio.Merge(changed, fields{"tx": m.Tx, "amount": m.Amount}))
+	n.report(kind, stdio.Merge(changed, fields{"tx": msg.Tx, "amount": msg.Amount}))
 	return changed
 }
 
 // create joins late. The reply follows once every other node has acknowledged the Hello.
-func (n *node) create(m *message) {
-	n.createRequests = append(n.createRequests, m)
+func (n *node) create(msg *message) {
+	n.createRequests = append(n.createRequests, msg)
 	if !n.members[n.ID] {
 		n.members[n.ID] = true
 		n.report("join", n.account())
@@ -224,8 +227,8 @@ func (n *node) replyToCreates() {
 	if len(n.awaitingHello) > 0 {
 		return
 	}
-	for _, m := range n.createRequests {
-		n.reply(m, fields{"type": "create_ok", "result": "created"})
+	for _, msg := range n.createRequests {
+		n.reply(msg, fields{"type": "create_ok", "result": "created"})
 	}
 	n.createRequests = nil
 }
@@ -240,9 +243,9 @@ func (n *node) reply(request *message, body fields) {
 
 // Every local event and every message to another node advances the vector clock.
 
-func (n *node) report(kind string, f fields) {
+func (n *node) report(kind string, event fields) {
 	n.vclock[n.ID]++
-	n.Event(stdio.Merge(f, fields{"kind": kind, "vclock": n.vclock}))
+	n.Event(stdio.Merge(event, fields{"kind": kind, "vclock": n.vclock}))
 }
 
 func (n *node) sendTo(dest string, body fields) {

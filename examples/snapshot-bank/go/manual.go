@@ -18,14 +18,14 @@ type manualChannels struct {
 	drainRequests []*message // requests that wait for the channels to be empty
 }
 
-func (n *node) deliverManually(m *message) {
+func (n *node) deliverManually(msg *message) {
 	n.OutOfOrder = true
-	if m.Type != "Transfer" && m.Type != "SnapshotToken" {
-		n.Event(fields{"kind": "recv", "delivery": m.delivery})
-		n.consume(m)
+	if msg.Type != "Transfer" && msg.Type != "SnapshotToken" {
+		n.Event(fields{"kind": "recv", "delivery": msg.delivery})
+		n.consume(msg)
 		return
 	}
-	n.manual.waiting[m.src] = append(n.manual.waiting[m.src], m)
+	n.manual.waiting[msg.src] = append(n.manual.waiting[msg.src], msg)
 	n.manual.count++
 	if n.manual.isDraining {
 		n.receiveSoon()
@@ -41,29 +41,30 @@ func (n *node) receive(from string) fields {
 		return stdio.Failure(22, "no message is waiting")
 	}
 	src := senders[rand.IntN(len(senders))]
-	m := n.manual.waiting[src][0]
+	msg := n.manual.waiting[src][0]
 	n.manual.waiting[src] = n.manual.waiting[src][1:]
 	n.manual.count--
-	n.Event(fields{"kind": "recv", "delivery": m.delivery})
-	isNew := n.consume(m)
+	n.Event(fields{"kind": "recv", "delivery": msg.delivery})
+	isNew := n.consume(msg)
 	n.replyToDrains()
 	if !isNew {
 		return n.receive(from)
 	}
-	content := fields{"snapshot": m.Snapshot}
-	if m.Type == "Transfer" {
-		content = fields{"tx": m.Tx, "amount": m.Amount}
+	content := fields{"snapshot": msg.Snapshot}
+	if msg.Type == "Transfer" {
+		content = fields{"tx": msg.Tx, "amount": msg.Amount}
 	}
-	return stdio.Merge(fields{"type": "receive_ok", "result": "received", "message": m.Type, "from": src}, content, n.account())
+	response := fields{"type": "receive_ok", "result": "received", "message": msg.Type, "from": src}
+	return stdio.Merge(response, content, n.account())
 }
 
 func (n *node) receiveSoon() {
 	n.After(rand.N(2*time.Millisecond), func() { n.receive("") })
 }
 
-func (n *node) drain(m *message) {
-	n.manual.drainRequests = append(n.manual.drainRequests, m)
-	if m.Type == "receiveAll" && !n.manual.isDraining {
+func (n *node) drain(msg *message) {
+	n.manual.drainRequests = append(n.manual.drainRequests, msg)
+	if msg.Type == "receiveAll" && !n.manual.isDraining {
 		n.manual.isDraining = true
 		for range n.manual.count {
 			n.receiveSoon()
@@ -77,9 +78,9 @@ func (n *node) replyToDrains() {
 		return
 	}
 	results := map[string]string{"receiveAll": "received", "keep": "kept"}
-	for _, m := range n.manual.drainRequests {
-		n.manual.isDraining = m.Type == "receiveAll"
-		n.reply(m, fields{"type": m.Type + "_ok", "result": results[m.Type]})
+	for _, msg := range n.manual.drainRequests {
+		n.manual.isDraining = msg.Type == "receiveAll"
+		n.reply(msg, fields{"type": msg.Type + "_ok", "result": results[msg.Type]})
 	}
 	n.manual.drainRequests = nil
 }

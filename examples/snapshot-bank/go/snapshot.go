@@ -36,36 +36,36 @@ func (n *node) startSnapshot(name string) fields {
 
 func (n *node) record(name string, isInitiator bool) {
 	n.report("record", fields{"snapshot": name, "balance": n.balance})
-	s := &snapshot{n.balance, isInitiator, map[string]*channel{}}
-	n.snapshots[name] = s
+	recorded := &snapshot{balance: n.balance, isInitiator: isInitiator, channels: map[string]*channel{}}
+	n.snapshots[name] = recorded
 	for _, other := range n.names {
 		if other != n.ID && n.members[other] {
-			s.channels[other] = &channel{transfers: []string{}}
+			recorded.channels[other] = &channel{transfers: []string{}}
 			n.sendTo(other, fields{"type": "SnapshotToken", "snapshot": name})
 		}
 	}
 	n.noteIfComplete(name)
 }
 
-func (n *node) recordInFlight(m *message) {
-	for _, s := range n.snapshots {
-		if c := s.channels[m.src]; c != nil && !c.isClosed {
-			c.amount += m.Amount
-			c.transfers = append(c.transfers, m.Tx)
+func (n *node) recordInFlight(msg *message) {
+	for _, recorded := range n.snapshots {
+		if incoming := recorded.channels[msg.src]; incoming != nil && !incoming.isClosed {
+			incoming.amount += msg.Amount
+			incoming.transfers = append(incoming.transfers, msg.Tx)
 		}
 	}
 }
 
 func (n *node) closeChannel(name, from string) {
-	c := n.snapshots[name].channels[from]
-	c.isClosed = true
+	incoming := n.snapshots[name].channels[from]
+	incoming.isClosed = true
 	n.noteIfComplete(name)
-	n.report("channel", fields{"snapshot": name, "from": from, "amount": c.amount, "transfers": c.transfers})
+	n.report("channel", fields{"snapshot": name, "from": from, "amount": incoming.amount, "transfers": incoming.transfers})
 }
 
 func (n *node) noteIfComplete(name string) {
-	for _, c := range n.snapshots[name].channels {
-		if !c.isClosed {
+	for _, incoming := range n.snapshots[name].channels {
+		if !incoming.isClosed {
 			return
 		}
 	}
@@ -80,12 +80,13 @@ func (n *node) collect(name string) fields {
 	if !slices.Contains(n.complete, name) {
 		return stdio.Failure(11, "the snapshot is not complete here")
 	}
-	s, channels := n.snapshots[name], []fields{}
+	recorded := n.snapshots[name]
+	channels := []fields{}
 	for _, from := range n.names {
-		if c := s.channels[from]; c != nil {
-			channels = append(channels, fields{"from": from, "amount": c.amount})
+		if incoming := recorded.channels[from]; incoming != nil {
+			channels = append(channels, fields{"from": from, "amount": incoming.amount})
 		}
 	}
 	return fields{"type": "collect_ok", "result": "collected", "snapshot": name, "account": n.ID,
-		"balance": s.balance, "channels": channels}
+		"balance": recorded.balance, "channels": channels}
 }

@@ -1,31 +1,49 @@
 """An example node for snapshot-bank. It implements specs/README.md and specs/snapshot-bank/README.md."""
-import asyncio, collections, itertools, random, sys
+
+import asyncio
+import collections
+import random
+import sys
+
 sys.path.append(f'{sys.path[0]}/../..')  # finds link.py in examples/ if there is no copy next to this file
 import link
+
 
 class Node(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.members = [], set()  # all nodes; the nodes that have joined
-        self.vclock, self.consumed_ids = collections.Counter(), set()  # (node, msg_id) of every consumed message
-        self.transfers, self.snapshots = {}, {}  # by tx; by name
-        self.complete = []  # names of the snapshots that are complete here, in order of completion
-        self.create_requests, self.awaiting_hello = [], set()  # pending `create`s; nodes yet to acknowledge our Hello
-        self.channels = None  # in manual mode: unconsumed messages, by sender
-        self.drain_requests, self.is_draining = [], False  # requests waiting for the channels to be empty
+        self.node_ids = []
+        self.members = set()  # the nodes that have joined
+        self.vclock = collections.Counter()
+        self.consumed_ids = set()  # (node, msg_id) of every consumed message
+        self.transfers = {}  # ((to, amount), response), by tx
 
-    def init(self, names, config):
-        self.names, self.members = names, {*names} - {*config['late']}
-        self.version, self.balance = 0, config['balances'][self.id]
+        self.snapshots = {}  # by name
+        self.complete = []  # names of the snapshots that are complete here, in order of completion
+
+        self.create_requests = []  # `create` requests without a reply
+        self.awaiting_hello = set()  # the nodes that have not acknowledged our Hello yet
+
+        self.channels = None  # in manual mode: unconsumed messages, by sender
+        self.drain_requests = []  # requests that wait for the channels to be empty
+        self.is_draining = False
+
+    def init(self, node_ids, config):
+        self.node_ids = node_ids
+        self.members = set(node_ids) - set(config['late'])
+        self.version = 0
+        self.balance = config['balances'][self.id]
         if config['manual']:
-            self.channels = {name: collections.deque() for name in names}
+            self.channels = {node: collections.deque() for node in node_ids}
         if self.id in self.members:
             self.report('join', **self.account())
 
     def account(self):
         return {'account': self.id, 'version': self.version, 'balance': self.balance}
+
     def change(self, kind, tx, amount):
-        previous, self.version = self.version, self.version + 1
+        previous = self.version
+        self.version += 1
         self.balance += amount if kind == 'credit' else -amount
         self.report(kind, tx=tx, amount=amount, previous=previous, **self.account())
         return {'previous': previous, **self.account()}
@@ -34,8 +52,10 @@ class Node(link.Node):
     def tick(self):
         self.vclock[self.id] += 1
         return dict(self.vclock)
+
     def report(self, kind, **fields):
         self.event(kind, **fields, vclock=self.tick())
+
     def send_to(self, nodes, **body):
         for node in nodes:
             self.send(node, **body, vclock=self.tick())
@@ -43,16 +63,20 @@ class Node(link.Node):
     # Messages are consumed on arrival, except that in manual mode transfers and markers wait for a client's request.
     def hear(self, src, body):
         if self.channels is None:
-            return self.consume(src, body)
-        delivery, self.seen = self.seen, None  # deliveries are consumed out of order, so report each with `recv`
+            self.consume(src, body)
+            return
+        delivery = self.seen
+        self.seen = None  # deliveries are consumed out of order, so report each with `recv`
         if body['type'] not in ('Transfer', 'SnapshotToken'):
             self.event('recv', delivery=delivery)
-            return self.consume(src, body)
+            self.consume(src, body)
+            return
         self.channels[src].append((delivery, body))
         if self.is_draining:
             self.receive_soon()
+
     def consume(self, src, body):
-        if src in self.names:
+        if src in self.node_ids:
             self.on_message(src, body)
         elif response := self.handle_request(src, body):
             self.reply(src, body, **response)
@@ -85,15 +109,22 @@ class Node(link.Node):
     def record(self, name, is_initiator=False):
         self.report('record', snapshot=name, balance=self.balance)
         channels = {node: [] for node in sorted(self.members - {self.id})}
-        self.snapshots[name] = {'balance': self.balance, 'channels': channels, 'open': {*channels},
-            'is_initiator': is_initiator}
+        self.snapshots[name] = {
+            'balance': self.balance,
+            'channels': channels,
+            'open': set(channels),
+            'is_initiator': is_initiator,
+        }
         self.send_to(channels, type='SnapshotToken', snapshot=name)
         self.note_if_complete(name)
+
     def close(self, name, src):
         transfers = self.snapshots[name]['channels'][src]
-        self.report('channel', snapshot=name, **total(src, transfers), transfers=[body['tx'] for body in transfers])
+        txs = [body['tx'] for body in transfers]
+        self.report('channel', snapshot=name, **summarize_channel(src, transfers), transfers=txs)
         self.snapshots[name]['open'].remove(src)
         self.note_if_complete(name)
+
     def note_if_complete(self, name):
         if not self.snapshots[name]['open']:
             self.complete.append(name)
@@ -102,7 +133,7 @@ class Node(link.Node):
     def handle_request(self, src, body):
         match body['type']:
             case 'init':
-                if not self.names:  # init may be delivered more than once
+                if not self.node_ids:  # init may be delivered more than once
                     self.init(body['node_ids'], body['config'])
                 return {'type': 'init_ok'}
             case 'balance':
@@ -110,9 +141,7 @@ class Node(link.Node):
             case 'dump':
                 return {'type': 'dump_ok', 'accounts': [] if 'after' in body else [self.account()], 'more': False}
             case 'outcome':
-                _, response = self.transfers.get(body['tx'], (None, {'result': None}))
-                outcome = {'applied': 'applied', 'refused': 'never', None: 'unknown'}[response['result']]
-                return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': outcome}
+                return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': self.find_outcome(body['tx'])}
             case 'create':
                 return self.create(src, body)
             case _ if self.id not in self.members:
@@ -120,21 +149,29 @@ class Node(link.Node):
             case 'send':
                 return self.send_transfer(body.get('tx'), body.get('to'), body.get('amount'))
             case 'snapshot':
-                name = body.get('snapshot')
-                if type(name) is not str or not name:
-                    return error(12, 'expected the name of a snapshot')
-                if name not in self.snapshots:
-                    self.record(name, is_initiator=True)
-                if not self.snapshots[name]['is_initiator']:
-                    return error(21, f'{name} was started by another node')
-                return {'type': 'snapshot_ok', 'result': 'begun', 'snapshot': name}
+                return self.start_snapshot(body.get('snapshot'))
             case 'collect':
                 return self.collect(body.get('snapshot'))
             case 'receive' if self.channels is not None:
                 return self.receive(body.get('from')) or error(22, 'no message is waiting')
             case 'receiveAll' | 'keep' if self.channels is not None:
                 return self.receive_all(src, body)
-        return error(10, f"unknown message type: {body['type']}")
+        return error(10, f'unknown message type: {body["type"]}')
+
+    def find_outcome(self, tx):
+        if tx not in self.transfers:
+            return 'unknown'
+        _transfer, response = self.transfers[tx]
+        return 'applied' if response['result'] == 'applied' else 'never'
+
+    def start_snapshot(self, name):
+        if type(name) is not str or not name:
+            return error(12, 'expected the name of a snapshot')
+        if name not in self.snapshots:
+            self.record(name, is_initiator=True)
+        if not self.snapshots[name]['is_initiator']:
+            return error(21, f'{name} was started by another node')
+        return {'type': 'snapshot_ok', 'result': 'begun', 'snapshot': name}
 
     def send_transfer(self, tx, to, amount):
         if type(tx) is not str or not tx or type(amount) is not int or amount <= 0:
@@ -147,18 +184,27 @@ class Node(link.Node):
         if response is None:
             response = {'type': 'send_ok', 'result': 'refused', 'tx': tx, **self.account()}
             if amount <= self.balance:
-                response.update(result='applied', **self.change('debit', tx, amount))
+                debited = self.change('debit', tx, amount)
+                response.update(result='applied', **debited)
                 self.send_to([to], type='Transfer', amount=amount, tx=tx)
             self.transfers[tx] = transfer, response
         return response
 
     def collect(self, name):
-        name = name or (self.complete[-1] if self.complete else None)
+        if not name and self.complete:
+            name = self.complete[-1]
         if name not in self.complete:
             return error(11, 'the snapshot is not complete here')
-        balance, channels = self.snapshots[name]['balance'], self.snapshots[name]['channels']
-        return {'type': 'collect_ok', 'result': 'collected', 'snapshot': name, 'account': self.id, 'balance': balance,
-            'channels': [total(src, transfers) for src, transfers in channels.items()]}
+        snapshot = self.snapshots[name]
+        channels = [summarize_channel(src, transfers) for src, transfers in snapshot['channels'].items()]
+        return {
+            'type': 'collect_ok',
+            'result': 'collected',
+            'snapshot': name,
+            'account': self.id,
+            'balance': snapshot['balance'],
+            'channels': channels,
+        }
 
     # A node that joins late replies to `create` once every other node has acknowledged its Hello.
     def create(self, src, body):
@@ -166,17 +212,20 @@ class Node(link.Node):
         if self.id not in self.members:
             self.members.add(self.id)
             self.report('join', **self.account())
-            self.awaiting_hello = {*self.names} - {self.id}
+            self.awaiting_hello = set(self.node_ids) - {self.id}
             self.send_to(sorted(self.awaiting_hello), type='Hello')
         self.reply_to_creates()
+
     def reply_to_creates(self):
         while self.create_requests and not self.awaiting_hello:
-            self.reply(*self.create_requests.pop(), type='create_ok', result='created')
+            src, body = self.create_requests.pop()
+            self.reply(src, body, type='create_ok', result='created')
 
     # Manual mode: `receive` consumes one message, and `receiveAll` consumes all messages until a client sends `keep`.
     def receive(self, src=None):
-        while waiting := [node for node, channel in self.channels.items() if channel and src in (None, node)]:
-            node = random.choice(waiting)
+        """Consumes the next message from `src`, or from a random node. Returns None if none is waiting."""
+        while senders := self.list_senders(src):
+            node = random.choice(senders)
             delivery, body = self.channels[node].popleft()
             is_repeated = (node, body['msg_id']) in self.consumed_ids
             self.event('recv', delivery=delivery)
@@ -184,29 +233,46 @@ class Node(link.Node):
             self.reply_to_drains()
             if not is_repeated:
                 content = {field: body[field] for field in ('amount', 'tx', 'snapshot') if field in body}
-                return {'type': 'receive_ok', 'result': 'received', 'message': body['type'], 'from': node, **content,
-                    **self.account()}
+                return {
+                    'type': 'receive_ok',
+                    'result': 'received',
+                    'message': body['type'],
+                    'from': node,
+                    **content,
+                    **self.account(),
+                }
+        return None
+
+    def list_senders(self, src):
+        return [node for node, channel in self.channels.items() if channel and src in (None, node)]
+
     def receive_soon(self):
         asyncio.get_running_loop().call_later(random.random() / 500, self.receive)
+
     def receive_all(self, src, body):
         self.drain_requests.append((src, body))
         if body['type'] == 'receiveAll' and not self.is_draining:
             self.is_draining = True
-            for _ in itertools.chain(*self.channels.values()):
+            waiting_count = sum(len(channel) for channel in self.channels.values())
+            for _ in range(waiting_count):
                 self.receive_soon()
         self.reply_to_drains()
+
     def reply_to_drains(self):
         while self.drain_requests and not any(self.channels.values()):
             src, body = self.drain_requests.pop(0)
             self.is_draining = body['type'] == 'receiveAll'
             result = 'received' if self.is_draining else 'kept'
-            self.reply(src, body, type=f"{body['type']}_ok", result=result)
+            self.reply(src, body, type=f'{body["type"]}_ok', result=result)
 
-def total(src, transfers):
+
+def summarize_channel(src, transfers):
     return {'from': src, 'amount': sum(body['amount'] for body in transfers)}
+
 
 def error(code, text):
     return {'type': 'error', 'code': code, 'text': text}
+
 
 if __name__ == '__main__':
     asyncio.run(link.main(Node()))

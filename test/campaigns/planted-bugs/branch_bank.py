@@ -19,14 +19,14 @@ class Node(load_example('branch-bank').Node):
         if is_ack and bug('ack-clears-all-branches'):
             for messages in self.unacknowledged.values():
                 messages.pop(body['seq'], None)
-        if body['type'] == 'query' and bug('query-not-held', not self.has_applied(**body)):
+        if body['type'] == 'query' and bug('query-not-held', not self.is_ready(body)):
             body = {**body, 'seen': {}, 'also': []}
         if body['type'] in ('deposit', 'withdraw'):
             body = {**body, 'was_new': body.get('tx') not in self.transactions}
         super().hear(src, body)
 
     def serve(self, src, body):
-        is_duplicate = src in self.names and self.has_applied({body['by']: body['seq']})
+        is_duplicate = src in self.node_ids and self.has_applied(body['by'], body['seq'])
         if not bug('duplicate-not-acknowledged', is_duplicate):
             super().serve(src, body)
 

@@ -101,7 +101,9 @@ class Paxos(paxos.Paxos):
         super().execute(number, phase)
 paxos.Paxos = Paxos
 
-class Node(load_example(SYSTEM).Node):
+example = load_example(SYSTEM)
+
+class Node(example.Node):
     def __init__(self):
         super().__init__()
         self.ignores_locks, self.is_relaying, self.last_decision = False, False, None
@@ -132,11 +134,11 @@ class Node(load_example(SYSTEM).Node):
                 self.apply_retry(transfer)
             if request['type'] in ('transfer', '2PC-PREPARE') and self.is_new(transfer):
                 self.ignores_locks = bug('lock-released-at-prepare', any(map(self.holds_on, self.changes(transfer))))
-            if body['type'] == '2PC-ABORT' and src not in self.names and bug('early-abort-forgotten', self.is_new(body)):
+            if body['type'] == '2PC-ABORT' and src not in self.node_ids and bug('early-abort-forgotten', self.is_new(body)):
                 return self.reply(src, body, type='2PC-ACK', tx=body['tx'])
         if body['type'] == 'balance' and body.get('account') in self.accounts:
             if bug('since-ignored', body.get('since', 0) > self.accounts[body['account']]['version']):
-                return self.reply_with_balance((src, body, None))
+                return self.reply_with_balance(example.Request(src, body, None))
         super().hear(src, body)
         self.ignores_locks = False
 

@@ -28,7 +28,7 @@ class OneBlockPerMessage(dict):
 class Node(load_example('mutex-ledger').Node):
     def __init__(self):
         super().__init__()
-        self.early = OneBlockPerMessage()
+        self.early_blocks = OneBlockPerMessage()
 
     def handle_request(self, src, body):
         pending = self.transfers.get(body.get('tx')) if body['type'] == 'transfer' else None
@@ -57,14 +57,14 @@ class Node(load_example('mutex-ledger').Node):
         super().event(kind, **fields)
 
     def is_first_in_queue(self):
-        if bug('ids-compared-as-numbers', len(self.names) > 9):
+        if bug('ids-compared-as-numbers', len(self.node_ids) > 9):
             return min(self.queue, key=lambda node: (self.queue[node], int(node[1:]))) == self.id
         if bug('stamps-compared-as-text', len({len(str(stamp)) for stamp in self.queue.values()}) > 1):
             return min(self.queue, key=lambda node: (str(self.queue[node]), node)) == self.id
         return super().is_first_in_queue()
 
     def decide_and_leave(self):
-        tx, account = self.current, self.table[self.id]
+        tx, account = self.current_tx, self.table[self.id]
         is_covered = lambda account: account['balance'] >= self.transfers[tx]['amount']
         if bug('funds-read-before-lock', is_covered(account) and not is_covered(self.account_at_request)):
             self.table[self.id] = self.account_at_request

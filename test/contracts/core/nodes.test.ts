@@ -25,7 +25,7 @@ replaceInFile(
   '[block.to, block.amount],',
   '[block.to, block.amount - 1],',
 );
-replaceInFile(join(BUGGY, 'mutex-ledger/python/node.py'), ':{block[field]},', ':{block[field]}');
+replaceInFile(join(BUGGY, 'mutex-ledger/python/node.py'), ':{text},', ':{text}');
 const javascriptNode = (examples: string) => ['--node', `node ${examples}/mutex-ledger/javascript/node.mjs`];
 
 async function touchstone(...args: string[]): Promise<[number, string]> {
