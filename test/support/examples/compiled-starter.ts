@@ -69,7 +69,7 @@ export function testCompiledStarter(starter: CompiledStarter): void {
   });
 
   testStarter('conforms in the native simulator', async () => {
-    const output = expectExit(`${steps.conform} ${starter.simulatedScope}`, 0, '--simulator native');
+    const output = expectExit(`${steps.conform} ${starter.simulatedScope}`, 0, 'in simulation');
     expect(output).not.toMatch(WARNING_ROW);
   });
 
