@@ -5,7 +5,7 @@ import type {
   LinkChannel,
   ProgramLaunch,
 } from '../../src/runtime/hosts/sim/lockstep/hosted/link-api.js';
-import { formatCallSite } from './call-site.js';
+import { formatCallSite } from '../../src/support/call-site.js';
 import { realm } from './real.js';
 
 export interface Incarnation {

@@ -3,7 +3,7 @@ import { Console } from 'node:console';
 import { constants } from 'node:os';
 import { Readable, Writable } from 'node:stream';
 import { inspect } from 'node:util';
-import { formatLocation } from './call-site.js';
+import { summarizeException } from '../../src/support/call-site.js';
 import {
   endIncarnation,
   incarnation,
@@ -73,8 +73,7 @@ export function reportUncaught(error: Untyped, origin = 'uncaughtException'): vo
 /** Prints an exception, and returns a one-line description with its file and line. */
 function logException(error: Untyped): string {
   sendFrame('log', `${inspect(error)}\n`);
-  const description = error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);
-  return `${description.split('\n')[0]}${formatLocation(error?.stack)}`;
+  return summarizeException(error);
 }
 
 function kill(pid: number, signal: string | number = 'SIGTERM'): true {

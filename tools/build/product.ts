@@ -19,15 +19,10 @@ export async function bundleProduct(): Promise<BuiltFile[]> {
   );
   const files = await Promise.all([
     runEsbuild({
-      ...COMMONJS,
+      ...COMMONJS_BUNDLE,
       stdin: { contents: `module.exports = { ${loaders.join(', ')} };`, resolveDir: PACKAGE_ROOT },
       entryNames: 'bundle',
       sourcemap: 'external',
-      supported: { 'dynamic-import': false },
-      // A computed import must use `importNatively`.
-      logOverride: { 'unsupported-dynamic-import': 'error' },
-      define: { 'import.meta.url': 'bundleUrl' },
-      banner: { js: "'use strict'; const bundleUrl = require('node:url').pathToFileURL(__filename).href;" },
       // Its ES module loads a second copy of picomatch from disk.
       alias: { tinyglobby: require.resolve('tinyglobby') },
       plugins: [EXTERNAL_IMPORT_FILE, FIXED_BUILTINS],
@@ -44,12 +39,7 @@ export async function bundleProduct(): Promise<BuiltFile[]> {
       packages: 'external',
     }),
     // The portable simulator replaces the package `nats`, so it must stay outside. It also caches compiled CommonJS.
-    runEsbuild({
-      ...COMMONJS,
-      entryPoints: [NODE_ENTRY],
-      packages: 'external',
-      supported: { 'dynamic-import': false },
-    }),
+    runEsbuild({ ...COMMONJS_BUNDLE, entryPoints: [NODE_ENTRY], packages: 'external' }),
     ...[...LIBRARY_ENTRIES, NODE_ENTRY].map(createModuleFile),
   ]);
   const programs = [COMMAND_ENTRY, ...WORKER_ENTRIES].map(createProgramFile);
@@ -57,6 +47,15 @@ export async function bundleProduct(): Promise<BuiltFile[]> {
 }
 
 const COMMONJS: BuildOptions = { format: 'cjs', outExtension: { '.js': '.cjs' } };
+
+const COMMONJS_BUNDLE: BuildOptions = {
+  ...COMMONJS,
+      supported: { 'dynamic-import': false },
+      // A computed import must use `importNatively`.
+      logOverride: { 'unsupported-dynamic-import': 'error' },
+      define: { 'import.meta.url': 'bundleUrl' },
+      banner: { js: "'use strict'; const bundleUrl = require('node:url').pathToFileURL(__filename).href;" },
+};
 
 const EXTERNAL_IMPORT_FILE: Plugin = {
   name: 'external import-file',

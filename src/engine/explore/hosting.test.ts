@@ -105,6 +105,14 @@ test('hosted nodes on NATS give the same runs', async () => {
   expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
+test.each(['nats', 'stdio'] as const)('hosted nodes on touchstone/node give the same runs on %s', async (transport) => {
+  const faults = [{ when: { disk: 'write', nth: 2 }, for: '50ms', crash: 'sender' }];
+  const command = ['npx', 'tsx', join(PACKAGE_ROOT, 'examples', 'bank', 'typescript', 'node.mts')];
+  const plain = scenarioOf({ system: 'bank', workload: { operations: 12 }, faults }, 'unused.mjs');
+  const scenario = withNodeCommand(plain, command, undefined, transport);
+  expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
+});
+
 test.each([
   ['listeners', 'process.on("x", () => {});', 'if (process.listenerCount("x") !== 1) echo = 0;'],
   ['environment', '', 'if ((process.env.ME ??= dest) !== dest) echo = 0;'],

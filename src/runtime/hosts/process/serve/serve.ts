@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
-import { inspect } from 'node:util';
 import { lazyJsonText, serializeToLazyJson } from '../../../../history/json/lazy-json.js';
+import { formatUserException, summarizeException } from '../../../../support/call-site.js';
 import { serializeEnvelope } from '../../../node-api/envelope.js';
 import { createMemoryDisk } from '../../../node-api/memory-disk.js';
 import type { Message } from '../../../node-api/message.js';
@@ -55,7 +55,8 @@ export function serve(program: NodeProgram<never>): void {
     connection?.close().then(exit);
   }
 
-  const fail = (error: unknown) => end(1, inspect(error));
+  // A report quotes the last line.
+  const fail = (error: unknown) => end(1, `${formatUserException(error)}\n${summarizeException(error)}`);
 
   function guard(action: () => void): void {
     if (isEnding) return;

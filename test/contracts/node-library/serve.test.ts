@@ -1,0 +1,120 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+import { useNodeProject } from '../../support/node-project.js';
+
+/** These tests run programs through the built `touchstone/node`, on every host and transport. */
+const project = useNodeProject();
+
+function write(name: string, text: string): string {
+  writeFileSync(join(project, name), text);
+  return join(project, name);
+}
+
+const run = (scenario: string, node: string, ...flags: string[]) =>
+  runCli(['run', scenario, '--node', node, '--out', join(project, 'runs'), ...flags]);
+
+const PASSED = { code: 0, out: expect.not.stringContaining('FAIL') };
+const failedWith = (text: RegExp) => ({ code: 1, out: expect.stringMatching(text) });
+
+const HOSTS = [
+  { host: 'real time', flags: [], test },
+  { host: 'the portable simulator', flags: ['--sim', '--simulator', 'portable'], test },
+  { host: 'the native simulator', flags: ['--sim', '--simulator', 'native'], test: testUnlessMissing(probeNativeLink()) },
+];
+
+/** The built-in programs, without the rest of the library, which a simulator would have to load for every start. */
+const builtIn = (bank: string) => `import { program } from '${PACKAGE_ROOT}/dist/src/banks/${bank}/node.js';`;
+const SERVE = "import { serve } from 'touchstone/node';";
+
+const raft = write('raft.mjs', `${SERVE} ${builtIn('bank')} serve(program);`);
+const snapshots = write('snapshots.mjs', `${SERVE} ${builtIn('snapshot-bank')} serve(program);`);
+const unsynced = write(
+  'unsynced.mjs',
+  `${SERVE} ${builtIn('bank')}
+  serve((node, config) => program({ ...node, disk: { ...node.disk, sync: (done) => node.after(1, done) } }, config));`,
+);
+const crashes = write(
+  'crashes.yaml',
+  readFileSync(join(PACKAGE_ROOT, 'scenarios/bank/mutant-no-sync.yaml'), 'utf8').replace(/^(host|expect):.*/gm, ''),
+);
+
+const pings = write('pings.yaml', '{name: pings, operations: {ping: {description: ping a node}}}');
+const ping = write(
+  'ping.yaml',
+  `{scenario: ping, system: ${pings}, nodes: {count: 1}, steps: [{client: c1, at: n1, do: ping}], checks: [protocol]}`,
+);
+
+/** Each program calls `fail`, which throws on line 5 of the file, after a type that shifts the compiled lines. */
+const FAILURES = {
+  'a handler': 'ping: fail',
+  'a timer': 'ping: () => node.after(1, fail)',
+  'a sync callback': 'ping: () => node.disk.sync(fail)',
+  'an asynchronous handler': 'async ping() { await 0; fail(); }',
+};
+const formatFailing = (handlers: string) => `${SERVE}
+interface Unused {
+}
+function fail(): never {
+  throw new Error('my mistake');
+}
+serve((node) => ({ ${handlers} }));`;
+
+describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
+  for (const transport of ['nats', 'stdio']) {
+    const on = [...flags, '--transport', transport];
+
+    test(`a bank recovers from crashes on ${transport}`, async () => {
+      expect(await run(crashes, `node ${raft}`, ...on)).toMatchObject(PASSED);
+    });
+
+    test(`a node that consumes messages in its own order gives true evidence on ${transport}`, async () => {
+      expect(await run('snapshot-bank/reference-manual-duplicates', `node ${snapshots}`, ...on)).toMatchObject(PASSED);
+    });
+  }
+
+  if (host !== 'real time')
+    test('a bank that does not sync loses transfers', async () => {
+      expect(await run(crashes, `node ${unsynced}`, ...flags)).toMatchObject(failedWith(/linearizability\//));
+    });
+
+  for (const [index, [where, handlers]] of Object.entries(FAILURES).entries())
+    test(`an exception in ${where} ends the node, and the report has its line`, async () => {
+      const node = `node --import tsx ${write('failing.mts', formatFailing(handlers))}`;
+      const result = await run(ping, node, ...flags, '--transport', index % 2 === 0 ? 'nats' : 'stdio');
+      expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing\.mts:5\)/));
+    });
+});
+
+test('without Touchstone, a CommonJS node speaks only what Maelstrom understands', () => {
+  const node = write(
+    'alone.cjs',
+    `require('touchstone/node').serve((node, config) => ({
+      read(request) {
+        console.log('debugging', config, node.random() < 1);
+        node.record('reached', { name: 'read' });
+        node.send('lin-kv', { type: 'read', key: 'a\\u2028' }, ({ body }) => node.reply(request, body));
+      },
+    }));`,
+  );
+  const answer = { type: 'read_ok', value: '\u2028', in_reply_to: 2 };
+  const input = [
+    { src: 'c3', body: { type: 'init', msg_id: 1, node_id: 'n3', node_ids: ['n3'] } },
+    { src: 'c4', body: { type: 'read', msg_id: 7 } },
+    { src: 'seq-kv', body: { ...answer, value: 'from another sender' } },
+    { src: 'lin-kv', body: answer },
+    { src: 'lin-kv', body: { ...answer, value: 'a duplicate' } },
+  ].map((message) => `${JSON.stringify({ ...message, dest: 'n3' })}\n`);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [node], { input: input.join(''), encoding: 'utf8' });
+  expect([status, stderr]).toEqual([0, 'debugging {} true\n']);
+  expect(stdout.split('\n', 4).map((line) => line && JSON.parse(line))).toEqual([
+    { src: 'n3', dest: 'c3', body: { type: 'init_ok', msg_id: 1, in_reply_to: 1 } },
+    { src: 'n3', dest: 'lin-kv', body: { type: 'read', key: 'a\u2028', msg_id: 2 } },
+    { src: 'n3', dest: 'c4', body: { type: 'read_ok', value: '\u2028', msg_id: 3, in_reply_to: 7 } },
+    '',
+  ]);
+});
