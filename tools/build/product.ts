@@ -39,11 +39,11 @@ export async function bundleProduct(): Promise<BuiltFile[]> {
       packages: 'external',
     }),
     // The portable simulator replaces the package `nats`, so it must stay outside. It also caches compiled CommonJS.
-    runEsbuild({ ...COMMONJS_BUNDLE, entryPoints: [NODE_ENTRY], packages: 'external' }),
+    runEsbuild({ ...COMMONJS_BUNDLE, entryPoints: { node: NODE_ENTRY }, packages: 'external' }),
     ...[...LIBRARY_ENTRIES, NODE_ENTRY].map(createModuleFile),
   ]);
   const programs = [COMMAND_ENTRY, ...WORKER_ENTRIES].map(createProgramFile);
-  return [...files.flat(), ...programs, ...LIBRARY_ENTRIES.map(createLibraryFile)];
+  return [...files.flat(), ...programs, ...LIBRARY_ENTRIES.map(createLibraryFile), createNodeLibraryFile()];
 }
 
 const COMMONJS: BuildOptions = { format: 'cjs', outExtension: { '.js': '.cjs' } };
@@ -115,6 +115,12 @@ function createLibraryFile(entry: string): BuiltFile {
   // Without the variable, Node.js would scan the whole bundle for exported names.
   const contents = `const bundle = require('${pathToDist(entry)}/bundle.cjs');\nmodule.exports = bundle['${entry}']();\n`;
   return { path: commonJsPath(entry), contents };
+}
+
+/** An `import` scans only this file for exported names. On Node.js 20, a scan of the bundle costs 70 ms. */
+function createNodeLibraryFile(): BuiltFile {
+  const contents = `const bundle = require('${pathToDist(NODE_ENTRY)}/node.cjs');\nmodule.exports = bundle;\n`;
+  return { path: commonJsPath(NODE_ENTRY), contents };
 }
 
 /** Returns the ES module that exports what an entry's CommonJS file does. */
