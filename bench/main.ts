@@ -5,6 +5,7 @@ import { benchConforming } from './conforming.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
+import { benchNodeLibrary } from './node-library.js';
 import { benchOutputs } from './outputs.js';
 import { benchReading } from './reading.js';
 import { benchRealBugs, type RealBugOptions } from './real-bugs.js';
@@ -41,6 +42,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   distributed: ({ seeds }) => benchDistributed(seeds),
   finding: benchFinding,
   linearizability: benchLinearizability,
+  'node-library': ({ rounds }) => benchNodeLibrary(rounds),
   outputs: ({ only }) => benchOutputs(only),
   reading: () => benchReading(1_000_000),
   'real-bugs': benchRealBugs,
@@ -123,7 +125,7 @@ await new Command('npm run bench --')
   .option('--seeds <n>', 'distributed, finding, searching: the number of seeds in each exploration', parseIntegerOption)
   .option('--cases <names...>', 'comparing (kinds): run only these cases, versions (NAME.bug, NAME.fixed) or groups')
   .option('--logs <folder>', 'comparing (kinds): keep the output and the histories of each run in this folder')
-  .option('--rounds <n>', 'rejecting, waiting: the number of measurements of each command', parseIntegerOption)
+  .option('--rounds <n>', 'node-library, rejecting, waiting: the number of measurements of each command', parseIntegerOption)
   .option('--rates', 'finding: run all seeds, and print the failures per CPU second by ingredient')
   .option('--ingredient <names...>', 'finding: like --rates, but run only the seeds that have one of these ingredients')
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)
