@@ -43,8 +43,8 @@ export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
   readonly peers: readonly string[];
   /**
    * Sends a message and returns its msg_id. If the body has none, it gets the incarnation's next one, counted from 1.
-   * With `onReply`, the first reply from `dest` goes to that function instead of a handler. No reply may ever come, so use
-   * `after` to retry.
+   * With `onReply`, the first reply from `dest` goes to that function instead of a handler. The reply may never come, so use
+   * `after` to retry. After a restart, a late reply to the earlier incarnation can have the same in_reply_to.
    *
    * @example
    * node.send('lin-kv', { type: 'read', key: 'x' }, ({ body }) => console.log(body.type === 'error' ? body.code : body.value));

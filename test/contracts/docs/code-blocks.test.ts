@@ -16,7 +16,7 @@ test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file)
   expect(readRepositoryFile(file)).toContain(`externalCommandsOf('${page}')`);
 });
 
-test('the guide to the comparison quotes its example', () => {
-  const [quoted] = parseCodeBlocks(readRepositoryFile('docs/comparison.md'));
+test.each(['docs/comparison.md', 'docs/nodes.md'])('%s quotes its example', (page) => {
+  const quoted = parseCodeBlocks(readRepositoryFile(page)).find(({ info }) => info.includes(' examples/'))!;
   expect(readRepositoryFile(quoted.info.split(' ')[1])).toContain(quoted.text);
 });
