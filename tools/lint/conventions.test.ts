@@ -134,8 +134,11 @@ test('no two product files export the same name', () => {
   expect([...filesByName].filter(([, paths]) => paths.length > 1)).toEqual([]);
 });
 
-test('src/ has no loose files, and checkers/ only its registry', () => {
-  expect(files.filter((file) => /^(src|checkers)\/[^/]+$/.test(file))).toEqual(['checkers/registry.ts']);
+test('src/ has no loose files, and checkers/ only its README and its registry', () => {
+  expect(files.filter((file) => /^(src|checkers)\/[^/]+$/.test(file))).toEqual([
+    'checkers/README.md',
+    'checkers/registry.ts',
+  ]);
 });
 
 test('there are no barrel files and no catch-all names such as utils', () => {

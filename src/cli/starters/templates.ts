@@ -26,7 +26,7 @@ const SERVICE: Template = {
 };
 
 export const TEMPLATES: Readonly<Record<string, Template>> = {
-  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/tutorial.md' },
+  'own-system': { steps: ['npx touchstone explore system.yaml --save-failures failures'], guide: 'docs/own-system.md' },
   'http-service': SERVICE,
   'nats-service': SERVICE,
 };

@@ -16,7 +16,9 @@ afterAll(discardPooledProcesses);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const SCENARIO = join(folder, 'my-scenario.yaml');
-writeFileSync(SCENARIO, parseCodeBlocks(readRepositoryFile('README.md')).find(({ info }) => info === 'yaml')!.text);
+const findBlock = (kind: string) =>
+  parseCodeBlocks(readRepositoryFile('README.md')).find(({ info }) => info === kind)!.text;
+writeFileSync(SCENARIO, findBlock('yaml'));
 
 const CORRECT = join(PACKAGE_ROOT, 'examples');
 const BUGGY = copyExample(folder, '.');
@@ -32,6 +34,18 @@ async function touchstone(...args: string[]): Promise<[number, string]> {
   const { code, out, err } = await runCli([...args, '--out', join(folder, 'runs')]);
   return [code, out + err];
 }
+
+test("the README's events are in the scenario's history", async () => {
+  const [, out] = await touchstone('run', SCENARIO, '--sim');
+  const parseLines = (text: string) =>
+    text
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+  const history = parseLines(readFileSync(/^history +(.*)/m.exec(out)![1], 'utf8'));
+  const shown = parseLines(findBlock('jsonl abridged'));
+  expect(shown.map(({ i }) => history.find((event) => event.i === i))).toMatchObject(shown);
+});
 
 const LOST_MONEY = [1, expect.stringMatching(/^FAIL +money-conservation\//)];
 

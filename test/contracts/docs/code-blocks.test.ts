@@ -1,12 +1,19 @@
 import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
-import { EXTERNAL_BLOCK } from '../../support/docs/commands.js';
+import { EXTERNAL_BLOCK, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { GUIDES, PAGES_WITH_OWN_TESTS } from '../../support/docs/pages.js';
+
+/** The kinds of block that only one page's test runs. */
+const OWN_KINDS: Readonly<Record<string, string>> = {
+  'docs/library.md': 'sh in your project',
+  'docs/own-system.md': TEMPLATE_BLOCK,
+  'docs/services.md': TEMPLATE_BLOCK,
+};
 
 test.each(GUIDES)('%s has no command that the tests would miss', (page) => {
   const text = readRepositoryFile(page);
   const blocks = parseCodeBlocks(text);
-  const testedKinds = ['sh', EXTERNAL_BLOCK, ...(page === 'docs/library.md' ? ['sh in your project'] : [])];
+  const testedKinds = ['sh', EXTERNAL_BLOCK, OWN_KINDS[page]];
   expect(blocks.filter(({ info }) => /^(sh|bash|console|$)\b/.test(info) && !testedKinds.includes(info))).toEqual([]);
   const prose = blocks.reduce((rest, block) => rest.replace(block.text, ''), text);
   expect(prose.match(/^ {4,}(npx|npm|touchstone|node|python3|cd|export) .*/gm)).toBeNull();
@@ -16,7 +23,7 @@ test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file)
   expect(readRepositoryFile(file)).toContain(`externalCommandsOf('${page}')`);
 });
 
-test.each(['docs/comparison.md', 'docs/nodes.md'])('%s quotes its example', (page) => {
+test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md'])('%s quotes its example', (page) => {
   const quoted = parseCodeBlocks(readRepositoryFile(page)).find(({ info }) => info.includes(' examples/'))!;
   expect(readRepositoryFile(quoted.info.split(' ')[1])).toContain(quoted.text);
 });

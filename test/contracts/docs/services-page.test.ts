@@ -59,8 +59,8 @@ async function run(name: string, fields: object) {
   return { file, out: out + err, traffic: traffic.trimEnd().split('\n') };
 }
 
-test.each(['README.md', 'examples/bookings/system.yaml'])('%s has the same file', (file) => {
-  expect(readRepositoryFile(file)).toContain(SYSTEM);
+test('the example has the same file', () => {
+  expect(readRepositoryFile('examples/bookings/system.yaml')).toContain(SYSTEM);
 });
 
 testService(

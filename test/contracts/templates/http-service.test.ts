@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { externalCommandsOf } from '../../support/docs/commands.js';
+import { externalCommandsOf, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { runCommands } from '../../support/docs/page-runner.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
 import { useInstalledPackage } from '../../support/installed-package.js';
@@ -22,8 +22,8 @@ testService("the README's service fails where it is installed", async () => {
 
 const project = join(top, 'shop');
 
-testService('goes from init to a found bug and a kept failure, as in the tutorial', async () => {
-  expect(await runCommands(externalCommandsOf('docs/tutorial.md'), home, shell)).toBe(project);
+testService('goes from init to a found bug and a kept failure, as in the guide', async () => {
+  expect(await runCommands(externalCommandsOf('docs/services.md', TEMPLATE_BLOCK), home, shell)).toBe(project);
   expect(await shell('npx tsc --noEmit', project)).toMatchObject({ code: 0 });
 });
 

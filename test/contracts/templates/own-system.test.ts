@@ -1,10 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readRepositoryFile } from '../../../tools/lint/source-files.js';
-import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
-import { commandsOf } from '../../support/docs/commands.js';
+import { externalCommandsOf, TEMPLATE_BLOCK } from '../../support/docs/commands.js';
 import { runCommands } from '../../support/docs/page-runner.js';
-import { TUTORIAL } from '../../support/docs/pages.js';
 import { useInstalledPackage } from '../../support/installed-package.js';
 
 const { home, shell } = useInstalledPackage();
@@ -15,8 +12,8 @@ async function runInProject(command: string): Promise<void> {
   if (code !== 0) throw new Error(`${command} exited with code ${code}:\n${out}${err}`);
 }
 
-test('goes from init to a found bug, a kept failure and a fix, as in the tutorial', async () => {
-  project = await runCommands(commandsOf(parseCodeBlocks(readRepositoryFile(TUTORIAL))), home, shell);
+test('goes from init to a found bug, a kept failure and a fix, as in the guide', async () => {
+  project = await runCommands(externalCommandsOf('docs/own-system.md', TEMPLATE_BLOCK), home, shell);
   expect(readdirSync(join(project, 'failures'))).toHaveLength(2);
 });
 

@@ -17,6 +17,9 @@ export const isSetUp = ({ line }: Command) => line.startsWith('npm ci');
 /** The commands of such a block need more than Node.js, such as Python, a database or the native simulator. */
 export const EXTERNAL_BLOCK = 'sh external';
 
+/** Such a block installs a template, so the test of that template runs it. */
+export const TEMPLATE_BLOCK = 'sh in a new project';
+
 /** Returns the commands in the blocks of one kind. A block of text belongs to the last command before it. */
 export function commandsOf(blocks: readonly CodeBlock[], kind = 'sh'): Command[] {
   const commands: Command[] = [];
@@ -39,6 +42,6 @@ function parseCommand(text: string): Command {
   return { line, code: Number(code), excerpts: [], abridged: [] };
 }
 
-export function externalCommandsOf(page: string): Command[] {
-  return commandsOf(parseCodeBlocks(readRepositoryFile(page)), EXTERNAL_BLOCK);
+export function externalCommandsOf(page: string, kind = EXTERNAL_BLOCK): Command[] {
+  return commandsOf(parseCodeBlocks(readRepositoryFile(page)), kind);
 }

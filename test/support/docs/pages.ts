@@ -6,7 +6,7 @@ export const MANUAL_PAGES = ['README.md', 'CONTRIBUTING.md', ...markdownIn('docs
 
 export const GUIDES = ['README.md', ...markdownIn('docs').filter((page) => !page.startsWith('docs/reference/'))];
 
-/** This page installs projects, so the tests of the templates run its commands. */
+/** This page installs a project, so it has a test of its own. */
 export const TUTORIAL = 'docs/tutorial.md';
 
 /** The `sh external` blocks of these pages need a set-up of their own. external-commands.test.ts runs those of the others. */
@@ -16,7 +16,6 @@ export const PAGES_WITH_OWN_TESTS = {
   'docs/real-bugs.md': 'test/contracts/docs/real-bugs-page.test.ts',
   'docs/services.md': 'test/contracts/docs/services-page.test.ts',
   'docs/setup.md': 'test/support/installed-package.ts',
-  'docs/tutorial.md': 'test/contracts/templates/http-service.test.ts',
 };
 
 export function markdownIn(folder: string): string[] {
