@@ -1,19 +1,11 @@
 /** Gives each incarnation the behavior of a process of its own: environment, output, exit and uncaught exceptions. */
 import { Console } from 'node:console';
 import { constants } from 'node:os';
-import { Readable, Writable } from 'node:stream';
+import { Writable } from 'node:stream';
 import { inspect } from 'node:util';
 import { summarizeException } from '../../src/support/call-site.js';
-import {
-  endIncarnation,
-  incarnation,
-  perIncarnation,
-  refuse,
-  requireOwnProcess,
-  sendFrame,
-  unwind,
-} from './incarnation.js';
-import { realm, replaceAccessor, replaceProperties, type Untyped } from './real.js';
+import { endIncarnation, incarnation, perIncarnation, refuse, sendFrame, unwind } from './incarnation.js';
+import { replaceAccessor, replaceProperties, type Untyped } from './real.js';
 import { outputFrameOf, stdinStream } from './stdio.js';
 
 /** A preloaded ts-node replaces `process.emit` with a function that exits on an uncaught exception. */
@@ -93,12 +85,7 @@ function kill(pid: number, signal: string | number = 'SIGTERM'): true {
 export function installProcess(onUncaught: () => void): void {
   // The default of 10 frames often ends inside a package, before the user's own line.
   Error.stackTraceLimit = 30;
-  const realStdin = Object.getOwnPropertyDescriptor(process, 'stdin')!.get!;
-  replaceAccessor(process, 'stdin', () => {
-    if (incarnation.isStdio) return stdinStream();
-    // A named import from node:process reads this property, whether or not the program uses it.
-    return realm.isHosted ? new Readable({ read: requireOwnProcess }) : realStdin.call(process);
-  });
+  replaceAccessor(process, 'stdin', stdinStream);
   replaceAccessor(process, 'stdout', stdout);
   replaceAccessor(process, 'stderr', stderr);
   definePerIncarnation(process, {

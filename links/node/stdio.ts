@@ -31,7 +31,13 @@ const input = perIncarnation(() => ({
 export function stdinStream(): Readable {
   const state = input();
   if (state.stream !== undefined) return state.stream;
-  const stream = new Readable({ read: () => void (state.isReading = true) });
+  const stream = new Readable({
+    read() {
+      // On NATS it is empty. The real stdin would not do, because it ends only once in a process that serves many runs.
+      if (incarnation.isStdio) state.isReading = true;
+      else this.push(null);
+    },
+  });
   const reference = (isReferenced: boolean) => () => {
     state.isReferenced = isReferenced;
     return stream;
