@@ -86,6 +86,12 @@ export const SNAPSHOT_REQUIREMENT_BUGS: RequirementBugs = {
       -const snapshot = body.snapshot ?? complete.at(-1);
       +const snapshot = body.snapshot ?? complete[0];`,
   },
+  'collect-last-completed': {
+    diff: `
+      ${NODE}
+      -const snapshot = body.snapshot ?? complete.at(-1);
+      +const snapshot = body.snapshot ?? [...snapshots.keys()].findLast((name) => complete.includes(name));`,
+  },
   'collect-incomplete': {
     scenario: 'reference-must-replies',
     diff: `
