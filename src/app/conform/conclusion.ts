@@ -87,12 +87,12 @@ export function formatConformanceConclusion(
   const first = chooseRunToFix(runs, baseline);
   if (first === undefined) return formatSuccess(suiteSummary);
   const { host, derived } = suiteSummary;
-  const { history, checks, showFlags = [] } = first.report;
+  const { history, checks, broken, showFlags = [] } = first.report;
   const hasViolation = checks.some(({ violations }) => violations.length > 0);
   const showCommand = [...program, 'show', history ?? '', ...(hasViolation ? ['--violation', '1', ...showFlags] : [])]
     .map(quoteShellWord)
     .join(' ');
-  const { summary } = deriveReportOutcome(first.report);
+  const { kind, summary } = deriveReportOutcome(first.report);
   const commands = [
     ...(history === undefined ? [] : [showCommand]),
     ...(host === 'sim' || first.report.findingFile ? [rerunCommandOf(first.report)] : []),
@@ -100,9 +100,15 @@ export function formatConformanceConclusion(
   // The title of a derived scenario names the fault and its place.
   const isDerived = derived?.scenarios.includes(scenarioNameOf(first.report.file!));
   const title = isDerived ? [`Scenario ${first.number}: ${first.report.scenario}`] : [];
-  const head = [...splitMessageLines(`Fix next: ${summary}`), ...title, ...quoteRequirementOf(first, suiteSummary)].map(
-    escapeTerminal,
-  );
+  // This has the hint for a node that was started with the wrong transport.
+  const cause =
+    kind === 'fail' && broken !== undefined ? splitMessageLines(`The run could not complete: ${broken}`) : [];
+  const head = [
+    ...splitMessageLines(`Fix next: ${summary}`),
+    ...cause,
+    ...title,
+    ...quoteRequirementOf(first, suiteSummary),
+  ].map(escapeTerminal);
   const steps = first.report.explanations?.[0]?.steps ?? [];
   const violation = firstViolationPerRule(checks)[0]?.violation;
   if (violation?.details?.kind === 'comparison') {

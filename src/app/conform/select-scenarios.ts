@@ -79,9 +79,9 @@ export function selectScenarios(
   return { selected, scenarios, unselected: all.filter((scenario) => !isWanted(scenario)).map(({ name }) => name) };
 }
 
-/** Returns true if a text of `--only` is part of the scenario's title, or the name of a requirement that it tests. */
+/** Returns true if a text of `--only` is part of the scenario's title, or is its name or that of a requirement that it tests. */
 function isSelectedBy(scenario: Scenario, text: string): boolean {
-  return hasInTitle(scenario, text) || scenario.requirements?.includes(text) === true;
+  return hasInTitle(scenario, text) || [scenarioNameOf(scenario.file), ...(scenario.requirements ?? [])].includes(text);
 }
 
 /** Returns true if a text of `--only` selects a scenario with this title. */

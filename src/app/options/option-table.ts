@@ -207,7 +207,7 @@ export const RUN_OPTIONS = {
   },
   only: {
     flag: '--only <text>',
-    help: 'run only the scenarios whose title contains this text, in any case, or that test the requirement of this name (repeatable)',
+    help: 'run only the scenarios whose title contains this text, in any case, or that have this name or test the requirement of this name (repeatable)',
     value: VALUES.titleParts,
   },
   failFast: {

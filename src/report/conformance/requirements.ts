@@ -83,13 +83,23 @@ function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome
     broken: findOwnerOfRule(owners, name),
   }));
   // A later step may fail only because an earlier one did.
-  const unmet = report.unmet.slice(0, 1).map(({ summary, requirement }) => ({
-    kind: scenario,
-    scenario,
-    summary: `${summary}.`,
-    broken: planned.find(({ name }) => name === requirement),
-  }));
+  const unmet = report.unmet
+    .slice(0, 1)
+    .filter((step) => !followsExit(report, step))
+    .map(({ summary, requirement }) => ({
+      kind: scenario,
+      scenario,
+      summary: `${summary}.`,
+      broken: planned.find(({ name }) => name === requirement),
+    }));
   return [...unmet, ...violations];
+}
+
+/** Whether a node had exited before the step began, which explains any result. */
+function followsExit({ checks }: RunOutcome, { events: [first = Infinity] }: RunOutcome['unmet'][number]): boolean {
+  return violationsInReportOrder(checks).some(
+    ({ name, violation }) => name === 'protocol/died' && violation.events.every((event) => event < first),
+  );
 }
 
 /** Whether a scenario tests only requirements of the level `should`. If it does not pass, that is a warning. */

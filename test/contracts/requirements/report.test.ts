@@ -77,6 +77,40 @@ test('a node that does not start fails even a scenario for a should', async () =
   expect((await runCli(['conform', 'mutex-ledger', ...flags])).code).not.toBe(0);
 });
 
+test('a node that was started with the wrong transport gets a hint', async () => {
+  const node = `node ${join(PACKAGE_ROOT, 'examples/bank/javascript/node.mjs')}`;
+  const flags = ['--node', node, '--sim', '--first', '1', '--jobs', '1', '--no-shrink', '--out', folder];
+  const { code, out } = await runCli(['conform', 'bank', ...flags]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/Fix next: protocol\/died.*pass --transport stdio/s)]);
+});
+
+test('a step breaks no requirement if its node had already exited', async () => {
+  const source = `import '${join(PACKAGE_ROOT, 'examples/bank/javascript/node.mjs')}';\nsetTimeout(process.exit, 1000);`;
+  writeFileSync(pathOf('exits.mjs'), source);
+  const flags = [
+    '--node',
+    `node ${pathOf('exits.mjs')}`,
+    '--transport',
+    'stdio',
+    '--sim',
+    '--jobs',
+    '1',
+    '--no-shrink',
+  ];
+  const { out } = await runCli([
+    'conform',
+    'bank',
+    ...flags,
+    '--only',
+    'reference-must-accounts',
+    '--json',
+    '--out',
+    folder,
+  ]);
+  const results: { name: string; status: string }[] = JSON.parse(out).conformance.requirements;
+  expect(results.filter(({ status }) => status === 'broken').map(({ name }) => name)).toEqual(['no-exit', 'progress']);
+});
+
 test('a baseline of an earlier release excuses a wrong result in a scenario that it could not know', async () => {
   writeFileSync(pathOf('old.txt'), 'reference-reused-ids: exactly-once/twice\n');
   expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
