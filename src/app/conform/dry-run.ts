@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { writeNodeOutput } from '../../engine/run/run.js';
-import { createSessionPool } from '../../engine/service/perform/session-pool.js';
+import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { maskReportText } from '../../history/output-masking.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { AppContext } from '../context.js';

@@ -13,7 +13,7 @@ import { type Obligation, obligate } from '../../../checkers/core/obligations/ob
 import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { isPeer } from '../../engine/scenario/scenario.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { type ConformanceRun, measureCoverage, scenarioNameOf } from '../../report/conformance/conformance-run.js';

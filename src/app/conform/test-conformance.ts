@@ -8,7 +8,7 @@
  */
 
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import { createSessionPool } from '../../engine/service/perform/session-pool.js';
+import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { addIfAbsent } from '../../support/collections.js';

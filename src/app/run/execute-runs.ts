@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { EarlyStop } from '../../engine/explore/try-seeds.js';
 import { occupiesFixedPorts } from '../../engine/run/proxy-use.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { RunCoverage } from '../../report/conformance/conformance-run.js';

@@ -11,7 +11,7 @@ import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/ru
 import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { SessionPool } from '../../engine/service/perform/session-pool.js';
+import type { SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';

@@ -8,7 +8,7 @@ import { observeHistoryPaths } from '../../engine/run/run.js';
 import type { RecordedSimulation } from '../../engine/run/run-options.js';
 import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
-import { createSessionPool } from '../../engine/service/perform/session-pool.js';
+import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { measureCoverage } from '../../report/conformance/conformance-run.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { Activity } from '../../support/activity.js';

@@ -3,7 +3,7 @@ import type { RunResult } from '../../engine/run/result.js';
 import { runScenario } from '../../engine/run/run.js';
 import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/session-pool.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js';
 

@@ -1,7 +1,7 @@
 import { serveTasks } from '../../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../../engine/run/open-system.js';
 import { simulate } from '../../../engine/run/simulate.js';
-import { createSessionPool } from '../../../engine/service/perform/session-pool.js';
+import { createSessionPool } from '../../../engine/service/perform/sessions/session-pool.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Requirements } from '../../options/run-request.js';

@@ -17,7 +17,7 @@ import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { chooseMembers, createStepWriter } from '../observe/step-writer.js';
-import { hasIdempotencyHeader } from '../perform/stub-calls.js';
+import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';
 
 /**
  * The usual races of a pair, such as `book + cancel`, use default arguments and follow one read, the warming read, so that the

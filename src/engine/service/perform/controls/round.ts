@@ -1,0 +1,169 @@
+import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checkers/compare/rows.js';
+import { isAcknowledged, studySerialRuns } from '../../../../../checkers/compare/serial-runs.js';
+import { subtractStates } from '../../../../../checkers/compare/states.js';
+import { findReportedError } from '../../../../history/error-table.js';
+import { revisionOf } from '../../../../history/revisions.js';
+import type { StoreChange } from '../../../../history/store-changes.js';
+import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
+import { getOrCreate } from '../../../../support/collections.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import type { TrialTask } from '../trial/task.js';
+import type { LoneTrace } from '../trial/trial-plans.js';
+import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runner.js';
+
+/**
+ * The state of a round, and how its observations are recorded. A round is all serial runs and trials of one attempt at a scenario. If
+ * it proves unusable, as when two equal serial runs leave different data, a new round begins with nothing known.
+ *
+ * An observation is one read of the state after a trial, and becomes one event of the history. A transfer that met a crash may have
+ * several: one when the service has settled, and later ones that show whether it has repaired the balance.
+ *
+ * A test is a named race or fault, such as "crash after COMMIT". An observation that belongs to no test is a reference: it shows what
+ * the service does normally, and the observations of tests are compared with it. The functions at the end look up serial runs.
+ *
+ * The caller calls `beginRound` once. It then performs each serial run or trial itself, and passes the result to `observeTrial`, which
+ * adds the `changes` to the stores. A serial run of `book` gives this reference, with some fields left out:
+ *
+ *   {number: 7, series: 1, stage: 'settled', requests: [{id: 1, operation: 'book', outcome: 'acknowledged', reply: {seat: 3}}],
+ *    changes: [{kind: 'table', name: 'bookings', added: [{seat: 3}], removed: []}]}
+ *
+ * `number` counts the trials and serial runs, and `series` is the round's number. Equal requests have the same `id`.
+ */
+
+/** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
+export interface Round extends TrialMode {
+  /** Counts from 1. The history calls it `series`. */
+  number: number;
+  runner: TrialRunner;
+  /** The observations that belong to no test, which are mostly those of serial runs. */
+  references: TrialEvent[];
+  /** The checker's analysis of `references`: which states are allowed, and which values are masked. */
+  serial: ReturnType<typeof studySerialRuns>;
+  /** The traces of the serial runs, by `keyOfSerialRun`. A list has one trace for each repetition. */
+  traces: Map<string, LoneTrace[]>;
+  /** For how many ns a serial run has been watched for late changes after it had settled, by `keyOfSerialRun`. */
+  watchedFor: Map<string, number>;
+  /** The IDs of the requests that have been run with delays. */
+  slowedRequests: Set<number>;
+  /**
+   * Whether a serial run that times out is repeated, because in real time that may be chance. It becomes false at the first test, which
+   * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
+   */
+  repeatsTimeouts: boolean;
+  /** The index of the latest observation in the history. */
+  lastRow: number;
+}
+
+export function beginRound(runner: TrialRunner, number: number): Round {
+  const { crossTrial } = runner;
+  const { usesFreshMembers, wait } = runner.mode();
+  const round: Round = {
+    number,
+    runner,
+    usesFreshMembers,
+    wait,
+    references: [],
+    serial: studySerialRuns([], runner.ports.run.header),
+    traces: new Map(),
+    watchedFor: new Map(),
+    slowedRequests: new Set(),
+    repeatsTimeouts: runner.pace.isRealTime,
+    lastRow: 0,
+  };
+  // What the members' own timers change is known from an earlier round or scenario, and is still true. So it is
+  // recorded as an idle run of this round, which saves watching the members again.
+  if (crossTrial.timers !== undefined && !usesFreshMembers) {
+    const { changes } = crossTrial.timers;
+    record(round, { number: ++crossTrial.trialCount, series: number, since: 0, requests: [], stage: 'idle', changes });
+  }
+  return round;
+}
+
+/**
+ * Reads the state after a trial, and records it in the history. `stage` says when it is read, such as `settled` or `late`, or names
+ * a special kind of run, such as `slowed`. Without `test`, the observation becomes a reference.
+ */
+export function* observeTrial(
+  round: Round,
+  trial: PerformedTrial,
+  stage: TrialEvent['stage'],
+  test?: TrialTest,
+): TrialTask<TrialEvent> {
+  const { runner } = round;
+  const { run, context } = runner.ports;
+  const changes = yield* runner.state.read();
+  const observed = { series: round.number, test, stage, changes };
+  // Stored scenarios of older revisions must behave as they did. They lack `widerTrials`, and record none of the details below.
+  if (!revisionOf(run.scenario).widerTrials) return record(round, { ...trial, clock: undefined, ...observed });
+
+  const requests = markRefusalsInBody(round, trial.requests);
+  const isSingleReference = test === undefined && requests.length === 1;
+  const givenColumns = isSingleReference ? findGivenColumns(context.results!.given, changes) : [];
+  // The trial's start stays, and its end becomes the time of this read.
+  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
+  return record(round, { ...trial, requests, ...observed, clock, ...(givenColumns.length > 0 && { givenColumns }) });
+}
+
+function record(round: Round, observation: TrialEvent): TrialEvent {
+  round.lastRow = round.runner.ports.run.record({ v: 'run', k: 'trial', body: JSON.stringify(observation) });
+  if (observation.test !== undefined || hasTimeout(observation)) round.repeatsTimeouts = false;
+  if (observation.test === undefined) addReference(round, observation);
+  return observation;
+}
+
+/** Adds a reference without recording an event, and repeats the checker's analysis with it. */
+export function addReference(round: Round, observation: TrialEvent): void {
+  round.references.push(observation);
+  round.serial = studySerialRuns(round.references, round.runner.ports.run.header);
+}
+
+export function markRefusalsInBody(round: Round, requests: readonly TrialRequest[]): TrialRequest[] {
+  return requests.map((request) => (isRefusalInBody(round, request) ? { ...request, outcome: 'refused' } : request));
+}
+
+/**
+ * GraphQL and JSON-RPC refuse with status 200 and an error in the body. That counts as a refusal only if the request gets no such
+ * error when it runs alone, because otherwise the error may be a mere warning.
+ */
+function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
+  const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
+  const [alone] = serial.find([request]);
+  return isAcknowledged(request) && hasError(request) && alone !== undefined && !hasError(alone.requests[0]);
+}
+
+/** Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID. */
+function findGivenColumns(given: unknown, changes: readonly StoreChange[]): string[] {
+  // Flattening turns a value into cells, one for each field. A flag or a short value may be equal by chance, so it is left out.
+  const distinctive = flattenReply('given', given).cells.filter(
+    ({ value }) => typeof value !== 'boolean' && `${value}`.length > 2,
+  );
+  const givenValues = new Set(distinctive.map(({ value }) => `${value}`));
+  const addedRows = flattenChanges(changes).filter(({ sign }) => sign > 0);
+  const columns = addedRows.flatMap((row) =>
+    row.cells.flatMap((cell) => (givenValues.has(`${cell.value}`) ? pathOfCell(row, cell) : [])),
+  );
+  return [...new Set(columns)];
+}
+
+export function hasTimeout({ requests }: PerformedTrial): boolean {
+  return requests.some(({ outcome }) => outcome === 'timeout');
+}
+
+export function haveDifferentStates({ serial }: Round, a: TrialEvent, b: TrialEvent): boolean {
+  return subtractStates(serial.stateOf(a), serial.stateOf(b)).length > 0;
+}
+
+/** An order is the requests of a serial run. The empty order is the idle run. */
+export function keyOfSerialRun({ runner }: Round, order: readonly OperationStep[]): string {
+  return order.map(runner.crossTrial.idOf).join();
+}
+
+/** Returns the round's own list of the order's traces, to which the caller may append. */
+export function tracesOf(round: Round, order: readonly OperationStep[]): LoneTrace[] {
+  return getOrCreate(round.traces, keyOfSerialRun(round, order), () => []);
+}
+
+/** Returns the observations of the serial runs with exactly these requests. */
+export function findSerialRuns({ runner, serial }: Round, order: readonly OperationStep[]) {
+  return serial.find(order.map((step) => ({ id: runner.crossTrial.idOf(step) })));
+}

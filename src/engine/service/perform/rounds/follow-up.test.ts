@@ -1,0 +1,118 @@
+import { add, type FakeService, get, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  createFakeScenario,
+  describeFakeRun,
+  runFakeService,
+} from '../../../../../test/support/fake-service/run-fake.js';
+import { createRepairingService, exactlyOnce } from '../../../../../test/support/fake-service/services.js';
+
+// Each part of the follow-up prevents one false alarm. Its test has that correct service, and a similar one with a real bug.
+
+const FAULTS = createFakeScenario(['pay']);
+const run = (service: FakeService, scenario = FAULTS) => describeFakeRun(runFakeService(service, scenario));
+
+test('a differing state is watched for all of the patience, but no longer', () => {
+  expect(run(createRepairingService(15_000))).toBe('pass');
+  expect(run(createRepairingService(600_000))).toMatch(/^fail: .*receipts lacks a row/);
+});
+
+test('a half-done request is sent again', () => {
+  const writingWith = (write: typeof set | typeof add): FakeService => ({
+    *pay() {
+      yield* write('order', 1);
+      yield* write('receipt', 1);
+    },
+  });
+  expect(run(writingWith(set))).toMatch(/^pass; .*only sending it again completed it/);
+  expect(run(writingWith(add))).toMatch(/^fail: compare\/not-atomic/);
+});
+
+test('a restart without a request shows what every start writes', () => {
+  const startingWith = (start: NonNullable<FakeService['start']>): FakeService => ({
+    *pay() {
+      yield* add('total', 5);
+    },
+    start,
+  });
+  expect(run(startingWith(() => exactlyOnce(add('starts', 1))))).toBe('pass');
+  expect(run(startingWith(() => set('total', 0)))).toMatch(/^fail: .*total/);
+});
+
+test('the serial runs are watched too, because a restart may do at once what a timer does late', () => {
+  function shipping(timerMs: number): FakeService {
+    function* ship() {
+      if (yield* get('order')) yield* set('shipped', 1);
+    }
+    return {
+      *pay({ memory, spawn }) {
+        yield* exactlyOnce(set('order', 1));
+        // Each order resets the timer.
+        const order = (memory.order = (memory.order ?? 0) + 1);
+        function* awaitTimer() {
+          yield* sleep(timerMs);
+          if (memory.order === order) yield* ship();
+        }
+        spawn(awaitTimer());
+      },
+      start: ship,
+    };
+  }
+  expect(run(shipping(15_000))).toBe('pass');
+  expect(run(shipping(1e9))).toMatch(/^fail: .*shipped has an extra row/);
+});
+
+test('the first requests after a fault may fail, but the service must work again', () => {
+  const failingFor = (requests: number): FakeService => ({
+    *pay({ memory }) {
+      if (memory.failures-- > 0) return 500;
+      try {
+        yield* add('total', 5);
+        return 200;
+      } catch {
+        memory.failures = requests;
+        return 500;
+      }
+    },
+  });
+  expect(run(failingFor(4))).toBe('pass');
+  expect(run(failingFor(Infinity))).toMatch(/^unknown: the service did not recover from a lost reply/);
+});
+
+test('with fresh members, a request that always fails the second time says nothing about recovery', () => {
+  const service: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return 500;
+      yield* set('paid', 1);
+      return 200;
+    },
+  };
+  expect(run(service, createFakeScenario(['pay'], { fresh: true }))).toBe(
+    'pass; whether the service recovers from a fault in pay, which fails whenever it is repeated',
+  );
+});
+
+test('two successes are compared with requests that do not wait for background work', () => {
+  function listViolations(isCancelable: boolean): string[] {
+    function* finishJob() {
+      yield* sleep(50);
+      yield* set('job', 0);
+    }
+    const service: FakeService = {
+      *pay({ spawn }) {
+        yield* set('job', 1);
+        yield* add('total', 5);
+        yield* sleep(20);
+        if (isCancelable) spawn(finishJob());
+        else yield* set('job', 0);
+      },
+      *cancel() {
+        if (!(yield* get('job'))) return 409;
+        yield* set('job', 0);
+        return 200;
+      },
+    };
+    const { checks } = runFakeService(service, createFakeScenario(['pay', 'cancel']));
+    return checks[0].violations.map(({ rule }) => rule);
+  }
+  expect([listViolations(true), listViolations(false)]).toEqual([[], ['both-succeeded']]);
+});

@@ -1,0 +1,218 @@
+import {
+  findAnomaly,
+  findResidue,
+  isFailingAnomaly,
+  listAllowedOrders,
+  listDifferingPaths,
+  listDifferingTables,
+  listNearestRuns,
+} from '../../../../../checkers/compare/compare-trial.js';
+import { mayDifferInDuration } from '../../../../../checkers/compare/durations.js';
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
+import { addPatientSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
+import { runBackToBack, runRestart, runSerially, sendUntilServed } from '../trial/reference-trials.js';
+import type { TrialTask } from '../trial/task.js';
+import type { TrialPlan } from '../trial/trial-plans.js';
+import type { PerformedTrial } from '../trial/trial-runner.js';
+
+/**
+ * What follows a trial. If it differs from every serial run, `investigate` looks for a harmless explanation before that counts as a
+ * finding. Suppose that a crash leaves a payment without its receipt. The service may add the receipt a minute later, or when the
+ * client sends the request again. Each check records further observations, from which the checker later derives its verdict.
+ *
+ * The caller performs the trial and reads the state once. If `isFailingTrial`, it calls `investigate`, and then asks `isFailingTrial`
+ * again. Last it calls `awaitRecovery`, because the service must also work again after a fault.
+ *
+ * A plan with two requests is a race, and a plan with one is a trial with a fault. An observation of the payment looks like
+ * `{stage: 'settled', test: {name: 'crash after COMMIT'}, requests: [{operation: 'pay', outcome: 'timeout'}], changes}`, and
+ * `observeTrial` makes one. Given the trial's `test`, it records a further observation of that trial. Without a test, it records normal
+ * behavior and updates `round.serial`, the checker's analysis of which states are allowed. `pace` holds the waits in ns.
+ */
+
+/** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
+export const TRIAL_ATTEMPTS = 3;
+
+/** A trial that differs from the serial runs. Durations are in ns. */
+interface Investigation {
+  trial: PerformedTrial;
+  /** The reads of its state so far. The checks append to this list. */
+  observations: TrialEvent[];
+  plan: TrialPlan;
+  /** How long the state is watched after a fault. */
+  waitAfterFault: number;
+  /** How long it is watched after a race or a serial run. */
+  longWait: number;
+  /** How long it had been watched when it last changed. */
+  changedAfter: number;
+}
+
+/** Returns whether the checker would fail a trial with these observations, given the serial runs so far. */
+export function isFailingTrial({ runner, serial }: Round, observations: TrialEvent[]): boolean {
+  const { strict } = runner.ports.run.header.spec.compare || {};
+  return isFailingAnomaly(findAnomaly(observations, serial), strict);
+}
+
+/**
+ * Runs the checks in order, until one has explained the difference. A check either reads the trial's state again and appends to
+ * `observations`, or adds a run without a race or a tested fault to the round, which may make the trial's state an allowed one.
+ */
+export function* investigate(
+  round: Round,
+  trial: PerformedTrial,
+  observations: TrialEvent[],
+  plan: TrialPlan,
+): TrialTask {
+  const { pace } = round.runner;
+  // Background work may be retried only when the lease of its job has expired, so it can need a longer watch.
+  const waitAfterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
+  const longWait = Math.max(pace.wait, Math.min(waitAfterFault, pace.long));
+  const investigation = { trial, observations, plan, waitAfterFault, longWait, changedAfter: 0 };
+  const checks = [
+    watchState,
+    sendAgain,
+    restartWithoutRequest,
+    watchSlowTimers,
+    replaceBrokenConnections,
+    measureDurations,
+    sendBackToBack,
+    repeatSerialRunsPatiently,
+  ];
+  for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
+}
+
+/** The service may repair the state later, so it is read again after waits that double. */
+function* watchState(round: Round, investigation: Investigation): TrialTask {
+  const { runner } = round;
+  const { trial, observations, plan } = investigation;
+  const limit = plan.requests.length > 1 ? investigation.longWait : investigation.waitAfterFault;
+  let waited = 0;
+  while (waited < limit && isFailingTrial(round, observations)) {
+    const wait = Math.min(Math.max(runner.pace.firstRecheck, waited), limit - waited);
+    waited += wait;
+    const problem = yield* runner.settle(wait);
+    const previous = observations.at(-1)!;
+    const latest = yield* observeTrial(round, { ...trial, problem }, 'late', observations[0].test);
+    observations.push(latest);
+    if (haveDifferentStates(round, latest, previous)) investigation.changedAfter = waited;
+  }
+}
+
+/**
+ * A client that got no acknowledgement may complete its request by sending it again. After a race, that is tried only if the
+ * difference is residue: a timestamp or a counter that the failed attempt has left.
+ */
+function* sendAgain(round: Round, { trial, observations, plan }: Investigation): TrialTask {
+  const latest = observations.at(-1)!;
+  const unacknowledged = plan.requests.filter((_, i) => !isAcknowledged(latest.requests[i]));
+  if (unacknowledged.length === 0) return;
+  const isRace = plan.requests.length > 1;
+  if (isRace && findResidue(latest, round.serial) === undefined) return;
+  for (const request of unacknowledged) {
+    yield* sendUntilServed(round.runner, request);
+    yield* round.runner.settle();
+  }
+  observations.push(yield* observeTrial(round, trial, 'resent', observations[0].test));
+}
+
+/**
+ * Every start of a member may write something, such as its registration, to a table that no request uses. So if such a table differs
+ * after a crash, the crash is repeated without a request, which shows the checker what the restart alone writes.
+ */
+function* restartWithoutRequest(round: Round, { observations, plan }: Investigation): TrialTask {
+  const isUnused = (table: string) => !round.serial.usedTables.has(table);
+  const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
+  if (hasCrash && listDifferingTables(observations, round.serial).some(isUnused))
+    yield* observeTrial(round, yield* runRestart(round.runner), 'restarted');
+}
+
+/** A slow timer may have fired during the trial or a serial run. So the idle members are watched for changes to the differing data. */
+function watchSlowTimers(round: Round, { observations }: Investigation): TrialTask {
+  return watchTimers(round, listDifferingPaths(observations, round.serial));
+}
+
+/** This explains nothing itself. It keeps the serial runs of the next checks from using a connection that the fault has broken. */
+function* replaceBrokenConnections(round: Round, { plan }: Investigation): TrialTask {
+  if (!round.usesFreshMembers) yield* awaitRecovery(round, plan);
+}
+
+/**
+ * A hold or a fault makes a request take longer, and the service may have stored that time. So if the difference could be a duration,
+ * each request is run alone with delays, which shows the numbers that grow with them.
+ */
+function* measureDurations(round: Round, { observations, plan }: Investigation): TrialTask {
+  if (!listNearestRuns(observations, round.serial).some(({ rows }) => mayDifferInDuration(rows))) return;
+  for (const request of plan.requests) yield* addSlowedRuns(round, request);
+}
+
+/**
+ * Both requests may succeed without any overlap, if the second comes before the background work of the first. For example, a job can
+ * be cancelled only until a worker takes it. The worker may poll between any two requests, so this is tried several times.
+ */
+function* sendBackToBack(round: Round, { observations, plan: { requests } }: Investigation): TrialTask {
+  const operations = new Set(requests.map(({ operation }) => operation));
+  if (operations.size < 2) return;
+  for (let attempt = 0; attempt < TRIAL_ATTEMPTS; attempt++)
+    for (const order of [requests, requests.toReversed()])
+      if (findAnomaly(observations, round.serial) === 'both-succeeded')
+        yield* observeTrial(round, yield* runBackToBack(round.runner, order), 'back-to-back');
+}
+
+/**
+ * A serial run may reach the trial's state later, because a restart may do at once what a timer does late. So the serial runs are
+ * repeated with a long wait. A race has no restart and gets a short wait, because the login tokens from the setup requests (`given`)
+ * could expire in a long one. A short wait also suffices if other members do the long watch meanwhile (`isWatchedElsewhere`).
+ */
+function* repeatSerialRunsPatiently(
+  round: Round,
+  { observations, plan, longWait, changedAfter }: Investigation,
+): TrialTask {
+  const { ports, pace } = round.runner;
+  const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
+  const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
+  const sent = observations[0].requests;
+  // An order is allowed if it has every acknowledged request. If `book` timed out, both `book` alone and no request at all are allowed.
+  for (const allowed of listAllowedOrders(sent)) {
+    const order = allowed.map((request) => plan.requests[sent.indexOf(request)]);
+    if (isFailingTrial(round, observations))
+      yield* addPatientSerialRun(round, order, Math.max(leastWait, changedAfter));
+  }
+}
+
+const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';
+
+/**
+ * Repeats the request of a trial with a fault until it works again. The first attempts may use a dead connection or a cold cache, so
+ * none of them is compared. Returns the last request if the service still fails after `limits.patience`, and otherwise undefined.
+ */
+export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask<TrialRequest | undefined> {
+  if (requests.length > 1) return undefined;
+  const { runner } = round;
+  let waited = 0;
+  for (let attempt = 1; ; attempt++) {
+    // A reset to fresh members would hide the damage, so in that mode the request is repeated without one.
+    const request = round.usesFreshMembers
+      ? yield* sendUntilServed(runner, requests[0])
+      : (yield* runSerially(runner, requests)).requests[0];
+    if (isAcknowledged(request)) return undefined;
+    if (attempt < TRIAL_ATTEMPTS) continue;
+    // A refusal may only mean that a session was lost, so it counts as recovered. Only errors and timeouts do not.
+    if (!hasFailed(request)) return undefined;
+    if (waited >= runner.pace.patience) return request;
+    const wait = Math.max(runner.pace.firstRecheck, waited);
+    waited += wait;
+    yield* runner.settle(wait);
+  }
+}
+
+/**
+ * Returns whether `awaitRecovery` can be used for this request. With fresh members, it repeats the request without a reset. That
+ * proves nothing if a repetition fails even without a fault, so the request is sent twice here to find out.
+ */
+export function* canTestRecovery(round: Round, request: OperationStep): TrialTask<boolean> {
+  if (!round.usesFreshMembers) return true;
+  const { requests } = yield* runSerially(round.runner, [request, request]);
+  return !requests.some(hasFailed);
+}

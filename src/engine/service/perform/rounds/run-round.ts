@@ -1,0 +1,194 @@
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { listRowsOfState } from '../../../../../checkers/compare/states.js';
+import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
+import { ADAPTER_NAME } from '../../../../history/event.js';
+import { revisionOf } from '../../../../history/revisions.js';
+import { isUpdateIn } from '../../../../history/updates.js';
+import { groupByKey } from '../../../../support/collections.js';
+import { joinWithAnd } from '../../../../support/format-text.js';
+import { faultModelOf } from '../../../scenario/conditions.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import { omitTimerWork, PROMPT_WORK_NS } from '../../model/timer-work.js';
+import { explainsChange } from '../../plan/unseen-writes.js';
+import { checkMaskedNumbers } from '../controls/remembered-numbers.js';
+import { findSerialRuns, type Round, tracesOf } from '../controls/round.js';
+import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
+import { runSerially } from '../trial/reference-trials.js';
+import type { TrialTask } from '../trial/task.js';
+import { planFaults, planRace, type StudiedRequest, studyRequest } from '../trial/trial-plans.js';
+import { TrialError } from '../trial/trial-ports.js';
+import { canTestRecovery } from './follow-up.js';
+import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
+
+/**
+ * Runs one round: all serial runs and trials of one attempt at a scenario. For `book + cancel`, each request first runs alone twice,
+ * which shows its steps and the values that vary by themselves. Then come both serial orders of the pair, the races, and the faults
+ * if the scenario lists any under `breaks`. At the end each update runs alone again, which shows that the service still works.
+ *
+ * The scenario's `trials` look like `{races: [[book, cancel]], breaks: [book], reads: [list]}`. Each request in them is an `OperationStep`,
+ * such as `{operation: 'book', arguments: {seat: 3}, at: 'n1'}`. Despite the name of that type, a step here is a statement or message that
+ * a request causes. `updates` means the requests in `races` and `breaks`, even if one of them only reads. The `reads` only run alone.
+ *
+ * An order is the list of requests of a serial run. `addSerialRun` runs an order, and `ensureSerialRun` does so only if the round has
+ * fewer runs of it than the given count. The round keeps the results, which `findSerialRuns` and `tracesOf` look up.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the further serial runs of reads, and
+ * `forcedOverlaps` turns on further trials for a pair whose requests were never in progress at the same time.
+ */
+
+export interface RoundListener {
+  /** Receives for how many ns the requests were seen to cause work after their replies. Only a hurried round calls it. */
+  onMeasured(background: number): void;
+  onTest(name: string): void;
+}
+
+/** Runs the round. Returns whether any request has changed the state. Throws UnsteadyError if equal serial runs differ, or TrialError. */
+export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
+  const { ports, pace } = round.runner;
+  const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
+  const updates = [...races.flat(), ...faulted];
+  yield* runEachAlone(round, reads, updates);
+  for (const request of updates) yield* checkMaskedNumbers(round, request);
+
+  // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
+  // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
+  const hasLateStep = (request: OperationStep) =>
+    study(round, request).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
+  if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
+  if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((request) => study(round, request).backgroundMs)));
+
+  const tests = createTestRunner(round, onTest);
+  for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
+  for (const request of faulted.filter((one) => hasEffect(round, one))) yield* testFaults(round, tests, request);
+  noteUntestedPairs(round, races);
+
+  // This throws UnsteadyError if the trials have changed what a request does when it runs alone.
+  const effective = updates.filter((request) => hasEffect(round, request));
+  const onePerOperation = new Map(effective.map((request) => [request.operation, request]));
+  for (const request of onePerOperation.values()) yield* addSerialRun(round, [request]);
+  return effective.length > 0;
+}
+
+/** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
+function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
+  const { scenario, header } = round.runner.ports.run;
+  const requests = [...reads, ...updates];
+  const orders = [[], ...requests.map((request) => [request])];
+  yield* ensureTwoSerialRuns(round, orders);
+  if (!revisionOf(scenario).widerTrials) return;
+
+  const isRead = ({ operation }: OperationStep) => !isUpdateIn(header.spec, { do: operation });
+  for (const read of requests.filter(isRead)) {
+    // What every read writes, such as a log, is not compared. What only the first of two reads writes is data. So a read that
+    // writes is also sent twice in one run. A change of the kind `answer` is only a reply, and not a write.
+    const writes = findSerialRuns(round, [read])[0].changes.some(({ kind }) => kind !== 'answer');
+    if (writes) yield* ensureSerialRun(round, [read, read], 1);
+    // An update may have emptied a cache in memory before each run so far. Two more runs rule out the steps that only fill it,
+    // which a trial could not rely on reaching.
+    const isTested = updates.includes(read);
+    if (isTested && !round.usesFreshMembers) for (const count of [3, 4]) yield* ensureSerialRun(round, [read], count);
+  }
+}
+
+/** Finds the steps of a request in the traces of its serial runs. */
+function study(round: Round, request: OperationStep): StudiedRequest {
+  const { crossTrial, ports } = round.runner;
+  const { timers } = crossTrial;
+  const traces = tracesOf(round, [request]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
+  return studyRequest(request, traces, tracesOf(round, [])[0], ports.run.scenario);
+}
+
+/** Returns whether the request changes the state when it runs alone. */
+function hasEffect(round: Round, request: OperationStep): boolean {
+  return findSerialRuns(round, [request]).some(round.serial.hasEffect);
+}
+
+/** Adds to the report's list of what was not tested. */
+function noteOmission({ runner }: Round, text: string): void {
+  runner.state.omissions.add(text);
+}
+
+/** Runs both serial orders of a pair, and then its races. `index` is the pair's position in the scenario's `races`. */
+function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index: number): TrialTask {
+  const { ports, crossTrial } = round.runner;
+  const { scenario } = ports.run;
+  // The subject is a name such as `book + cancel`. It is finished once it has a finding, if the run needs no more than one.
+  if (!pair.some((request) => hasEffect(round, request)) || tests.isFinished(subjectOf(pair))) return;
+  const [a, b] = pair;
+  const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
+  if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
+  for (const order of [pair, pair.toReversed()]) yield* ensureSerialRun(round, order, 1);
+  const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
+  yield* tests.runTests({ list: 'races', index }, planned);
+  if (revisionOf(scenario).forcedOverlaps)
+    yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
+}
+
+/**
+ * Equal requests share their serial runs, whichever member (`at`) they go to. If the second member lacks the login that the setup requests
+ * (`given`) have made, it refuses its request, and the race would pass without having happened. So that request is first tried alone.
+ */
+function* requireSharedLogin(round: Round, request: OperationStep): TrialTask {
+  const [result] = (yield* runSerially(round.runner, [request])).requests;
+  if (result.outcome === 'acknowledged' || hasWaiver(round, subjectOf([request, request]))) return;
+  throw new TrialError(
+    `"${request.operation}" succeeds at one member, but at ${request.at} it ${describeTrialReply(result)}. If it needs a login, all members must share their sessions. An adapter must get the token as an argument, as in {from: login.token}, because in real time its variables are separate for each member`,
+  );
+}
+
+/** Plans and runs the crashes and losses at the steps of one request from the scenario's `breaks`. */
+function* testFaults(round: Round, tests: TestRunner, request: OperationStep): TrialTask {
+  const { scenario } = round.runner.ports.run;
+  const { breaks: faulted } = scenario.trials!;
+  const omit = (text: string) => noteOmission(round, text);
+  const studied = study(round, request);
+  if (!(yield* canTestRecovery(round, request))) {
+    tests.skipRecoveryOf(request);
+    omit(`whether the service recovers from a fault in ${request.operation}, which fails whenever it is repeated`);
+  }
+  // An operation's first arguments get a fault at every step. Further arguments get one only at the client's own exchange. They are
+  // still needed, because the first may take the last unit of something, which would make the client's retry harmless.
+  const hasFirstArguments =
+    request === faulted.find((one) => one.operation === request.operation && hasEffect(round, one));
+  const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
+  if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
+  noteUnseenWrites(round, studied);
+  const planned = planFaults({ ...studied, steps }, scenario, omit);
+  yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
+}
+
+/** Names the data that a request changes without a step at which its member could crash. */
+function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedRequest): void {
+  const { ports, crossTrial } = round.runner;
+  const { scenario } = ports.run;
+  if (!revisionOf(scenario).unseenWrites || !faultModelOf(scenario).crashes) return;
+  const rows = findSerialRuns(round, [request]).flatMap((run) => listRowsOfState(round.serial.stateOf(run)));
+  const unseen = rows.flatMap(({ table, source: { name } }) => {
+    // A call to a stub has no source, because it is itself a step.
+    const source = crossTrial.sources.get(name);
+    return source === undefined || explainsChange(source, allSteps, groupOf, scenario.members!.members) ? [] : table;
+  });
+  if (unseen.length === 0) return;
+  const tables = joinWithAnd([...new Set(unseen)].sort().map((table) => `"${table}"`));
+  noteOmission(
+    round,
+    `a crash between the writes with which ${request.operation} changes the data in ${tables}, because no traffic shows those writes`,
+  );
+}
+
+/** A race proves little if neither request changes anything, or if one is refused in every serial run. So it is reported as untested. */
+function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): void {
+  for (const [subject, pairs] of groupByKey(races, subjectOf)) {
+    const alwaysRefused = pairs.map((pair) => pair.find((request) => !isEverAcknowledged(round, request, pair)));
+    if (!pairs.flat().some((request) => hasEffect(round, request)))
+      noteOmission(round, `${subject} in a state in which neither changes anything`);
+    else if (alwaysRefused.every((request) => request !== undefined))
+      noteOmission(round, `${subject} in a state in which ${alwaysRefused[0].operation} is always refused`);
+  }
+}
+
+function isEverAcknowledged(round: Round, request: OperationStep, pair: OperationStep[]): boolean {
+  const serialRuns = [[request], pair, pair.toReversed()].flatMap((order) => findSerialRuns(round, order));
+  const id = round.runner.crossTrial.idOf(request);
+  return serialRuns.some(({ requests }) => requests.some((sent) => sent.id === id && isAcknowledged(sent)));
+}

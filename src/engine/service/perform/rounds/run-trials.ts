@@ -1,0 +1,249 @@
+import type { Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
+import { describeTrialReply, formatWaiver } from '../../../../../checkers/compare/trial-results.js';
+import { revisionOf } from '../../../../history/revisions.js';
+import type { TrialsEvent } from '../../../../history/trials.js';
+import { hasSavedStore } from '../../../../runtime/members/api/members.js';
+import { joinWithAnd } from '../../../../support/format-text.js';
+import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
+import { chooseTrialPace, type TrialPace } from '../../waits.js';
+import { MovedCountersError, UNMOVED_COUNTERS } from '../controls/moved-counters.js';
+import { RememberedError } from '../controls/remembered-numbers.js';
+import { beginRound } from '../controls/round.js';
+import { addSerialRun, ensureTwoSerialRuns, UnsteadyError } from '../controls/round-serial-runs.js';
+import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
+import { awaitCallback, startTask, type TrialTask } from '../trial/task.js';
+import { RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
+import { createTrialRunner, type TrialMode, type TrialRunner } from '../trial/trial-runner.js';
+import { repeatUntilServed, undoPreparation } from '../trial/unserved-requests.js';
+import { runRound } from './run-round.js';
+
+/**
+ * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Each attempt is one round of serial runs and
+ * trials. The `usual` attempt restores the stores between trials, which is fastest. If two equal serial runs then differ, as when a
+ * rate limiter in memory refuses the second booking, a new round begins in the next of these ways:
+ *
+ * - `anew`: with the state prepared again, if the members are shared. A token may have expired since an earlier scenario got it.
+ * - `slow`: with a long wait, in case the work of a request had not ended.
+ * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones. A RememberedError skips the ways above.
+ *
+ * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `awaitedAnswers` turns on the repetition of a preparation that came
+ * before the service could answer, and `drainedRetries` turns on the wait for earlier work before the `slow` attempt.
+ */
+
+type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
+
+interface Progress {
+  /** The current attempt. */
+  attempt: Attempt;
+  roundNumber: number;
+  lastTest?: string;
+  /** Set if the latest attempt that failed did so because a store could not be restored. */
+  restoreError?: string | undefined;
+}
+
+const NO_STORED_CHANGE = 'No request changed a store, but the final read may show a change';
+
+/** Runs the trials on members that serve only this scenario. Returns a function that describes the current stage, for progress reports. */
+export function runTrials(ports: TrialPorts, done: () => void): () => string {
+  const { scenario } = ports.run;
+  const { perform, describeStage } = createTrials(ports, createCrossTrialState(ports));
+  function* prepareAgain(): TrialTask {
+    yield* awaitCallback<boolean>((then) => undoPreparation(ports, then));
+    yield* awaitCallback((then) => createScenarioDriver(scenario).start(ports.context, then));
+  }
+  function* runAll(): TrialTask {
+    // The steps that prepare the state may have come while the service was still starting ("unserved"), and are then undone and sent
+    // again. That is not needed after `given`, which waits for the service.
+    const wasUnserved = scenario.given === undefined && ports.members.firstAnswer.countUnserved() > 0;
+    if (wasUnserved && revisionOf(scenario).awaitedAnswers) yield* repeatUntilServed(ports, prepareAgain);
+    yield* perform();
+    done();
+  }
+  startTask(ports, runAll());
+  return describeStage;
+}
+
+export type PreparedTrials = ReturnType<typeof createTrials>;
+
+/**
+ * Sets up the trials of one scenario, whose state must have been prepared. `perform` runs them. Scenarios on shared members pass the
+ * same `crossTrial`, so that one can reuse ("borrow") the serial runs of another.
+ */
+export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
+  const { run } = ports;
+  const pace = chooseTrialPace(run.scenario, run.host.kind);
+  const attempts = listAttempts(ports, pace);
+  const progress: Progress = { attempt: attempts[0], roundNumber: 0 };
+  const runner = createTrialRunner(ports, crossTrial, pace, () => progress.attempt);
+
+  /** Runs all trials, and records how they have ended. */
+  function* perform(): TrialTask<TrialsEvent> {
+    const firstNumber = crossTrial.trialCount + 1;
+    const problem = yield* tryAttempts(runner, attempts, progress);
+    const { attempt, roundNumber, restoreError, lastTest } = progress;
+    const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
+      ({ observation }) => observation.number < firstNumber,
+    );
+    const borrowedRuns = roundNumber === 1 ? fromEarlierScenarios.length : 0;
+    const ending: TrialsEvent = {
+      omissions: [...runner.state.omissions, ...(crossTrial.unmoved ? [UNMOVED_COUNTERS] : [])],
+      ...(attempt.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
+      ...(borrowedRuns > 0 && { borrowedRuns }),
+      ...(problem && { problem, lastTest }),
+    };
+    run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
+    return ending;
+  }
+
+  function describeStage(): string {
+    if (pace.isRealTime && !pace.isHurried) return 'in trials that wait for all of the patience';
+    return progress.attempt.usesFreshMembers ? 'in trials, each with fresh members' : 'in trials and serial runs';
+  }
+
+  return { perform, watchSerialRuns: () => watchSerialRuns(runner), describeStage };
+}
+
+/**
+ * Lists the attempts that apply to this scenario. All use fresh members if no store can be saved, if the scenario asks for that, or if it
+ * has `readsAfter`: reads that show the members' memory, which a restore does not reset.
+ */
+function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, slowWait }: TrialPace): Attempt[] {
+  const { fresh, readsAfter } = scenario.trials!;
+  const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
+  const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
+  if (prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
+  attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
+  if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
+  return attempts;
+}
+
+/**
+ * Makes the attempts in order, until one has given a usable round. Returns the message of a TrialError, which ends the trials early.
+ * If no round is usable, it still returns undefined, and leaves the verdict on the last round to the checker.
+ */
+function* tryAttempts(
+  runner: TrialRunner,
+  attempts: readonly Attempt[],
+  progress: Progress,
+): TrialTask<string | undefined> {
+  const { ports, pace, crossTrial } = runner;
+  let mayLongerWaitHelp = pace.slowWait > pace.wait;
+  /** Why the latest attempt has failed, as a sentence for the user. */
+  let cause: string | undefined;
+  let needsFreshMembers = false;
+  for (const attempt of attempts) {
+    const isUseless =
+      (attempt.name === 'slow' && !mayLongerWaitHelp) ||
+      (attempt.name === 'anew' && cause === undefined) ||
+      (needsFreshMembers && !attempt.usesFreshMembers);
+    if (isUseless) {
+      // A skipped attempt still uses up its number.
+      progress.roundNumber++;
+      continue;
+    }
+    progress.attempt = attempt;
+    try {
+      yield* prepareAttempt(runner, attempt, cause);
+      const hasEffect = yield* runAttempt(runner, progress);
+      if (hasEffect || ports.run.system.finalRead === undefined) break;
+      // No store has changed. The data may be where only the final read shows it, and that is sent only to fresh members.
+      // So the loop goes on to the attempt `fresh`, and skips `slow`.
+      mayLongerWaitHelp = false;
+    } catch (error) {
+      if (error instanceof TrialError) return error.message;
+      if (error instanceof UnsteadyError) {
+        // An equal request was acknowledged in one run and not in another. That points to a member's memory, so `slow` is skipped.
+        const differsInReplies = error.unsteadiness.requests !== undefined;
+        if (differsInReplies) mayLongerWaitHelp = false;
+        needsFreshMembers = error instanceof RememberedError;
+        cause = describeUnsteadiness(error.unsteadiness);
+        progress.restoreError = undefined;
+      } else if (error instanceof RestoreError) {
+        mayLongerWaitHelp = false;
+        cause = `Touchstone ${error.message}`;
+        progress.restoreError = error.message;
+      } else throw error;
+      crossTrial.saved?.serialRuns.clear();
+    }
+  }
+  return undefined;
+}
+
+function* prepareAttempt(
+  runner: TrialRunner,
+  { name, usesFreshMembers }: Attempt,
+  cause = NO_STORED_CHANGE,
+): TrialTask {
+  const { run, prepareAnew } = runner.ports;
+  if (name === 'fresh') run.notify(`Note: each trial gets fresh members, which is slow. ${cause}.`);
+  // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
+  if (name === 'slow' && !usesFreshMembers && revisionOf(run.scenario).drainedRetries) yield* runner.settle();
+  if (name === 'anew') {
+    yield* prepareAnew!();
+    runner.state.forget();
+  }
+}
+
+/**
+ * Runs a round, and returns whether any request has changed the state. Saving the stores advances their ID counters, which makes some
+ * services fail (MovedCountersError). The round then begins again with those counters left alone.
+ */
+function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean> {
+  const { pace, crossTrial } = runner;
+  const plannedAttempt = progress.attempt;
+
+  /**
+   * The scenario's wait was measured on members that had just started. The present members may be faster, so the wait is shortened once,
+   * to just above `background`: the ns for which their work was seen to go on after a reply.
+   */
+  function onMeasured(background: number): void {
+    const { attempt } = progress;
+    if (attempt !== plannedAttempt || attempt.name !== 'usual' || attempt.usesFreshMembers) return;
+    progress.attempt = { ...attempt, wait: Math.min(pace.wait, Math.round(background) + pace.shortest) };
+  }
+
+  function onTest(name: string): void {
+    progress.lastTest = name;
+  }
+
+  for (;;) {
+    try {
+      return yield* runRound(beginRound(runner, ++progress.roundNumber), { onMeasured, onTest });
+    } catch (error) {
+      if (!(error instanceof MovedCountersError)) throw error;
+      crossTrial.saved?.serialRuns.clear();
+    }
+  }
+}
+
+/**
+ * Watches the idle run, and the serial run of the first request that is to get faults (`breaks`), for a long time. Returns whether their
+ * states stay as they are. It runs no trials. It runs while other members confirm a finding, which can then skip this watch.
+ */
+function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
+  const { ports, pace } = runner;
+  const round = beginRound(runner, 1);
+  const orders = [[], ports.run.scenario.trials!.breaks.slice(0, 1)];
+  const longWait = Math.max(pace.wait, Math.min(pace.patience, pace.long));
+  try {
+    yield* ensureTwoSerialRuns(round, orders);
+    for (const order of orders) {
+      const hasChangedLate = yield* addSerialRun(round, order, longWait);
+      if (hasChangedLate) return false;
+    }
+    return true;
+  } catch (error) {
+    const expected = [TrialError, UnsteadyError, RestoreError, MovedCountersError];
+    if (expected.some((kind) => error instanceof kind)) return false;
+    throw error;
+  }
+}
+
+function describeUnsteadiness({ paths, requests }: Unsteadiness): string {
+  if (requests === undefined)
+    return `After a restore, the same requests left other data in ${joinWithAnd(paths)}. A member may cache it. Only if that data does not matter, add: ${formatWaiver('ignore', paths)}`;
+  const [first, second] = requests.map(describeTrialReply);
+  return `After a restore, the same "${requests[0].operation}" once ${first} and once ${second}. Turn off a cache or a rate limit in the members' memory, or let the tokens of "given" last longer`;
+}

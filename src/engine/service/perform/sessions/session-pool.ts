@@ -1,0 +1,194 @@
+import { canonicalJson } from '../../../../history/json/exact-json.js';
+import { revisionOf } from '../../../../history/revisions.js';
+import { discardPooledProcesses } from '../../../../runtime/hosts/sim/lockstep/pool.js';
+import { hasSavedStore } from '../../../../runtime/members/api/members.js';
+import type { RecordedSimulation } from '../../../run/run-options.js';
+import type { Scenario } from '../../../scenario/scenario.js';
+import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
+import { type MemberSessionOptions, openSession, type Session } from './session.js';
+import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
+import { UnusableMembersError } from './store-marks.js';
+
+/**
+ * Keeps members running between the scenarios of one command, in one process. A session is one set of running members. A scenario gets
+ * a free session, and new members start only if there is none. Used members may turn out to be unusable: a rate limiter in their memory,
+ * for example, now refuses a booking that new ones would accept. The scenario is then repeated on new members.
+ *
+ * The `conform` command calls the pool in this order:
+ * 1. `trace`, for each script from which the suite is derived. A script is a scenario that only sends requests, without faults.
+ * 2. `compare`, for each derived scenario that `canShareMembers` accepts. It runs the scenario's trials.
+ * 3. `watchSerialRuns`, in real time, while fresh members confirm the finding of a fault.
+ *
+ * The pool also remembers the first simulated scripts and their history. `repeatFirstTraces` runs them again on new members, and its
+ * caller compares the two histories to test whether the simulation is deterministic.
+ */
+
+export type SessionPool = ReturnType<typeof createSessionPool>;
+
+/** The first traces of the first simulated members. Repeating them on new members tests whether the simulation is deterministic. */
+interface FirstTraces {
+  session: Session;
+  scripts: ({ scenario: Scenario } & TraceSettings)[];
+  /** The whole history of the session after the last script. */
+  history: Uint8Array;
+}
+
+/** How many traces are repeated: an idle one, and those of the first operations. */
+const REPEATED_TRACES = 3;
+
+/** Returns whether `conform` may run a scenario on shared members. Only one that it has derived is known to suit them. */
+export function canShareMembers(scenario: Scenario): boolean {
+  const { trials } = scenario;
+  // `trials.first` is set if the run must confirm a finding, which takes members of its own. With `trials.fresh`, or with `readsAfter`
+  // (reads that show the members' memory), every trial needs fresh members.
+  const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;
+  // `source` is the parsed scenario file. `conform` marks its files as `generated`, and the parser leaves a `digest` only in an edited one.
+  const { generated, digest } = Object(scenario.source);
+  const isUnedited = generated === true && digest === undefined;
+  // A scenario that an older version has saved lacks the flag `watchedTimers`. It must behave as it did, so it gets a run of its own.
+  return isScreening && isUnedited && revisionOf(scenario).watchedTimers && hasSavedStore(scenario);
+}
+
+export function createSessionPool() {
+  const free: Session[] = [];
+  /** The sessions that have served a scenario, each with the key of its members. */
+  const used = new WeakMap<Session, string>();
+  /** False after `stopSharing`. No session is kept from then on, and `compare` leaves each scenario to a run of its own. */
+  let isSharing = true;
+  let firstTraces: FirstTraces | undefined;
+
+  async function close(): Promise<void> {
+    await Promise.all(free.splice(0).map((session) => session.close()));
+  }
+
+  /** Calls `use` with a session, and repeats that with new members if they were unusable. Throws UnusableMembersError if even new ones are. */
+  async function withSession<Result>(
+    scenario: Scenario,
+    options: MemberSessionOptions,
+    use: (session: Session) => Promise<Result>,
+  ): Promise<Result> {
+    const key = keyOfMembers(scenario);
+    // The idle members were started for another system or configuration, so they cannot serve this scenario.
+    if (free.some((session) => used.get(session) !== key)) await close();
+    const session = free.pop() ?? openSession(scenario, options.host);
+    try {
+      const result = await use(session);
+      used.set(session, key);
+      if (session.isOpen() && isSharing) free.push(session);
+      else await session.close();
+      return result;
+    } catch (error) {
+      await session.close();
+      // After an unexpected error, the traces of this session are not used to test determinism.
+      if (firstTraces?.session === session && !(error instanceof UnusableMembersError)) firstTraces = undefined;
+      // Starting again helps only if an earlier scenario may have spoiled the members.
+      if (!(error instanceof UnusableMembersError) || !used.has(session)) throw error;
+      options.onNotice?.(`Note: the members start again, because ${error.message}.`);
+      return withSession(scenario, options, use);
+    }
+  }
+
+  async function stopSharing(): Promise<void> {
+    isSharing = false;
+    firstTraces = undefined;
+    await close();
+  }
+
+  return {
+    close,
+    stopSharing,
+
+    /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
+    async trace(scenario: Scenario, options: SharedTraceOptions): Promise<TracedRun | string> {
+      if (options.signal?.aborted) return 'interrupted';
+      return withSession(scenario, options, async (session) => {
+        const traced = await traceOnSession(session, scenario, options);
+        if (options.host.kind === 'sim' && session.isOpen())
+          firstTraces = extendFirstTraces(firstTraces, session, { scenario, changesFrom: options.changesFrom });
+        return traced;
+      });
+    },
+
+    /** Runs the trials of a scenario. Returns undefined if it needs a run of its own, which shows best why members do not start. */
+    async compare(scenario: Scenario, options: MemberSessionOptions): Promise<RecordedSimulation | undefined> {
+      if (!isSharing) return undefined;
+      try {
+        return await withSession(scenario, options, (session) => compareOnSession(session, scenario, options));
+      } catch (error) {
+        await stopSharing();
+        if (error instanceof UnusableMembersError) return undefined;
+        throw error;
+      }
+    },
+
+    /**
+     * Runs no trials, but the serial runs of a scenario with faults. Returns true if the stores then stay unchanged for a long time.
+     * A run that confirms a finding needs to know that, and saves the long wait if the shared members find it out meanwhile.
+     */
+    async watchSerialRuns(scenario: Scenario, options: MemberSessionOptions): Promise<boolean> {
+      const watch = (session: Session) => session.perform((shared) => shared.watchSerialRuns(scenario), options);
+      return (await withSession(scenario, options, watch)) === true;
+    },
+
+    /** Repeats the first traces on new members, once. Returns both histories, or undefined if there were no traces. */
+    async repeatFirstTraces(options: MemberSessionOptions) {
+      const traces = firstTraces;
+      firstTraces = undefined;
+      return traces && repeatTraces(traces, options);
+    },
+  };
+}
+
+/**
+ * Scenarios with the same key can have the same members. The key leaves out what differs between the scenarios of one suite, such as
+ * the requests. Of the limits it has only the timeout, because each scenario sets its own patience on the running members.
+ */
+function keyOfMembers({ source, definition, config, limits }: Scenario): string {
+  const {
+    scenario: _title,
+    system: _path,
+    seed: _seed,
+    steps: _steps,
+    trials: _trials,
+    limits: _limits,
+    ...rest
+  } = Object(source);
+  return JSON.stringify([definition.file, config, limits.timeout, canonicalJson(rest)]);
+}
+
+/** Adds a script that has just been traced, unless it ran on other members or there are enough already. */
+function extendFirstTraces(
+  earlier: FirstTraces | undefined,
+  session: Session,
+  script: FirstTraces['scripts'][number],
+): FirstTraces {
+  if (earlier !== undefined && (earlier.session !== session || earlier.scripts.length >= REPEATED_TRACES))
+    return earlier;
+  return {
+    session,
+    scripts: [...(earlier?.scripts ?? []), script],
+    history: readWholeHistory(session, script.scenario),
+  };
+}
+
+/** Runs the scripts again on new members. Returns the earlier history and the new one, or undefined if it was interrupted. */
+async function repeatTraces(
+  { scripts, history }: FirstTraces,
+  options: MemberSessionOptions,
+): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
+  // With new processes, the repetition also shows a dependence on what an earlier run has left in the adapter's process.
+  discardPooledProcesses();
+  const session = openSession(scripts[0].scenario, options.host);
+  try {
+    for (const { scenario, changesFrom } of scripts)
+      await runSessionTask(session, options, (shared) => shared.trace(scenario, changesFrom));
+    const repeated = readWholeHistory(session, scripts.at(-1)!.scenario);
+    return options.signal?.aborted ? undefined : { scenario: scripts[0].scenario, histories: [history, repeated] };
+  } finally {
+    await session.close();
+  }
+}
+
+function readWholeHistory(session: Session, scenario: Scenario): Uint8Array {
+  return session.excerpt(scenario, [[0, session.countEvents()]]);
+}

@@ -1,0 +1,290 @@
+import { isUpdateRequest } from '../../../../../checkers/compare/serial-runs.js';
+import { canonicalJson } from '../../../../history/json/exact-json.js';
+import type { StoreChange } from '../../../../history/store-changes.js';
+import { groupByKey } from '../../../../support/collections.js';
+import { createStepExecutor, stepExecutorPortsOf } from '../../../run/drivers/steps.js';
+import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/scenario.js';
+import { serviceWaitsOf } from '../../waits.js';
+import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
+import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
+import type { RowRange } from '../trial/excerpt.js';
+import { awaitCallback, type TrialTask } from '../trial/task.js';
+import { readStoreChanges, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
+import { repeatUntilServed } from '../trial/unserved-requests.js';
+import { createStoreMarks, type StoreMarks, UnusableMembersError } from './store-marks.js';
+import {
+  addWitness,
+  findFailingWitness,
+  listOperationsToCheck,
+  type Witnesses,
+  type WitnessPorts,
+} from './witnesses.js';
+
+/**
+ * Serves many scenarios with members that have started once. Between two scenarios, such as `book + book` and `book + cancel`, the
+ * stores are rewound to the state after `given`, the requests that set up the service. Each scenario returns the ranges of events that
+ * make up its own history, which is an excerpt of the members' whole history.
+ *
+ * A scenario is served in one of two ways: `trace` sends its steps without faults, and `compare` runs its trials. Both run inside
+ * `serve`, which afterwards checks that the members still behave like new ones. In this file, steps are always the entries of a
+ * scenario's `steps`, which are requests and waits. In a scenario with trials, they prepare the state from which each trial starts.
+ *
+ * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
+ * and its witness is sent again: steps in which `book` has worked on these members before. If the witness works, the result stands. If
+ * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
+ * then, the members are unusable, and the scenario needs new ones.
+ */
+
+/** How a scenario has ended. */
+export interface SharedOutcome {
+  /** When its steps began and ended, in ns. */
+  window?: { start: number; end: number };
+  /** The tables and keys that its steps have changed. */
+  changed?: string[];
+  /** The ranges of events for its excerpt. Absent with `isLast`, because the events with which the run ends will belong to it too. */
+  rows?: RowRange[];
+  /** Set if the members must not serve another scenario. */
+  isLast?: boolean;
+}
+
+/** What lasts from one scenario to the next. */
+interface SharedState {
+  /** Access to the run: its `members`, and its clock and count of events (`context`). */
+  ports: TrialPorts;
+  /** What the trials of all scenarios share. Its `usedSerialRuns` are those that the current scenario has performed or reused. */
+  crossTrial: CrossTrialState;
+  /**
+   * Keeps copies of the stores from before and after `given`. `rewind()` restores the second, or, if `given` is old, restores the first
+   * and sends `given` again. `rewind(true)` always sends it again. `areUsed()` says whether a scenario has run on these members.
+   */
+  marks: StoreMarks;
+  /** The witness of each operation that has ever worked (`byOperation`), and the `suspects` of the current scenario. */
+  witnesses: Witnesses;
+  /** The events of the members' start, which every excerpt includes. */
+  startRows: RowRange;
+  /** The first event that belongs to no earlier scenario. */
+  nextRow: number;
+  describeStage(): string;
+}
+
+export type SharedMembers = ReturnType<typeof shareMembers>;
+
+/** Call this when the members have started, and before `given`. */
+export function shareMembers(ports: TrialPorts) {
+  const crossTrial = createCrossTrialState(ports);
+  const startEnd = ports.context.eventCount();
+  const shared: SharedState = {
+    ports,
+    crossTrial,
+    marks: createStoreMarks(ports, crossTrial),
+    witnesses: { byOperation: new Map(), suspects: new Map() },
+    startRows: [0, startEnd],
+    nextRow: startEnd,
+    describeStage: () => 'preparing the state',
+  };
+  return {
+    /** Sends the steps of a scenario without trials. Only the changes of the steps from the index `changesFrom` on are reported. */
+    trace: (scenario: Scenario, changesFrom?: number) => serve(shared, () => trace(shared, scenario, changesFrom)),
+    /** Runs the trials of a scenario. */
+    compare: (scenario: Scenario) => serve(shared, () => compare(shared, scenario)),
+    /** Returns whether the state after the scenario's serial runs stays as it is for a long time. */
+    *watchSerialRuns(scenario: Scenario): TrialTask<boolean> {
+      const trials = yield* prepareTrials(shared, scenario);
+      const isSteady = trials !== undefined && (yield* trials.watchSerialRuns());
+      beginNextExcerpt(shared);
+      return isSteady;
+    },
+    listRows: () => listExcerptRows(shared),
+    describeStage: () => shared.describeStage(),
+  };
+}
+
+/** Runs `trace` or `compare`, and makes sure that no earlier scenario has spoiled it. Throws UnusableMembersError. */
+function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRepeat = true): TrialTask<SharedOutcome> {
+  const { ports, marks, witnesses } = shared;
+  const wereUsed = marks.areUsed();
+  witnesses.suspects.clear();
+  const outcome = yield* task();
+  // This aborts the run if the requests have shown a mistake in the user's adapter.
+  ports.members.reviewAdapter(true);
+  if (outcome.isLast) return outcome;
+  // The excerpt is fixed here, so that it does not include the witnesses that are sent below.
+  const rows = listExcerptRows(shared);
+  const ageOfGiven = marks.ageOfGiven();
+
+  // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
+  const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
+  // `failing` is the first operation whose witness no longer works. That witness gets a second try after a new `given`.
+  const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, false));
+  let hasGivenExpired = false;
+  if (failing !== undefined && mayRepeat && ports.run.scenario.given !== undefined) {
+    const stillFailing = yield* findFailingWitness(witnesses, [failing], createWitnessPorts(shared, true));
+    hasGivenExpired = stillFailing === undefined;
+  }
+  beginNextExcerpt(shared);
+  if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
+  if (failing === undefined) return { ...outcome, rows };
+  if (!hasGivenExpired)
+    throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
+  // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
+  marks.renewGivenSooner(ageOfGiven);
+  return yield* serve(shared, task, false);
+}
+
+/** With `renewsGiven`, each replay of a witness first sends `given` again. */
+function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean): WitnessPorts {
+  return {
+    *replay(steps) {
+      yield* marks.rewind(renewsGiven);
+      return yield* sendSteps(ports, steps);
+    },
+    *hasChangedState() {
+      return (yield* readStoreChanges(ports, UnusableMembersError)).length > 0;
+    },
+    shortWait: serviceWaitsOf(ports.context.isRealTime).betweenRequests,
+  };
+}
+
+/**
+ * Sends the steps, and notes each operation's witness, or that it is a suspect. The steps before the index `changesFrom` only prepare
+ * the state, as `book` does for `cancel`, so their changes are not reported.
+ */
+function* trace(shared: SharedState, { steps = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
+  const { ports, witnesses } = shared;
+  const hasPreparingSteps = changesFrom > 0;
+  const sent = yield* rewindAndSend(shared, hasPreparingSteps ? steps.slice(0, changesFrom) : steps);
+  if (sent === undefined) return { isLast: true };
+  const before = hasPreparingSteps ? yield* readStoreChanges(ports, UnusableMembersError) : [];
+  const acknowledged = hasPreparingSteps ? yield* sendSteps(ports, steps.slice(changesFrom)) : sent.acknowledged;
+  const window = { start: sent.start, end: ports.context.now() };
+  if (ports.members.hasExit()) return { window, isLast: true };
+  const after = yield* readStoreChanges(ports, UnusableMembersError);
+  for (const [operation, isAcknowledged] of acknowledged) {
+    if (isAcknowledged) addWitness(witnesses, operation, { steps, hasChangedState: after.length > 0 });
+    else witnesses.suspects.set(operation, 'refused');
+  }
+  // This keeps the exchanges of these steps from piling up as the traffic of the current trial.
+  shared.crossTrial.traffic.beginTrial();
+  return { window, changed: listDifferingNames(before, after) };
+}
+
+/** Returns the tables and keys whose change is in only one of the lists. A request may undo an earlier change, as a cancellation does. */
+function listDifferingNames(before: readonly StoreChange[], after: readonly StoreChange[]): string[] {
+  const byText = groupByKey([...before, ...after], canonicalJson);
+  return [...new Set([...byText.values()].flatMap((equal) => (equal.length === 1 ? equal[0].name : [])))];
+}
+
+/**
+ * Runs the trials, and notes the witnesses and suspects among their requests. A `problem` says why the trials could not be completed.
+ * On used members it throws UnusableMembersError, so that the scenario is repeated on new ones.
+ */
+function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutcome> {
+  const { ports, marks, witnesses } = shared;
+  const wereUsed = marks.areUsed();
+  const trials = yield* prepareTrials(shared, scenario);
+  if (trials === undefined) return { isLast: true };
+  shared.describeStage = trials.describeStage;
+  const { problem, neededFreshMembers } = yield* trials.perform();
+
+  // `races` are the pairs of requests that race, and `breaks` are the single requests that get faults.
+  const { races, breaks, wait } = scenario.trials!;
+  const finalWait = { wait: wait ?? serviceWaitsOf(ports.context.isRealTime).shortest };
+  for (const request of [...races.flat(), ...breaks])
+    noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);
+  if (neededFreshMembers || ports.members.hasExit()) return { isLast: true };
+  if (wereUsed && problem !== undefined) throw new UnusableMembersError(`an earlier scenario may be why ${problem}`);
+  // If no request has ever worked, the members may have reported the cause, such as a wrong password, only at their very first request.
+  // New members report that cause again.
+  const hasNothingWorked = witnesses.byOperation.size === 0 && witnesses.suspects.size > 0;
+  if (wereUsed && hasNothingWorked) throw new UnusableMembersError('no request has worked on them');
+  return { isLast: problem !== undefined };
+}
+
+/**
+ * Notes a witness if the request was acknowledged, and a suspect if it was not, or if it is an update that changed nothing. The latest
+ * serial run that had only this request decides. `steps` would repeat that run.
+ */
+function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps: ScenarioStep[]): void {
+  const { ports, crossTrial, witnesses } = shared;
+  const { operation } = request;
+  // Requests with the same operation and arguments have the same ID. `changes` are what the serial run has changed in the stores.
+  const alone = crossTrial.usedSerialRuns.findLast(
+    ({ observation: { requests } }) => requests.length === 1 && requests[0].id === crossTrial.idOf(request),
+  );
+  if (alone === undefined) return;
+  const { requests, changes } = alone.observation;
+  if (requests[0].outcome !== 'acknowledged') {
+    if (!witnesses.suspects.has(operation)) witnesses.suspects.set(operation, 'refused');
+    return;
+  }
+  addWitness(witnesses, operation, { steps, hasChangedState: changes.length > 0 });
+  if (changes.length === 0 && isUpdateRequest(ports.run.header, requests[0]))
+    witnesses.suspects.set(operation, 'unchanged');
+}
+
+/** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
+function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<PreparedTrials | undefined> {
+  const { ports, marks } = shared;
+  const { steps = [], limits } = scenario;
+  // If the previous scenario had the same steps, the state that they prepared is used again.
+  const key = canonicalJson(Object(scenario.source).steps ?? []);
+  const wereUsed = marks.areUsed();
+  function* prepare(mustRenewGiven?: boolean): TrialTask<boolean> {
+    const sent = yield* rewindAndSend(shared, steps, mustRenewGiven);
+    if (sent !== undefined) marks.rememberSteps(key, sent.firstRow);
+    return sent !== undefined;
+  }
+  function* prepareAnew(): TrialTask {
+    yield* prepare(true);
+  }
+
+  ports.members.settling.setPatience(limits.patience ?? limits.settle);
+  const isPrepared = marks.reuseSteps(key) || (yield* prepare());
+  if (!isPrepared) return undefined;
+  // If the trials prove unusable on used members, they call `prepareAnew` and try again from a new `given`.
+  const scenarioPorts = { ...ports, run: { ...ports.run, scenario }, prepareAnew: wereUsed ? prepareAnew : undefined };
+  return createTrials(scenarioPorts, shared.crossTrial);
+}
+
+/**
+ * Sends the steps from the state after `given`, and repeats them while the service is starting. Returns undefined if `given` has
+ * failed.
+ */
+function* rewindAndSend(shared: SharedState, steps: readonly ScenarioStep[], mustRenewGiven?: boolean) {
+  const { ports, marks } = shared;
+  if (!(yield* marks.rewind(mustRenewGiven))) return undefined;
+  return yield* repeatUntilServed(ports, function* (isRepeated) {
+    if (isRepeated) {
+      // The unserved attempt must not be in the scenario's excerpt.
+      beginNextExcerpt(shared);
+      yield* marks.rewind(false);
+    }
+    const start = ports.context.now();
+    const firstRow = ports.context.eventCount();
+    return { start, firstRow, acknowledged: yield* sendSteps(ports, steps) };
+  });
+}
+
+/** Returns for each operation whether any of its requests was acknowledged. */
+function* sendSteps({ run, context }: TrialPorts, steps: readonly ScenarioStep[]): TrialTask<Map<string, boolean>> {
+  const acknowledged = new Map<string, boolean>();
+  const executor = createStepExecutor(stepExecutorPortsOf(context), ({ operation }, completion) => {
+    const outcome = completion && toTrialRequest(0, operation, completion, run).outcome;
+    acknowledged.set(operation, acknowledged.get(operation) || outcome === 'acknowledged');
+  });
+  for (const step of steps) yield* awaitCallback<unknown>((then) => executor.run(step, then));
+  yield* awaitCallback(executor.finish);
+  return acknowledged;
+}
+
+/** Returns the events of the current scenario's excerpt: the start, the earlier work that it builds on, and its own. */
+function listExcerptRows({ ports, crossTrial, marks, startRows, nextRow }: SharedState): RowRange[] {
+  const serialRuns = crossTrial.usedSerialRuns.map(({ rows }) => rows);
+  return [startRows, ...marks.listRows(), ...serialRuns, [nextRow, ports.context.eventCount()]];
+}
+
+/** Call when all events so far have been assigned to a scenario, or belong to none. */
+function beginNextExcerpt(shared: SharedState): void {
+  shared.nextRow = shared.ports.context.eventCount();
+  shared.crossTrial.usedSerialRuns = [];
+}

@@ -1,0 +1,110 @@
+import { serviceWaitsOf } from '../../waits.js';
+import type { CrossTrialState } from '../trial/cross-trial-state.js';
+import type { RowRange } from '../trial/excerpt.js';
+import { sleep, type TrialTask } from '../trial/task.js';
+import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.js';
+
+/**
+ * Takes shared members back to the state in which a scenario begins. A mark is a copy of the stores to which they can be rewound.
+ * There are two: one before the requests of `given`, such as a login, and one after them. A scenario usually begins at the second.
+ * Before the login's token can expire, the stores go back to the first mark instead, and `given` is sent again.
+ *
+ * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
+ * the same. The trials keep their own copy of that state, as `crossTrial.saved`. A "row" here is the index of an event in the history.
+ */
+
+/** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
+export class UnusableMembersError extends Error {}
+
+/** The adapter numbers the marks in the order in which they are set. A rewind discards the later ones, so the second is always 1. */
+const MARKS = { beforeGiven: 0, afterGiven: 1 };
+
+/** Requests that have been sent, and on which later scenarios may build. */
+interface Preparation {
+  /** The indexes of their events in the history. */
+  rows: RowRange;
+  /** Makes references such as `{from: login.token}` resolve as they did right after these requests. */
+  forgetLaterResults(): void;
+}
+
+export type StoreMarks = ReturnType<typeof createStoreMarks>;
+
+/** Call this when the members have started, and before `given`. */
+export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState) {
+  const { run, context } = ports;
+  const waits = serviceWaitsOf(context.isRealTime);
+  /**
+   * Later requests can refer to the results of earlier ones. `save` returns a function that takes those results back to this moment.
+   */
+  const forgetAllResults = context.results!.save();
+  /** The latest requests of `given`, and when they ended, in ns. Undefined until they have succeeded once. */
+  let given: (Preparation & { time: number }) | undefined;
+  /** The scenario steps that have prepared the state from which trials start (`crossTrial.saved`). Equal steps have the same `key`. */
+  let steps: (Preparation & { key: string }) | undefined;
+  let maxAgeOfGiven = waits.renewal;
+
+  const ageOfGiven = () => context.now() - given!.time;
+  const isGivenOld = () => ageOfGiven() > maxAgeOfGiven;
+
+  function endPreparation(firstRow: number): Preparation {
+    return { rows: [firstRow, context.eventCount()], forgetLaterResults: context.results!.save() };
+  }
+
+  /**
+   * Brings the stores into the state after `given`. By default, the age of `given` decides whether it is sent again. Returns false if
+   * it has failed on new members, which the history then shows.
+   */
+  function* rewind(mustRenewGiven?: boolean): TrialTask<boolean> {
+    steps = undefined;
+    crossTrial.saved = undefined;
+    const isFirst = given === undefined;
+    const sendsGiven = isFirst || (mustRenewGiven ?? isGivenOld());
+    const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
+    // New members are still in their initial state, so the first call sets the first mark instead of rewinding.
+    yield* callStateHook(
+      ports,
+      isFirst ? { hook: 'mark-state' } : { hook: 'rewind-state', mark },
+      UnusableMembersError,
+    );
+    if (sendsGiven) forgetAllResults();
+    else given!.forgetLaterResults();
+    yield* sleep(ports, waits.afterRestore);
+    if (!sendsGiven) return true;
+
+    const firstRow = context.eventCount();
+    // `why` is the reason if `given` has failed.
+    const why = yield* sendGiven(ports);
+    if (why !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
+    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
+    if (why !== undefined) return false;
+    yield* callStateHook(ports, { hook: 'mark-state' }, UnusableMembersError);
+    given = { ...endPreparation(firstRow), time: context.now() };
+    return true;
+  }
+
+  return {
+    rewind,
+    ageOfGiven,
+    /** Whether an earlier scenario has run on these members. */
+    areUsed: () => given !== undefined,
+    /** Call when the tokens of `given` have turned out to expire within `age` ns. It is then renewed at half that age or sooner. */
+    renewGivenSooner(age: number): void {
+      maxAgeOfGiven = Math.min(maxAgeOfGiven, age) / 2;
+    },
+    /** Call when a scenario's steps have prepared its state. Their events begin at `firstRow`. */
+    rememberSteps(key: string, firstRow: number): void {
+      steps = { key, ...endPreparation(firstRow) };
+    },
+    /**
+     * Returns whether the remembered steps have this key and `given` is still recent, so that they need not be sent again. If so,
+     * references resolve as they did right after those steps.
+     */
+    reuseSteps(key: string): boolean {
+      if (steps?.key !== key || isGivenOld()) return false;
+      steps.forgetLaterResults();
+      return true;
+    },
+    /** Returns the events of the requests on which the current state builds. */
+    listRows: (): RowRange[] => [given, steps].flatMap((preparation) => (preparation ? [preparation.rows] : [])),
+  };
+}

@@ -1,0 +1,74 @@
+import { canonicalJson } from '../../../../history/json/exact-json.js';
+import type { StoreChange } from '../../../../history/store-changes.js';
+import type { TrialEvent } from '../../../../history/trials.js';
+import type { UnmovedCounters } from '../../../../runtime/members/api/adapter-protocol.js';
+import { getOrCreate } from '../../../../support/collections.js';
+import type { MemberRunPorts } from '../../../run/drivers/driver.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import type { DataSource } from '../../plan/unseen-writes.js';
+import type { RowRange } from './excerpt.js';
+import type { LoneTrace } from './trial-plans.js';
+import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
+
+/**
+ * What lasts from one trial to the next: counters, the saved state of the stores, and what has been learned about the service.
+ * Scenarios that share their members also share this, so that `book + cancel` can reuse the serial runs of `book + book`.
+ */
+export interface CrossTrialState {
+  /** The numbers of the latest trial and of the latest fault. The faults of trials are numbered after the scenario's own. */
+  trialCount: number;
+  faultCount: number;
+  /** Requests with the same operation and arguments get the same ID. */
+  idOf(step: OperationStep): number;
+  traffic: TrialTraffic;
+  /** Set while the stores have a saved state that trials can start from. */
+  saved?: SavedState | undefined;
+  /** For how many ns fresh members must run before they serve requests, if they have been seen to need that. */
+  warmUpTime?: number;
+  /** The ID counters that must not be moved to eight digits, because the service then fails. See moved-counters.ts. */
+  unmoved?: UnmovedCounters | undefined;
+  /**
+   * What the members' own timers, such as a periodic cleanup, have changed and sent in the longest run without requests, which lasted
+   * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
+   */
+  timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
+  /** By the ID of a request, the masked columns whose numbers do not come from a member's memory. See remembered-numbers.ts. */
+  generatedColumns: Map<number, Set<string>>;
+  /** Where each table or key that has changed so far was read, by its name. */
+  sources: Map<string, DataSource>;
+  /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
+  usedSerialRuns: RecordedSerialRun[];
+}
+
+/** What is known about the saved copy of the stores, to which each trial resets them. The copy itself is not held here. */
+export interface SavedState {
+  /** What could not be saved, as phrases for the report's list of what was not tested. */
+  omissions: string[];
+  /**
+   * The serial runs from this state that a later scenario need not repeat. The key lists the IDs of their requests, such as `1,2` for
+   * `book` and then `cancel`. The value has the repetitions of that run.
+   */
+  serialRuns: Map<string, RecordedSerialRun[]>;
+}
+
+export interface RecordedSerialRun {
+  /** Its replies, and how it has changed the stores. */
+  observation: TrialEvent;
+  /** Its traffic, from which the steps of its request are read. */
+  trace: LoneTrace;
+  /** The indexes of its events in the history. */
+  rows: RowRange;
+}
+
+export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTrialState {
+  const ids = new Map<string, number>();
+  return {
+    trialCount: 0,
+    faultCount: run.scenario.faults.length,
+    idOf: ({ operation, arguments: args }) => getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1),
+    traffic: watchTrialTraffic(members.wire),
+    generatedColumns: new Map(),
+    sources: new Map(),
+    usedSerialRuns: [],
+  };
+}

@@ -1,0 +1,296 @@
+import { revisionOf } from '../../../../history/revisions.js';
+import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
+import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
+import { isAdapterRequest } from '../../model/conflicts.js';
+import {
+  createGroupLookup,
+  estimateLagMs,
+  findWireSteps,
+  formatStepLabel,
+  mayWrite,
+  type WireStep,
+  type WireTrace,
+} from '../../model/wire-steps.js';
+import { chooseSteps } from '../../plan/choose-steps.js';
+import { findHeldReply, findWriteUnderLock, type LoneRequest, type PlannedHold, planHolds } from '../../plan/holds.js';
+import { createStepMatcher, type GroupLookup } from '../../plan/step-address.js';
+import type { StepFault } from '../../plan/step-faults.js';
+import { serviceWaitsOf } from '../../waits.js';
+import type { AimedFault } from './trial-faults.js';
+
+/**
+ * Plans the tests of a race, or of a request under faults. The steps of a request are read from the traces of its serial runs, and are
+ * not stored in the scenario, so that a scenario outlasts a change of the service's code.
+ *
+ * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
+ * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
+ *
+ * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults`. A step is a
+ * `WireStep`. For a commit that member n1 sends to db1, the fields that matter here are:
+ *
+ *   label: 'COMMIT', ordinal: 1      It is the request's first step with this label. `name` identifies it across traces.
+ *   exchange: {from: 'n1', to: 'db1', message: 'COMMIT', replied, end}
+ *                                    `message` is a pattern that matches it. Its reply left at `replied`, and arrived at `end`.
+ *   accesses: [UPDATE seats]         The exchanges that read or write a store: the step itself, or the writes that it commits.
+ *   effect: 'lasting'                The others are `pending` (as for an uncommitted write), `none`, and `repeated` (inside a loop).
+ *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
+ *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
+ *                                    What can go wrong here. `planAt` turns each entry into a test.
+ *
+ * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the later kinds of tests: held replies, holds
+ * that outlast a lock, lost requests, and crashes before an unawaited write or within a MySQL transaction.
+ */
+
+/** One way to run a test, which gives one trial. It has two requests for a race, and otherwise one. A hold counts as a fault. */
+export interface TrialPlan {
+  /** A second request is sent when the fault hits, or else at once. `offset` delays it by that many ns. */
+  requests: OperationStep[];
+  offset?: number;
+  /** Keeps the first request from reaching the service before the adapter has sent the second. */
+  awaitsSecond?: boolean;
+  fault?: AimedFault;
+  /** Whether the fault hits work that goes on after the reply. */
+  isInBackground?: boolean;
+  /** Whether the step belongs to a job that is redelivered only when its lease has expired. */
+  isLeased?: boolean;
+  /** Also crashes the sender of a lost request, once it has answered its client. */
+  crashesSender?: boolean;
+}
+
+export interface PlannedTest {
+  name: string;
+  plans: TrialPlan[];
+}
+
+/** A request with what it does when it runs alone. It inherits `steps`, and `latencyMs`, the time until its reply. */
+export interface StudiedRequest extends LoneRequest {
+  request: OperationStep;
+  /** The trace of a run without requests, which shows the traffic that no request causes. */
+  idle: WireTrace;
+  /** Returns the group of a member, such as `db`. */
+  groupOf: GroupLookup;
+  /** The labels of the writes that only some of its serial runs had. */
+  irregular: string[];
+  /** The decoded steps of all its serial runs, including the irregular ones. */
+  allSteps: WireStep[];
+  /** How long its work may go on after its reply. */
+  backgroundMs: number;
+}
+
+/** The trace of a serial run: its `exchanges`, each a request on the network with its reply, and the time until the run's last reply. */
+export interface LoneTrace extends WireTrace {
+  latencyMs: number;
+}
+
+/**
+ * Finds the steps of a request in the traces of its serial runs. A step is kept only if each trace has it. Any other is taken for an
+ * unrelated poll or the filling of a cache, which a trial could not rely on reaching.
+ */
+export function studyRequest(
+  request: OperationStep,
+  traces: readonly LoneTrace[],
+  idle: WireTrace,
+  scenario: Scenario,
+): StudiedRequest {
+  const groupOf = createGroupLookup(scenario);
+  const stepsByTrace = traces.map((trace) => findWireSteps(trace, idle, groupOf));
+  const names = stepsByTrace.map((steps) => new Set(steps.map(({ name }) => name)));
+  const isRegular = ({ name }: WireStep) => names.every((all) => all.has(name));
+  const shortestTrace = stepsByTrace.reduce((best, one) => (one.length <= best.length ? one : best));
+  const irregularWrites = stepsByTrace.flat().filter((step) => step.effect === 'lasting' && !isRegular(step));
+  return {
+    request,
+    // `estimateLagMs` includes a margin, so the least estimate is used. The result must still cover the last step of every trace.
+    backgroundMs: Math.max(
+      Math.min(...stepsByTrace.map((steps) => estimateLagMs(steps, idle))),
+      ...stepsByTrace.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
+    ),
+    allSteps: stepsByTrace.flat().filter(({ exchange }) => exchange.message),
+    irregular: [...new Set(irregularWrites.map(labelOf))],
+    steps: shortestTrace.filter((step) => step.exchange.message && isRegular(step)),
+    latencyMs: traces.at(-1)!.latencyMs,
+    idle,
+    groupOf,
+  };
+}
+
+const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
+
+/** Returns the tests of a pair: "at once", which sends both requests without a hold, and then the holds of each request. */
+export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
+  const slow = a.latencyMs >= b.latencyMs ? a : b;
+  const fast = slow === a ? b : a;
+  const requests = [slow.request, fast.request];
+  const leadNs = (slow.latencyMs - fast.latencyMs) * 1e6;
+  // The first and the third plan are equal, but each trial gets other delays from the network. The last two plans delay the fast request,
+  // so that the middles or the ends of both requests coincide.
+  const plans = [
+    ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),
+    ...[leadNs / 2, leadNs].map((offset) => ({ requests, offset: Math.round(offset) })),
+  ];
+  // A scenario with `readsAfter` (reads that follow each trial) needs fresh members for each trial. That is slow, so it gets one plan.
+  const atOnce = { name: 'at once', plans: scenario.trials!.readsAfter ? plans.slice(0, 1) : plans };
+  const holdsOfA = planHoldsOf(a, b, scenario, omit);
+  const holdsOfB = a.request.operation === b.request.operation ? [] : planHoldsOf(b, a, scenario, omit);
+  return [atOnce, ...holdsOfA, ...holdsOfB];
+}
+
+/**
+ * To test whether a lock expires too early, its holder is held for this fraction of `limits.timeout` before the other request is sent.
+ * A lock must last for as long as its holder's client waits, and this hold leaves the request enough time to be acknowledged. A longer
+ * lock is a lease, and only a process that has given up could outlast it.
+ */
+const LOCK_HOLD = 0.6;
+
+/** Returns the tests in which one request is held at a step while the other runs. */
+function planHoldsOf(
+  held: StudiedRequest,
+  other: StudiedRequest,
+  scenario: Scenario,
+  omit: (text: string) => void,
+): PlannedTest[] {
+  const waits = serviceWaitsOf(held.idle.isRealTime);
+  // A hold never lasts longer than this, however late the other request's background work is.
+  const longestHoldMs = 2 * other.latencyMs + waits.backgroundHold / 1e6;
+  // Plans a hold for each of `steps`, by default for those that conflict with the other request.
+  const planHoldsAt = (steps?: WireStep[]) => planHolds(held, other, waits, longestHoldMs, steps);
+  // `place` ends the test's name. With `atReply`, the step's reply is held, and not the step. `offset` delays the other request.
+  function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
+    const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
+    return {
+      name: `${step.operation} held at ${place}`,
+      plans: [{ requests: [held.request, other.request], fault, offset }],
+    };
+  }
+  const possibleHolds = planHoldsAt();
+  const stepsWithinLimit = limitSteps(
+    possibleHolds.map(({ step }) => step),
+    scenario,
+    omit,
+  );
+  const holds = possibleHolds.filter(({ step }) => stepsWithinLimit.includes(step));
+  if (holds.some(({ endsEarly }) => endsEarly))
+    omit(
+      `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
+    );
+  const tests = holds.map((hold) => toTest(hold, labelOf(hold.step)));
+  if (!revisionOf(scenario).widerTrials || scenario.trials!.maxSteps === 0) return tests;
+
+  // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
+  const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
+  if (replied) tests.push(toTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, true));
+  // If the request takes and releases a lock, this is its first write in between. The other request is sent `offset` ns into the hold.
+  const locked = findWriteUnderLock(held, other);
+  if (locked) {
+    const offset = Math.round(LOCK_HOLD * scenario.limits.timeout);
+    tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, false, offset));
+    omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
+  }
+  return tests;
+}
+
+/**
+ * Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits
+ * at a lost reply ends the run. For a step that n1 sends to a server, the tests are:
+ *
+ *   crash after COMMIT             The step arrives and takes effect, and n1 crashes before it hears of that (moment `request`).
+ *   crash at the reply to ...      The reply has just left, and the member that the entry names crashes (moment `reply`).
+ *   crash at ...                   The step is a message, and the worker that gets it crashes as it arrives (moment `delivery`).
+ *   lost reply to COMMIT           The step takes effect, and its reply never reaches n1.
+ *   lost request COMMIT            The step never arrives.
+ *   crash before ...               n1 has answered its client, and crashes before a write that it did not await has arrived.
+ */
+export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
+  // These say whether the service claims to tolerate crashes, and lost messages.
+  const { crashes, loss } = faultModelOf(scenario);
+  const steps = limitSteps(studied.steps, scenario, omit);
+  if (studied.irregular.length > 0)
+    omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
+  // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
+  // Any step may then be the write, so the filters below do not spare the reads.
+  const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
+  // Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members.
+  const planAt = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
+    // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
+    const listedKind = kind === 'crash' ? kind : 'lose-reply';
+    return step.faults
+      .filter(
+        (one) => one.kind === listedKind && !listSparedMembers(scenario.definition, listedKind).includes(one.member),
+      )
+      .map(({ member, moment }) => {
+        // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
+        const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
+        const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
+        const { request, latencyMs } = studied;
+        return {
+          name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
+          plans: [{ requests: [request], fault, isInBackground: step.lagMs > latencyMs, isLeased: step.isLeased }],
+        };
+      });
+  };
+  // A read or an uncommitted write leaves nothing behind, so losing its reply is enough.
+  const isLastingCall = ({ accesses, effect }: WireStep) =>
+    accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
+  const { widerTrials } = revisionOf(scenario);
+  const unawaited = widerTrials ? findUnawaitedWrite(steps) : undefined;
+  const unsure = widerTrials ? listUnsureRollbacks(steps) : [];
+  const tests: PlannedTest[] = [];
+  if (crashes) {
+    const crashPoints = steps.filter((step) => hasUnseenWrite || isCrashPoint(step) || unsure.includes(step));
+    tests.push(...crashPoints.flatMap((step) => planAt('crash', step)));
+  }
+  if (crashes && unawaited) {
+    // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
+    const name = `crash before ${labelOf(unawaited)}`;
+    for (const { plans } of planAt('lose-request', unawaited))
+      tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true })) });
+  }
+  if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
+  if (loss && widerTrials) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
+  return tests;
+}
+
+const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
+
+const CRASH_NAMES: Record<StepFault['moment'], string> = {
+  request: 'crash after',
+  delivery: 'crash at',
+  reply: 'crash at the reply to',
+};
+
+/**
+ * A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous
+ * lasting write. The exception is a crash at a delivery or at a reply, because the member may then have work to lose.
+ */
+function isCrashPoint({ effect, faults }: WireStep): boolean {
+  return effect === 'lasting' || effect === 'repeated' || faults.some(({ moment }) => moment !== 'request');
+}
+
+/** A member that answers before its write has ended can crash in between. Returns the first such write. */
+function findUnawaitedWrite(steps: readonly WireStep[]): WireStep | undefined {
+  const { to: member, replied = Infinity } =
+    steps.findLast(({ exchange }) => isAdapterRequest(exchange))?.exchange ?? {};
+  return steps.find(
+    ({ effect, accesses, exchange: { from, end = 0 } }) =>
+      effect === 'lasting' && accesses.length > 0 && from === member && end > replied,
+  );
+}
+
+/**
+ * In MySQL, a table may ignore transactions, as those of MyISAM do, so a crash before the commit may leave writes behind. Returns the
+ * first and the last write of each MySQL transaction, as further places for a crash.
+ */
+function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
+  const writes = steps.flatMap(({ exchange, accesses }) =>
+    exchange.protocol === 'mysql' && exchange.transaction === 'end' ? [accesses[0], accesses.at(-1)] : [],
+  );
+  return steps.filter(({ exchange }) => writes.includes(exchange));
+}
+
+/** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
+function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
+  const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
+  // An omission is a phrase, so each sentence loses its full stop.
+  for (const sentence of omissions) omit(sentence.slice(0, -1));
+  return chosen;
+}

@@ -1,0 +1,61 @@
+import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { WireMessage } from '../../../../history/traffic/conversation.js';
+import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
+import type { MemberRunPorts } from '../../../run/drivers/driver.js';
+
+/**
+ * The network traffic of the running members, divided at the start of the current trial. An exchange is a request with its reply. In a
+ * trial of `book`, `sent` has the client's POST and the SQL statements that follow, and `earlier` has a worker's polls from before.
+ */
+export interface TrialTraffic {
+  /** The exchanges of the current trial. */
+  sent: TrafficExchange[];
+  /** What `keepRecentExchanges` has kept from before the current trial. */
+  earlier: TrafficExchange[];
+  /** Gets each message before any fault acts on it. A trial sets this to wait for the step at which it injects its fault. */
+  onMessage?: ((message: WireMessage) => void) | undefined;
+  /** Moves the exchanges that are worth keeping to `earlier`, and empties `sent`. */
+  beginTrial(): void;
+}
+
+/** Starts to collect exchanges. Each is added when its request is sent, and the protocol's decoder later fills in its reply. */
+export function watchTrialTraffic(wire: MemberRunPorts['members']['wire']): TrialTraffic {
+  const traffic: TrialTraffic = {
+    sent: [],
+    earlier: [],
+    beginTrial() {
+      traffic.earlier = keepRecentExchanges([...traffic.earlier, ...traffic.sent]);
+      traffic.sent = [];
+    },
+  };
+  wire.watch((message) => {
+    if (!message.isReply) traffic.sent.push(message.exchange);
+    traffic.onMessage?.(message);
+  });
+  return traffic;
+}
+
+const MAX_RECENT_EXCHANGES = 500;
+
+/**
+ * The members' traffic from before a request shows when the next poll is due, and which blocking reads are open. So this keeps their
+ * latest exchanges and all unanswered ones. It drops the requests of the adapter, which plays the clients.
+ */
+export function keepRecentExchanges(exchanges: readonly TrafficExchange[]): TrafficExchange[] {
+  const own = exchanges.filter(({ from }) => from !== ADAPTER_NAME);
+  return own.filter(({ outcome }, i) => outcome === 'unanswered' || i >= own.length - MAX_RECENT_EXCHANGES);
+}
+
+/**
+ * Returns the exchanges of a trace. They are copies, because the decoders go on changing them, as when a later request wakes a
+ * blocking read. A trace without requests defines what is routine, so it must not include the work of earlier requests. Of the earlier
+ * exchanges, it therefore gets only those that are still unanswered.
+ */
+export function copyExchanges(
+  earlier: readonly TrafficExchange[],
+  sent: readonly TrafficExchange[],
+  hasRequests: boolean,
+): TrafficExchange[] {
+  const before = hasRequests ? earlier : earlier.filter(({ outcome }) => outcome === 'unanswered');
+  return [...before, ...sent].map((one) => ({ ...one }));
+}
