@@ -3,7 +3,8 @@ import { getOrCreate } from '../support/collections.js';
 /**
  * A stored history or failure must run as it did when it was written, so it names its revision. A change that gives a
  * scenario another history for the same seed gets a row here, and keeps the old behavior for when its setting is off. Other
- * code reads the settings, and never compares revision numbers.
+ * code reads the settings, and never compares revision numbers. Trials are exempt: releases keep the meaning of a comparison, and
+ * not its sequence of trials.
  */
 
 /** The latest revision. All changes between two releases share one. */
@@ -102,37 +103,16 @@ export const REVISION_CHANGES = {
     7,
     'A run takes "read-only" and more phrases for redirects, and a definite error after a 500 for a refusal.',
   ],
-  forcedOverlaps: [
-    7,
-    'Trials record whether the adapter sent a pair in turn, and repeat a pair that has not overlapped.',
-  ],
-  drainedRetries: [7, 'Trials wait for earlier work to end before they begin again with a longer wait.'],
-  anonymousKeys: [7, 'In trials, the transaction ID of a request does not name its client.'],
   reportedErrors: [7, 'A run applies `errors` to the error that a reply below 400 reports.'],
-  awaitedAnswers: [
-    7,
-    'A first request of `given` or of trials is repeated while it gets no reply, or 502, 503 or 504.',
-  ],
+  awaitedAnswers: [7, 'A first request of `given` is repeated while it gets no reply, or 502, 503 or 504.'],
   decodedReplies: [7, 'The body of an HTTP reply is decompressed, and read in its charset.'],
   replyHeaders: [7, 'The result of an HTTP request has the headers that references name.'],
   defaultCookiePaths: [7, 'A cookie without `Path` applies only to the folder of the request that received it.'],
   filledKeys: [7, "Placeholders in the keys of a request's `body` are filled in."],
   spreadRetries: [7, 'The retries of a request are spread over its `timeout`.'],
   wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
-  watchedTimers: [
-    7,
-    'Trials watch the idle members for longer if a table differs that the requests do not always change.',
-  ],
-  rememberedNumbers: [7, "Trials repeat a request to see whether a masked number comes from a member's memory."],
-  checkedRefusals: [7, 'Trials repeat a pair if a race has refused one of its requests, to recognize a rate limit.'],
-  settledRequests: [7, 'In a serial run, the work of every request must end, not only that of the last.'],
-  widerTrials: [
-    7,
-    'Trials also lose requests, hold replies and outlast locks. They record the calls to stubs, and put ID counters back if a serial run fails.',
-  ],
 
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
-  unseenWrites: [8, 'Trials list the writes that no traffic shows, and between which they therefore try no crash.'],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 

@@ -1,5 +1,4 @@
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { runBackToBack } from '../trial/reference-trials.js';
@@ -15,8 +14,6 @@ import { UnsteadyError } from './round-serial-runs.js';
  * So the pair is sent several more times, each request as soon as the other has its reply. That is as fast as the races, but has no
  * conflict. A pause before the last run lets a short limit expire. If the outcomes of these equal runs differ, the member may
  * remember, and the round ends.
- *
- * Stored scenarios of older revisions must behave as they did, so `checkedRefusals` turns this check on.
  */
 
 const REPETITIONS = 5;
@@ -26,7 +23,7 @@ const REPETITIONS = 5;
  * because the limit may have hit that run too.
  */
 export function mayBeRateLimited(round: Round, { requests }: TrialEvent): boolean {
-  if (round.usesFreshMembers || !revisionOf(round.runner.ports.run.scenario).checkedRefusals) return false;
+  if (round.usesFreshMembers) return false;
   // Some limiters, such as that of nginx, refuse with 503.
   const isRefused = ({ outcome, reply }: TrialRequest) => outcome === 'refused' || Object(reply).status === 503;
   const succeedsAlone = (request: TrialRequest) =>

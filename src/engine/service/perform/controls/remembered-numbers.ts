@@ -1,7 +1,6 @@
 import { isStoredRow } from '../../../../../checkers/compare/compared-rows.js';
 import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/rows.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
@@ -19,8 +18,6 @@ import { retryAfterTimeout, UnsteadyError } from './round-serial-runs.js';
  * So the request is sent four more times with nothing in between. A number that the member remembers then follows a pattern, such as
  * 1037, 1047, 1057, 1067, and the trials need fresh members. A random code or a duration follows none. These runs are not shown to the
  * checker, because more runs make it likelier that a short random code occurs twice and loses its mask.
- *
- * Stored scenarios of older revisions must behave as they did, so `rememberedNumbers` turns this check on.
  */
 
 /** The numbers that one run has stored, by the path of their column. A column has several if the run has changed several rows. */
@@ -49,8 +46,8 @@ const RUNS_PER_SAMPLE = 4;
 
 /** Throws RememberedError if a masked number that the request stores comes from a member's memory. */
 export function* checkMaskedNumbers(round: Round, request: OperationStep): TrialTask {
-  const { crossTrial, ports } = round.runner;
-  if (round.usesFreshMembers || !revisionOf(ports.run.scenario).rememberedNumbers) return;
+  const { crossTrial } = round.runner;
+  if (round.usesFreshMembers) return;
   const checked = getOrCreate(crossTrial.generatedColumns, crossTrial.idOf(request), () => new Set<string>());
   const serialRuns = findSerialRuns(round, [request]).map(({ changes }) => readNumbers(changes));
   const differs = (path: string) => new Set(serialRuns.map((numbers) => numbers.get(path)?.join())).size > 1;

@@ -1,6 +1,5 @@
 import { mayDifferInDuration } from '../../../../../checkers/compare/durations.js';
 import type { Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { limitTimerWatch } from '../../waits.js';
@@ -31,9 +30,6 @@ import {
  *
  * Every run is recorded in the round, which renews that analysis. The first runs of each order are also kept with the saved state
  * (`crossTrial.saved`), and a later scenario that starts from the same state reuses them.
- *
- * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the slowed runs and the check of the ID
- * counters, and `watchedTimers` turns on the long idle run.
  */
 
 export class UnsteadyError extends Error {
@@ -131,8 +127,7 @@ function* reuseOrPerform(round: Round, order: Order): TrialTask<RecordedSerialRu
     serialRun = yield* performSerialRun(round, order);
     // Saving the stores raises their ID counters to eight digits, which some services cannot handle. The first run of each order
     // checks whether that has made a request fail.
-    if (index === 0 && revisionOf(runner.ports.run.scenario).widerTrials)
-      yield* checkMovedCounters(runner, order, { ...serialRun.observation, trace: serialRun.trace });
+    if (index === 0) yield* checkMovedCounters(runner, order, { ...serialRun.observation, trace: serialRun.trace });
   }
   // The state may have been saved only by this run, so the list must be looked up again.
   const reusable = listReusableRuns(round, order);
@@ -162,7 +157,7 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
   const { runner } = round;
   const [{ exchanges, start }] = tracesOf(round, [request]);
   const exchangeCount = exchanges.filter((exchange) => exchange.start >= start).length;
-  if (!revisionOf(runner.ports.run.scenario).widerTrials || exchangeCount === 0) return;
+  if (exchangeCount === 0) return;
   if (!addIfAbsent(round.slowedRequests, runner.crossTrial.idOf(request))) return;
   // Each share is a fraction of the longest delay that the client's timeout allows.
   for (const share of [0.4, 1]) {
@@ -185,8 +180,7 @@ export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask
   const { runner } = round;
   const { crossTrial } = runner;
   const { scenario, host } = runner.ports.run;
-  const canWatch =
-    !round.usesFreshMembers && scenario.trials!.first === undefined && revisionOf(scenario).watchedTimers;
+  const canWatch = !round.usesFreshMembers && scenario.trials!.first === undefined;
   if (!canWatch || paths?.every(round.serial.isAlwaysChanged)) return;
   const age = host.now();
   const longestWatch = limitTimerWatch(tracesOf(round, [])[0]);

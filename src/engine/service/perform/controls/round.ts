@@ -2,7 +2,6 @@ import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checker
 import { isAcknowledged, studySerialRuns } from '../../../../../checkers/compare/serial-runs.js';
 import { subtractStates } from '../../../../../checkers/compare/states.js';
 import { findReportedError } from '../../../../history/error-table.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
 import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
 import { getOrCreate } from '../../../../support/collections.js';
@@ -90,12 +89,9 @@ export function* observeTrial(
   test?: TrialTest,
 ): TrialTask<TrialEvent> {
   const { runner } = round;
-  const { run, context } = runner.ports;
+  const { context } = runner.ports;
   const changes = yield* runner.state.read();
   const observed = { series: round.number, test, stage, changes };
-  // Stored scenarios of older revisions must behave as they did. They lack `widerTrials`, and record none of the details below.
-  if (!revisionOf(run.scenario).widerTrials) return record(round, { ...trial, clock: undefined, ...observed });
-
   const requests = markRefusalsInBody(round, trial.requests);
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(context.results!.given, changes) : [];

@@ -2,7 +2,6 @@ import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import { listRowsOfState } from '../../../../../checkers/compare/states.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
@@ -31,9 +30,6 @@ import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-
  *
  * An order is the list of requests of a serial run. `addSerialRun` runs an order, and `ensureSerialRun` does so only if the round has
  * fewer runs of it than the given count. The round keeps the results, which `findSerialRuns` and `tracesOf` look up.
- *
- * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the further serial runs of reads, and
- * `forcedOverlaps` turns on further trials for a pair whose requests were never in progress at the same time.
  */
 
 export interface RoundListener {
@@ -71,11 +67,10 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 
 /** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
 function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
-  const { scenario, header } = round.runner.ports.run;
+  const { header } = round.runner.ports.run;
   const requests = [...reads, ...updates];
   const orders = [[], ...requests.map((request) => [request])];
   yield* ensureTwoSerialRuns(round, orders);
-  if (!revisionOf(scenario).widerTrials) return;
 
   const isRead = ({ operation }: OperationStep) => !isUpdateIn(header.spec, { do: operation });
   for (const read of requests.filter(isRead)) {
@@ -120,8 +115,7 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   for (const order of [pair, pair.toReversed()]) yield* ensureSerialRun(round, order, 1);
   const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
   yield* tests.runTests({ list: 'races', index }, planned);
-  if (revisionOf(scenario).forcedOverlaps)
-    yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
+  yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
 }
 
 /**
@@ -161,7 +155,7 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
 function noteUnseenWrites(round: Round, { request, allSteps, groupOf }: StudiedRequest): void {
   const { ports, crossTrial } = round.runner;
   const { scenario } = ports.run;
-  if (!revisionOf(scenario).unseenWrites || !faultModelOf(scenario).crashes) return;
+  if (!faultModelOf(scenario).crashes) return;
   const rows = findSerialRuns(round, [request]).flatMap((run) => listRowsOfState(round.serial.stateOf(run)));
   const unseen = rows.flatMap(({ table, source: { name } }) => {
     // A call to a stub has no source, because it is itself a step.

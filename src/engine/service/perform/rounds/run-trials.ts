@@ -1,6 +1,5 @@
 import type { Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
 import { describeTrialReply, formatWaiver } from '../../../../../checkers/compare/trial-results.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrialsEvent } from '../../../../history/trials.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
@@ -27,9 +26,6 @@ import { runRound } from './run-round.js';
  * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones. A RememberedError skips the ways above.
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
- *
- * Stored scenarios of older revisions must behave as they did. So `awaitedAnswers` turns on the repetition of a preparation that came
- * before the service could answer, and `drainedRetries` turns on the wait for earlier work before the `slow` attempt.
  */
 
 type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
@@ -57,7 +53,7 @@ export function runTrials(ports: TrialPorts, done: () => void): () => string {
     // The steps that prepare the state may have come while the service was still starting ("unserved"), and are then undone and sent
     // again. That is not needed after `given`, which waits for the service.
     const wasUnserved = scenario.given === undefined && ports.members.firstAnswer.countUnserved() > 0;
-    if (wasUnserved && revisionOf(scenario).awaitedAnswers) yield* repeatUntilServed(ports, prepareAgain);
+    if (wasUnserved) yield* repeatUntilServed(ports, prepareAgain);
     yield* perform();
     done();
   }
@@ -179,7 +175,7 @@ function* prepareAttempt(
   const { run, prepareAnew } = runner.ports;
   if (name === 'fresh') run.notify(`Note: each trial gets fresh members, which is slow. ${cause}.`);
   // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
-  if (name === 'slow' && !usesFreshMembers && revisionOf(run.scenario).drainedRetries) yield* runner.settle();
+  if (name === 'slow' && !usesFreshMembers) yield* runner.settle();
   if (name === 'anew') {
     yield* prepareAnew!();
     runner.state.forget();

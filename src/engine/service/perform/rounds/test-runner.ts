@@ -1,6 +1,5 @@
 import { findAnomaly, hasLeasedJob, listDifferingPaths } from '../../../../../checkers/compare/compare-trial.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import {
   findWaiver,
   hasOverlap,
@@ -133,10 +132,10 @@ function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
 
 /**
  * A race that differs only in its replies gets a note in the report, and is not investigated. The difference may be a generated value,
- * so this adds a second serial run of each order, which shows that. Stored scenarios without the flag `widerTrials` run as they did.
+ * so this adds a second serial run of each order, which shows that.
  */
 function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requests }: TrialPlan): TrialTask {
-  if (!revisionOf(round.runner.ports.run.scenario).widerTrials || isFailingTrial(round, observations)) return;
+  if (isFailingTrial(round, observations)) return;
   if (findAnomaly(observations, round.serial) !== 'replies') return;
   for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
 }

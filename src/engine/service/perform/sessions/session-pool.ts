@@ -1,5 +1,4 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import { discardPooledProcesses } from '../../../../runtime/hosts/sim/lockstep/pool.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
@@ -45,8 +44,7 @@ export function canShareMembers(scenario: Scenario): boolean {
   // `source` is the parsed scenario file. `conform` marks its files as `generated`, and the parser leaves a `digest` only in an edited one.
   const { generated, digest } = Object(scenario.source);
   const isUnedited = generated === true && digest === undefined;
-  // A scenario that an older version has saved lacks the flag `watchedTimers`. It must behave as it did, so it gets a run of its own.
-  return isScreening && isUnedited && revisionOf(scenario).watchedTimers && hasSavedStore(scenario);
+  return isScreening && isUnedited && hasSavedStore(scenario);
 }
 
 export function createSessionPool() {

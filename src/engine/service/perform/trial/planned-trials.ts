@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../../history/revisions.js';
 import type { WireMessage } from '../../../../history/traffic/conversation.js';
 import { EARLY_REDELIVERY, STEP_NOT_REACHED, type TrialRequest } from '../../../../history/trials.js';
 import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '../../model/conflicts.js';
@@ -25,14 +24,13 @@ import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 
 /**
  * Runs the trial, and adds two facts from its traffic that the checker needs: whether the adapter sent its two requests one after the
- * other, and which tables were read with SKIP LOCKED. Stored scenarios of older revisions lack the flags, and record neither.
+ * other, and which tables were read with SKIP LOCKED.
  */
 export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTrial> {
   const trial = yield* plan.fault ? runWithFault(runner, plan, plan.fault) : runAtOnce(runner, plan);
   const { sent } = runner.crossTrial.traffic;
-  const { forcedOverlaps, widerTrials } = revisionOf(runner.ports.run.scenario);
-  const wasSentInTurn = forcedOverlaps && plan.requests.length > 1 && wereSentInTurn(sent);
-  const skipsLocked = widerTrials ? listTablesReadSkippingLocks(sent) : [];
+  const wasSentInTurn = plan.requests.length > 1 && wereSentInTurn(sent);
+  const skipsLocked = listTablesReadSkippingLocks(sent);
   return { ...trial, ...(wasSentInTurn && { wasSentInTurn }), ...(skipsLocked.length > 0 && { skipsLocked }) };
 }
 

@@ -1,5 +1,4 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { awaitCallback, type TrialTask } from './task.js';
@@ -23,7 +22,7 @@ export type SerialTrial = PerformedTrial & { trace: LoneTrace };
 /**
  * Sends the requests in `order` one at a time, and records their traffic. Without requests, it watches the idle members for `idleTime`
  * ns. The run is repeated if its first request was unserved: it got no reply, or 502, 503 or 504, because the service was still
- * starting. Stored scenarios of older revisions must behave as they did, so they lack `awaitedAnswers`, which turns that repetition on.
+ * starting.
  */
 export function* runSerially(
   runner: TrialRunner,
@@ -41,7 +40,7 @@ export function* runSerially(
   const unservedBefore = firstAnswer.countUnserved();
   const trial = yield* attempt();
   const wasServed = firstAnswer.countUnserved() === unservedBefore || scenario.given !== undefined;
-  if (wasServed || crossTrial.warmUpTime !== undefined || !revisionOf(scenario).awaitedAnswers) return trial;
+  if (wasServed || crossTrial.warmUpTime !== undefined) return trial;
   yield* sendUntilServed(runner, order[0]);
   crossTrial.warmUpTime = ports.context.now() - trial.trace.start;
   return yield* attempt();
@@ -70,7 +69,7 @@ function* attemptSerialRun(
     latencyMs = (context.now() - start) / 1e6;
     problem = yield* runner.settle();
     // Unfinished work of the first request would overlap the second, so the run would not be serial.
-    if (problem !== undefined && revisionOf(runner.ports.run.scenario).settledRequests) break;
+    if (problem !== undefined) break;
   }
   if (problem !== undefined) throw new TrialError(`a serial run did not settle: ${problem}`);
 

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../../history/revisions.js';
 import type { StoreChange, StoredRow } from '../../../../history/store-changes.js';
 import type { OperationRequest } from '../../../../runtime/clients/session.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
@@ -88,10 +87,7 @@ export function createServiceState(
       crossTrial.sources.set(change.name, group === undefined ? 'members' : { group });
       return change;
     });
-    // Stored scenarios of older revisions must behave as they did, so only those with `widerTrials` compare the calls to stubs.
-    const calls = revisionOf(scenario).widerTrials
-      ? listStubCalls(crossTrial.traffic.sent, scenario, ports.members.wire.listConnections())
-      : [];
+    const calls = listStubCalls(crossTrial.traffic.sent, scenario, ports.members.wire.listConnections());
     const finalRows = listReplacements('table', initialRows, yield* sendFinalReads(ports, finalReads));
     for (const { name } of finalRows) if (!crossTrial.sources.has(name)) crossTrial.sources.set(name, 'final read');
     const replies = yield* sendReadsAfter(ports, requestOf);

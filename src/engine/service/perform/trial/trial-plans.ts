@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../../history/revisions.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
@@ -36,9 +35,6 @@ import type { AimedFault } from './trial-faults.js';
  *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
  *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
  *                                    What can go wrong here. `planAt` turns each entry into a test.
- *
- * Stored scenarios of older revisions must behave as they did. So `widerTrials` turns on the later kinds of tests: held replies, holds
- * that outlast a lock, lost requests, and crashes before an unawaited write or within a MySQL transaction.
  */
 
 /** One way to run a test, which gives one trial. It has two requests for a race, and otherwise one. A hold counts as a fault. */
@@ -174,7 +170,7 @@ function planHoldsOf(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
     );
   const tests = holds.map((hold) => toTest(hold, labelOf(hold.step)));
-  if (!revisionOf(scenario).widerTrials || scenario.trials!.maxSteps === 0) return tests;
+  if (scenario.trials!.maxSteps === 0) return tests;
 
   // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
   const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
@@ -231,9 +227,8 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   // A read or an uncommitted write leaves nothing behind, so losing its reply is enough.
   const isLastingCall = ({ accesses, effect }: WireStep) =>
     accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
-  const { widerTrials } = revisionOf(scenario);
-  const unawaited = widerTrials ? findUnawaitedWrite(steps) : undefined;
-  const unsure = widerTrials ? listUnsureRollbacks(steps) : [];
+  const unawaited = findUnawaitedWrite(steps);
+  const unsure = listUnsureRollbacks(steps);
   const tests: PlannedTest[] = [];
   if (crashes) {
     const crashPoints = steps.filter((step) => hasUnseenWrite || isCrashPoint(step) || unsure.includes(step));
@@ -246,7 +241,7 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
       tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true })) });
   }
   if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
-  if (loss && widerTrials) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
+  if (loss) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
   return tests;
 }
 

@@ -1,5 +1,4 @@
 import type { PendingWorkReport } from '../../../../history/pending-work.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { PlannedFault } from '../../../../runtime/faults/fault.js';
 import { EPOCH_SECONDS } from '../../../../runtime/hosts/sim/clock.js';
@@ -121,12 +120,10 @@ export function createTrialRunner(
 
 /**
  * Returns a key such as `tx-10000042`, one for each trial and client, so a request that is sent again within a trial keeps its key. The
- * number has eight digits, so that it is masked like a generated ID if the service stores it. The prefix must not name the client, because
- * equal requests of two clients share their serial runs. Stored scenarios of older revisions must behave as they did, so those without
- * `anonymousKeys` keep the client's name.
+ * number has eight digits, so that no stored value equals it by chance. The prefix must not name the client, because
+ * equal requests of two clients share their serial runs.
  */
-function createIdempotencyKey({ run, context }: TrialPorts, client: string, trialNumber: number): string {
-  if (!revisionOf(run.scenario).anonymousKeys) return `${client}-${1e7 + trialNumber}`;
+function createIdempotencyKey({ context }: TrialPorts, client: string, trialNumber: number): string {
   const clients = [...context.clients.keys()];
   return `tx-${1e7 + trialNumber * clients.length + clients.indexOf(client)}`;
 }

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../../history/revisions.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
 import type { StateCall } from '../../../../runtime/members/api/adapter-protocol.js';
 import { hasSavedStore, memberTimeoutOf } from '../../../../runtime/members/api/members.js';
@@ -16,8 +15,6 @@ import { sleep, type TrialTask } from './task.js';
  * 1. `markBeforePreparation` copies the stores before any request. That copy is mark 0.
  * 2. The preparation is sent.
  * 3. If its first request was unserved, `repeatUntilServed` runs attempts that each call `undoPreparation` and then send it again.
- *
- * Stored scenarios of older revisions lack the flag `awaitedAnswers`, and make a single attempt as they always did.
  */
 
 /** In real time, the user gets a note on the delay once this attempt has failed too. The first attempt has the number 0. */
@@ -39,7 +36,7 @@ export function* repeatUntilServed<Result>(
     // `firstAnswer` counts the unserved requests until the service first answers. If the count stays the same, the attempt stands.
     const before = members.firstAnswer.countUnserved();
     const result = yield* attempt(count > 0);
-    if (members.firstAnswer.countUnserved() === before || !revisionOf(run.scenario).awaitedAnswers) return result;
+    if (members.firstAnswer.countUnserved() === before) return result;
     deadline ??= context.now() + memberTimeoutOf(run.scenario.members!.members);
     if (context.now() >= deadline || members.hasExit()) {
       members.firstAnswer.giveUp();
@@ -70,7 +67,7 @@ export function undoPreparation(ports: MemberRunPorts, then: (wasChanged: boolea
 
 /** Whether this run uses mark 0: it has trials, and a store that can be saved. */
 function canRestore({ run: { scenario } }: MemberRunPorts): boolean {
-  return scenario.trials !== undefined && hasSavedStore(scenario) && revisionOf(scenario).awaitedAnswers;
+  return scenario.trials !== undefined && hasSavedStore(scenario);
 }
 
 /** Asks the adapter to mark, read or rewind the stores. `then` is not called if the run has begun to stop meanwhile. */
