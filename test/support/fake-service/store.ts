@@ -8,7 +8,7 @@ import type { StoreCommand } from './program.js';
 /** Times are in ns. In a copy, they count from the moment at which it was made. */
 type Entries = Map<string, { value: number; expiresAt: number }>;
 
-export type StateHookCall = { mark?: number; unmoved?: UnmovedCounters };
+export type StateHookCall = { mark?: number; unmoved?: UnmovedCounters; idOffset?: number; change?: StoreChange };
 
 export function createFakeStore(now: () => number) {
   let entries: Entries = new Map();
@@ -17,6 +17,7 @@ export function createFakeStore(now: () => number) {
   const results = new Map<StoreCommand, number>();
   let unmoved: UnmovedCounters | undefined;
   let idCount = 0;
+  let idOffset = 0;
 
   const shift = (all: Entries, ns: number): Entries =>
     new Map([...all].map(([key, { value, expiresAt }]) => [key, { value, expiresAt: expiresAt + ns }]));
@@ -55,9 +56,12 @@ export function createFakeStore(now: () => number) {
         command.commits?.forEach(apply);
         return command.isPending ? 0 : apply(command);
       }),
-    clear: () => entries.clear(),
+    clear() {
+      entries.clear();
+      idCount = 0;
+    },
     generateId: (isStandalone = false) =>
-      ++idCount + (unmoved === 'all' || (unmoved === 'standalone' && isStandalone) ? 0 : 1e7),
+      ++idCount + (unmoved === 'all' || (unmoved === 'standalone' && isStandalone) ? 0 : 1e7 + idOffset),
     hooks: {
       'mark-state'() {
         saved = copy();
@@ -71,12 +75,16 @@ export function createFakeStore(now: () => number) {
       'save-state'(call: StateHookCall) {
         saved = copy();
         unmoved = call.unmoved;
+        idOffset = call.idOffset ?? 0;
         return { omissions: [] };
       },
       // A key such as `own-total` stands for data in the member's own files.
       'read-state': () =>
         listChanges().map((one) => ({ ...one, group: one.name.startsWith('own-') ? undefined : 'store' })),
       'restore-state': restore,
+      'write-state'({ change }: StateHookCall) {
+        entries.set(change!.name, { expiresAt: Infinity, value: change!.added[0].value as number });
+      },
     },
   };
 }
