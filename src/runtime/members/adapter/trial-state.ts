@@ -27,7 +27,7 @@ export interface TrialStateOptions {
 }
 
 /** The calls that other processes repeat. */
-type RepeatedCall = Exclude<StateCall, { hook: 'hurry-state' }>;
+type RepeatedCall = Exclude<StateCall, { hook: 'hurry-state' | 'write-state' }>;
 
 export async function loadTrialState(options: TrialStateOptions): Promise<TrialState> {
   const { groups, cluster, callsFile, load, importModule, closeConnections } = options;
@@ -44,9 +44,9 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
 
   // Connections are closed first, because `close` may change variables or end a transaction.
   const hooks: { [Call in RepeatedCall as Call['hook']]: (call: Call) => Promise<unknown> } = {
-    async 'save-state'({ unmoved }) {
+    async 'save-state'({ unmoved, idOffset }) {
       await closeConnections();
-      const omissions = await stores.save(unmoved);
+      const omissions = await stores.save(unmoved, idOffset);
       restoreVariables = saveVariables(modules);
       return { omissions };
     },
@@ -60,9 +60,9 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
       await stores.restore(unmoved);
       restoreVariables!();
     },
-    async 'mark-state'() {
+    async 'mark-state'({ idOffset }) {
       await closeConnections();
-      const omissions = await stores.mark();
+      const omissions = await stores.mark(idOffset);
       marks.push(saveVariables(modules));
       restoreVariables = undefined;
       return { omissions };
@@ -94,6 +94,10 @@ export async function loadTrialState(options: TrialStateOptions): Promise<TrialS
     adapter: modules.exports,
     async serve(call) {
       if (call.hook === 'hurry-state') return stores.redeliver?.(call.receipts);
+      if (call.hook === 'write-state') {
+        if (marks.length === 0) requireSave();
+        return stores.write(call.group, call.change);
+      }
       const value = await execute(call);
       announce(`${JSON.stringify(call)}\n`);
       return value;

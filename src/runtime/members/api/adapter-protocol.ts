@@ -29,19 +29,27 @@ export type UnmovedCounters = 'standalone' | 'all';
 /** `group` is missing for the members that serve clients. */
 export type GroupChange = StoreChange & { group?: string | undefined };
 
-/** These concern the groups that have `state`, and the adapter's variables. All but reading and hurrying close the clients' connections. */
+/** These concern the groups that have `state`, and the adapter's variables. All but reading, writing and hurrying close the clients' connections. */
 export type StateCall =
-  /** Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. */
-  | { hook: 'save-state'; unmoved?: UnmovedCounters | undefined }
+  /**
+   * Returns `{omissions: string[]}`, with noun phrases for what cannot be compared. The ID counters that it moves start `idOffset`
+   * further into their ranges, so that two starts can hand out different IDs.
+   */
+  | { hook: 'save-state'; unmoved?: UnmovedCounters | undefined; idOffset?: number | undefined }
   /** Returns a GroupChange for each part that differs from the state that was last saved, marked or rewound to. */
   | { hook: 'read-state' }
+  /**
+   * Replaces the one row in `removed` with the one in `added`, or inserts that if `removed` is empty. Both have the form that a read
+   * returns. The next read shows the write, and a restore undoes it. Fails if the store cannot write such a row.
+   */
+  | { hook: 'write-state'; group?: string | undefined; change: StoreChange }
   /** After an error, the stores are in an unknown state until the members have been wiped. */
   | { hook: 'restore-state'; unmoved?: UnmovedCounters | undefined }
   /**
    * Adds a mark, and forgets the save. Marks are numbered from 0. Returns what a save does. Unlike a save, it leaves the ID counters
    * where they are, except that marks after the first move the sequences from which clients cache blocks of IDs.
    */
-  | { hook: 'mark-state' }
+  | { hook: 'mark-state'; idOffset?: number | undefined }
   /**
    * Restores a mark with its ID counters, except those sequences. Forgets the later marks and the save. An error has the same
    * consequence as in a restore.

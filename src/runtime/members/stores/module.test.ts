@@ -1,4 +1,5 @@
 import { openGroupStore } from '../../../../test/support/run/store-servers.js';
+import type { StoreChange } from '../../../history/store-changes.js';
 
 test('compares the rows that a module dumps as multisets', async () => {
   let tables: object = { users: [{ id: 1, name: 'a' }] };
@@ -48,4 +49,29 @@ test.each([
 ])('reports a faulty module (%#)', async (module, error) => {
   const store = openGroupStore('/state.mjs', '', module);
   await expect(store.save().then(() => store.restore())).rejects.toThrow(error);
+});
+
+test('writes a row through the dump', async () => {
+  let tables: object = {
+    counters: [
+      { name: 'a', next: 1 },
+      { name: 'b', next: 1 },
+    ],
+  };
+  const saved = structuredClone(tables);
+  const store = openGroupStore('/state.mjs', '', { dump: () => tables, restore: (dump: object) => (tables = dump) });
+  await store.save();
+  const update: StoreChange = {
+    name: 'counters',
+    kind: 'table',
+    added: [{ name: 'b', next: 9 }],
+    removed: [{ next: 1, name: 'b' }],
+  };
+  const insertion: StoreChange = { name: 'more', kind: 'table', added: [{ next: 9 }], removed: [] };
+  for (const change of [update, insertion]) await store.write('db', change);
+  expect(await store.read()).toEqual([update, insertion]);
+  await expect(store.write('db', update)).rejects.toThrow('counters does not have the row');
+  await expect(store.write('cache', update)).rejects.toThrow('the group cache must have "state"');
+  await store.restore();
+  expect(tables).toEqual(saved);
 });

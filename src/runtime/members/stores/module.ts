@@ -1,7 +1,15 @@
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
 import { describeAdapterError } from '../adapter/adapter.js';
 import type { Cluster, Member } from '../api/members.js';
-import { diffStoredRows, MAX_SAVED_BYTES, requireWithinLimit, type Store, StoreError } from './store.js';
+import {
+  createMissingRowError,
+  diffStoredRows,
+  isSameRow,
+  MAX_SAVED_BYTES,
+  requireWithinLimit,
+  type Store,
+  StoreError,
+} from './store.js';
 
 /** Rows by the name of their table. */
 type Tables = Record<string, StoredRow[]>;
@@ -50,6 +58,14 @@ export function createModuleStore(load: () => Promise<unknown>, member: Member, 
       return [];
     },
     read,
+    async write({ name, before, after }) {
+      const tables: Tables = JSON.parse(await dump());
+      const rows = tables[name] ?? [];
+      const index = before === undefined ? rows.length : rows.findIndex((row) => isSameRow(row, before));
+      if (index < 0) throw createMissingRowError(name);
+      rows[index] = after;
+      await call('restore', { ...tables, [name]: rows });
+    },
     async restore({ level }) {
       stack.length = level + 1;
       await call('restore', JSON.parse(stack[level]!));

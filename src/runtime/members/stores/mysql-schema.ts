@@ -107,7 +107,7 @@ export async function rewindAutoIncrements(query: MysqlQuery, marked: ReadonlyMa
 }
 
 /** Moves each counter to a range of its own, if its column accepts any integer of 32 bits. */
-export async function moveAutoIncrements(query: MysqlQuery): Promise<void> {
+export async function moveAutoIncrements(query: MysqlQuery, idOffset?: number): Promise<void> {
   const columns = await query<
     [string, string, string]
   >(`SELECT table_schema, table_name, column_name FROM information_schema.columns
@@ -116,7 +116,7 @@ export async function moveAutoIncrements(query: MysqlQuery): Promise<void> {
     FROM information_schema.tables WHERE ${IS_USER_SCHEMA} AND create_options NOT LIKE '%partitioned%'`);
   for (const [i, [database, name, column]] of columns.entries()) {
     const table = quoteMysqlName(database, name);
-    const start = startOfIdRange(i, columns.length);
+    const start = startOfIdRange(i, columns.length, idOffset);
     const [, , engine, next] = tables.find((one) => one[0] === database && one[1] === name) ?? [];
     if (engine === undefined || Number(next) >= start) continue;
     // ALTER TABLE waits for every transaction that has read the table, and some drivers leave those open. An insertion that is

@@ -166,3 +166,37 @@ for (const unmoved of [undefined, 'all'] as const)
       expect(ids).toEqual(unmoved ? [2, 10_000_001, 3, 4, 10_000_002] : [10_000_001, 10_000_002, 2, 3, 10_000_003]);
     },
   );
+
+testServer('writes rows with and without a primary key', async () => {
+  await saveSchema(`
+    CREATE TABLE keyed (name varchar(9) PRIMARY KEY, doc json, big bigint DEFAULT 9007199254740993);
+    CREATE TABLE keyless (n smallint, price decimal(5, 2) DEFAULT 1.5, bytes blob DEFAULT x'00ff', ratio float DEFAULT 1.1,
+      at timestamp DEFAULT '1999-01-01' ON UPDATE CURRENT_TIMESTAMP, nothing text);
+    CREATE TABLE other.texts (last text); CREATE TABLE fresh (id int AUTO_INCREMENT PRIMARY KEY, n int);
+    INSERT INTO keyed (name, doc) VALUES ('a', '{"n": 1}'), ('b', '{"n": 1}'); INSERT INTO keyless (n) VALUES (0), (1), (1);
+    INSERT INTO other.texts VALUES ('inv-1'), ('INV-1')`);
+  await sql(`UPDATE keyed SET doc = '{"n": 2}' WHERE name = 'b'; UPDATE other.texts SET last = 'INV-2' WHERE BINARY last = 'INV-1';
+    UPDATE keyless SET n = 2, at = at WHERE n = 1 LIMIT 1; INSERT INTO fresh (n) VALUES (2)`);
+  // Each change sets a number to 2. The writes set it to 5000 instead.
+  const moves = (await store.read()).map((change) => ({
+    ...change,
+    added: JSON.parse(JSON.stringify(change.added).replace(/\b2\b/, '5000')),
+  }));
+  await store.restore();
+  for (const move of moves) await store.write('db', move);
+  expect([moves.length, await store.read()]).toEqual([4, moves]);
+  await store.restore();
+  expect(await store.read()).toEqual([]);
+  const move = moves.find(({ name }) => name === 'keyless')!;
+  await expect(store.write('db', { ...move, removed: [{ ...move.removed[0], n: 7 }] })).rejects.toThrow(
+    'keyless does not have the row',
+  );
+  await expect(store.write('db', { ...move, added: [{ ...move.added[0], n: 1e7 }] })).rejects.toThrow(/out of range/i);
+  expect(await store.read()).toEqual([]);
+});
+
+testServer('starts moved counters at an offset', async () => {
+  await saveSchema('CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)', 'mark');
+  await store.save(undefined, 3000);
+  expect(await sql('INSERT INTO t VALUES ()')).toMatchObject({ insertId: 10_003_001 });
+});

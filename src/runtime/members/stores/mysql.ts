@@ -21,8 +21,9 @@ import {
   moveAutoIncrements,
   rewindAutoIncrements,
 } from './mysql-schema.js';
-import { createTableQueries, type MysqlRow, type MysqlTable, parseMysqlRow } from './mysql-tables.js';
+import { createTableQueries, formatMysqlWrite, type MysqlRow, type MysqlTable, parseMysqlRow } from './mysql-tables.js';
 import {
+  createMissingRowError,
   diffStoredRows,
   MAX_SAVED_BYTES,
   requireWithinLimit,
@@ -88,14 +89,14 @@ export function createMysqlStore(url: string): Store {
   }
 
   return {
-    async save({ level, isMark, unmoved }) {
+    async save({ level, isMark, unmoved, idOffset }) {
       const state: SavedState = { tables: new Map() };
       stack[level] = state;
       await followSchema(query, getSavedTables());
       const counters = await listAutoIncrements(query);
       if (isMark) state.markedCounters = counters;
       else {
-        await moveAutoIncrements(query);
+        await moveAutoIncrements(query, idOffset);
         state.inactive = { counters, areInMovedRange: false };
         await switchCounterRanges(query, state, unmoved);
       }
@@ -113,6 +114,19 @@ export function createMysqlStore(url: string): Store {
       }
       await query('COMMIT');
       return changes;
+    },
+    async write(write) {
+      await followSchema(query, getSavedTables());
+      const saved = [...getSavedTables().values()].find(({ table }) => nameTable(table, url) === write.name);
+      if (saved === undefined) throw createMissingRowError(write.name);
+      // Without strict mode, the server would silently cut a value that does not fit its column.
+      await query("SET sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES')");
+      try {
+        const { affectedRows } = Object(await query(formatMysqlWrite(saved.table, write)));
+        if (affectedRows === 0) throw createMissingRowError(write.name);
+      } finally {
+        await query(`SET ${MYSQL_RESTORE_MODE}`);
+      }
     },
     async restore({ level, unmoved }) {
       stack.length = level + 1;
@@ -224,9 +238,13 @@ async function connect(uri: string): Promise<Connection> {
   return connection;
 }
 
-function diffTable(table: MysqlTable, before: MysqlRow[], after: MysqlRow[], url: string): StoreChange[] {
+function nameTable(table: MysqlTable, url: string): string {
   const isDefault = table.database === decodeURIComponent(new URL(url).pathname.slice(1));
-  const name = isDefault ? table.name : `${table.database}.${table.name}`;
+  return isDefault ? table.name : `${table.database}.${table.name}`;
+}
+
+function diffTable(table: MysqlTable, before: MysqlRow[], after: MysqlRow[], url: string): StoreChange[] {
+  const name = nameTable(table, url);
   const primaryKey = table.columns.flatMap((column) => (column.isKey ? column.name : []));
   const parse = (rows: MysqlRow[]) => rows.map((row) => parseMysqlRow(table, row));
   return diffStoredRows(

@@ -28,13 +28,19 @@ interface MovedSequence extends Omit<MovableSequence, 'isPooled'> {
 export function createSequenceMover(query: PostgresQuery) {
   let moved: MovedSequence[] = [];
 
-  /** Moves the sequences of these databases to their own ranges. */
-  async function move(databases: readonly string[], { isPooledOnly }: { isPooledOnly: boolean }): Promise<void> {
+  /**
+   * Moves the sequences of these databases to their own ranges. A mark moves only the pooled ones. No sequence moves backwards, so
+   * a block of IDs that a client holds is never handed out again.
+   */
+  async function move(databases: readonly string[], { isMark, idOffset }: SavePoint): Promise<void> {
     const sequences = await queryDatabases<MovableSequence>(query, databases, 'movableSequences');
-    const moves = sequences.map((sequence, i) => ({ ...sequence, start: startOfIdRange(i, sequences.length) }));
+    const moves = sequences.map((sequence, i) => ({
+      ...sequence,
+      start: startOfIdRange(i, sequences.length, idOffset),
+    }));
     moved = [];
     for (const database of databases) {
-      const own = moves.filter((one) => one.database === database && (one.isPooled || !isPooledOnly));
+      const own = moves.filter((one) => one.database === database && (one.isPooled || !isMark));
       const relations = own.map(({ relation }) => relation);
       const starts = own.map(({ start }) => start);
       const originals = await query<{ relation: number; next: string }>(database, 'moveSequences', relations, starts);

@@ -196,6 +196,32 @@ EXCEPTION WHEN check_violation THEN
   EXECUTE format('ALTER TABLE %s ADD CONSTRAINT %I %s NOT VALID', target, violated, definition);
 END $$;`;
 
+/**
+ * Sets the columns in `changed` in the row `old`, or inserts them as a row if `old` is null. Returns false if there is no such row.
+ * A row is found by its primary key, or else by all its values.
+ */
+const WRITING = `
+CREATE OR REPLACE FUNCTION ${OWN}_write(target regclass, old json, changed json) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE literal text; scope text; assignments text; matches text; written int;
+BEGIN
+  IF old IS NULL THEN
+    EXECUTE format('SELECT json_populate_record(NULL::%s, $1)::text', target) INTO literal USING changed;
+    PERFORM ${OWN}_insert(target, ARRAY[literal]);
+    RETURN true;
+  END IF;
+  SELECT CASE relkind WHEN 'r' THEN 'ONLY ' ELSE '' END || target INTO scope FROM pg_class WHERE oid = target;
+  SELECT string_agg(format('%1$I = (json_populate_record(t.*, $2)).%1$I', attname), ',') INTO assignments FROM pg_attribute
+  WHERE attrelid = target AND attgenerated = '' AND attname::text IN (SELECT json_object_keys(changed));
+  IF assignments IS NULL THEN RETURN true; END IF;
+  SELECT string_agg(format('stored.%1$I = wanted.%1$I', attname), ' AND ') INTO matches
+  FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) WHERE conrelid = target AND contype = 'p';
+  EXECUTE format('UPDATE %1$s t SET %2$s WHERE (t.tableoid, t.ctid) =
+      (SELECT stored.tableoid, stored.ctid FROM %1$s stored, json_populate_record(NULL::%3$s, $1) wanted WHERE %4$s LIMIT 1)',
+    scope, assignments, target, coalesce(matches, 'to_jsonb(stored.*) = to_jsonb(wanted.*)')) USING old, changed;
+  GET DIAGNOSTICS written = ROW_COUNT;
+  RETURN written > 0;
+END $$;`;
+
 /** The restore is logged too. Once the rows written since the save are deleted, the log therefore lists what to insert. */
 const RESTORING = `
 CREATE OR REPLACE FUNCTION ${OWN}_restore_table(target regclass, places tid[], top int, is_outer boolean)
@@ -270,7 +296,7 @@ export const POSTGRES_SQL = {
   databases: `SELECT datname AS name, datname = current_database() AS "isDefault" FROM pg_database
     WHERE datallowconn AND NOT datistemplate ORDER BY 1`,
   /** It also saves level 0. */
-  install: `${TABLES} ${LOGGING} ${SAVING} ${INSERTING} ${RESTORING} ${MARKING} SELECT ${OWN}_save(0)`,
+  install: `${TABLES} ${LOGGING} ${SAVING} ${INSERTING} ${WRITING} ${RESTORING} ${MARKING} SELECT ${OWN}_save(0)`,
   save: `SELECT ${OWN}_save($1)`,
   markSequences: `SELECT ${OWN}_mark_sequences($1)`,
   omissions: `SELECT CASE relkind WHEN 'm' THEN 'the materialized view ' ELSE 'the foreign table ' END || name AS phrase
@@ -290,6 +316,7 @@ export const POSTGRES_SQL = {
       json_agg(json_build_array(fields, count) ORDER BY literal) AS rows
     FROM (SELECT *, coalesce(pg_partition_root(relation)::oid, relation) AS root FROM ${OWN}_changes LIMIT $1) changes
     GROUP BY root ORDER BY 1`,
+  write: `SELECT ${OWN}_write(relation, $2, $3) AS "isWritten" FROM ${OWN}_relations WHERE name = $1 AND relkind IN ('r', 'p')`,
   restore: `SELECT ${OWN}_restore($1, false)`,
   rewind: `SELECT ${OWN}_rewind($1)`,
 };

@@ -306,3 +306,43 @@ testServer('covers other databases, names its omissions, and reconnects', async 
   await store.restore();
   expect(await shop('TABLE carts')).toEqual([]);
 });
+
+testServer('writes rows with and without a primary key', async () => {
+  const sql = await saveSchema(`
+    CREATE TABLE keyed (name text PRIMARY KEY, doc jsonb, big bigint DEFAULT 9007199254740993) PARTITION BY HASH (name);
+    CREATE TABLE part PARTITION OF keyed FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+    CREATE TABLE keyless (n smallint, price numeric DEFAULT 1.50, doc json DEFAULT '{"a":  1}', at timestamptz DEFAULT '1999-01-01Z', nothing text);
+    CREATE TABLE other."Texts" (last text); CREATE TABLE empty (id int GENERATED ALWAYS AS IDENTITY, n int);
+    INSERT INTO keyed VALUES ('a', '{"n": 1}'), ('b', '{"n": 1}'); INSERT INTO keyless VALUES (0), (1), (1);
+    INSERT INTO other."Texts" VALUES ('INV-1')`);
+  await sql(`UPDATE keyed SET doc = '{"n": 2}' WHERE name = 'b'; UPDATE other."Texts" SET last = 'INV-2';
+    UPDATE keyless SET n = 2 WHERE ctid = '(0,2)'; INSERT INTO empty (n) VALUES (2)`);
+  // Each change sets a number to 2. The writes set it to 5000 instead.
+  const moves = (await store.read()).map((change) => ({
+    ...change,
+    added: JSON.parse(JSON.stringify(change.added).replace(/\b2\b/, '5000')),
+  }));
+  await store.restore();
+  for (const move of moves) await store.write('db', move);
+  expect([moves.length, await store.read()]).toEqual([4, moves]);
+  await store.restore();
+  expect(await store.read()).toEqual([]);
+  const move = moves.find(({ name }) => name === 'keyless')!;
+  await expect(store.write('db', { ...move, removed: [{ ...move.removed[0], n: 7 }] })).rejects.toThrow(
+    'keyless does not have the row',
+  );
+  await expect(store.write('db', { ...move, added: [{ ...move.added[0], n: 1e7 }] })).rejects.toThrow(/out of range/i);
+  expect(await store.read()).toEqual([]);
+});
+
+testServer('starts moved sequences at an offset, and never moves one back', async () => {
+  const sql = await saveSchema('CREATE SEQUENCE a; CREATE SEQUENCE pooled INCREMENT 50', 'mark');
+  const next = async () => Object.values((await sql("SELECT nextval('a') a, nextval('pooled') b"))[0]).map(Number);
+  await store.mark(1000);
+  expect(await next()).toEqual([1, 20_001_050]);
+  await store.save(undefined, 3000);
+  expect(await next()).toEqual([10_003_001, 20_003_050]);
+  await store.rewind(1);
+  await store.save(undefined, 2000);
+  expect(await next()).toEqual([10_002_001, 20_003_100]);
+});

@@ -12,7 +12,14 @@ import {
   queryDatabases,
 } from './postgres-connections.js';
 import { createSequenceMover } from './postgres-sequences.js';
-import { fitsDouble, MAX_CHANGED_ROWS, type Store, StoreError } from './store.js';
+import {
+  createMissingRowError,
+  fitsDouble,
+  MAX_CHANGED_ROWS,
+  pickChangedColumns,
+  type Store,
+  StoreError,
+} from './store.js';
 
 interface ChangedTable {
   name: string;
@@ -43,13 +50,14 @@ export function createPostgresStore(url: string): Store {
   }
 
   return {
-    async save({ level, isMark, unmoved }) {
+    async save(point) {
+      const { level, isMark, unmoved } = point;
       stack[level] = await listDatabases();
       for (const database of stack[level]) if (!stack[level - 1]?.includes(database)) await query(database, 'install');
       if (level > 0) await queryEach('save', level);
       if (isMark) await queryEach('markSequences', level);
       // A plain save moves all sequences. A mark above the first moves only those of which a client may hold a block of IDs.
-      if (!isMark || level > 0) await sequences.move(stack.at(-1)!, { isPooledOnly: isMark });
+      if (!isMark || level > 0) await sequences.move(stack.at(-1)!, point);
       await sequences.switchRanges(unmoved);
       return (await queryEach<{ phrase: string }>('omissions')).map(({ phrase }) => phrase);
     },
@@ -57,6 +65,17 @@ export function createPostgresStore(url: string): Store {
       await requireSameDatabases();
       await queryEach('watch', stack.length - 1);
       return (await queryEach<ChangedTable>('changes', MAX_CHANGED_ROWS + 1)).map(toStoreChange);
+    },
+    async write(write) {
+      const { name, before } = write;
+      const rows = [before && JSON.stringify(before), JSON.stringify(pickChangedColumns(write))];
+      for (const database of stack.at(-1)!) {
+        const prefix = prefixOf(database);
+        if (!name.startsWith(prefix)) continue;
+        const [table] = await query<{ isWritten: boolean }>(database, 'write', name.slice(prefix.length), ...rows);
+        if (table?.isWritten) return;
+      }
+      throw createMissingRowError(name);
     },
     async restore({ level, isMark, unmoved }) {
       stack.length = level + 1;
@@ -68,12 +87,15 @@ export function createPostgresStore(url: string): Store {
   };
 }
 
+/** What precedes the names of a database's tables. */
+const prefixOf = (database: string) => (database === DEFAULT_DATABASE ? '' : `${database}.`);
+
 function toStoreChange({ database, name, primaryKey, rows }: ChangedTable & { database: string }): StoreChange {
   // A row is listed as often as its count says. A count of the other sign gives a negative length, and so no row.
   const listRows = (sign: number) =>
     rows.flatMap(([json, count]) => Array.from({ length: sign * count }, () => parseRow(json)));
   return {
-    name: database === DEFAULT_DATABASE ? name : `${database}.${name}`,
+    name: prefixOf(database) + name,
     kind: 'table',
     ...(primaryKey && { primaryKey }),
     added: listRows(1),

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { probeProgram, testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { openGroupStore, type StoreServer, startStoreServer } from '../../../../test/support/run/store-servers.js';
+import type { StoreChange } from '../../../history/store-changes.js';
 import type { CombinedStores } from './stores.js';
 
 const testServer = testUnlessMissing(probeProgram('Redis', '.', 'redis-server', '--version'));
@@ -33,6 +34,24 @@ describe.each([1, 1000])('with %d other keys', (size) => {
     await store[method]();
     return run;
   }
+
+  testServer('writes strings and hashes, even those that a restore has deleted', async () => {
+    const run = await saveKeys('SET a 1 EX 900; HSET h n 1 m 2; RPUSH l 1');
+    await run('INCR a; HINCRBY h n 1; SELECT 3; HINCRBY new value 1; EXPIRE new 900; SELECT 0');
+    const moves = (await store.read()).map((change) => {
+      const field = change.name === 'h' ? 'n' : 'value';
+      return { ...change, added: [{ ...change.added[0], [field]: '5000' }] };
+    });
+    await store.restore();
+    for (const move of moves) await store.write('db', move);
+    expect([moves.length, await store.read()]).toEqual([3, moves]);
+    expect([await run('TTL a'), await run('SELECT 3; HGET new value')]).toEqual([expect.closeTo(900, -2), '5000']);
+    await expect(store.write('db', moves[0]!)).rejects.toThrow('a does not have the row');
+    const push: StoreChange = { name: 'l', kind: 'key', added: [{ value: '2' }], removed: [{ value: '1' }] };
+    await expect(store.write('db', push)).rejects.toThrow('l is a list');
+    await store.restore();
+    expect(await store.read()).toEqual([]);
+  });
 
   testServer('reads and restores every type of key', async () => {
     const run = await saveKeys('SET a {"n":1}; HSET h x 1 y 2; RPUSH l 1 2; SADD s 1; ZADD z 1 m');

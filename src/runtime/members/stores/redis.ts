@@ -10,7 +10,18 @@
  */
 import type { Redis } from 'ioredis';
 import type { StoreChange, StoredRow } from '../../../history/store-changes.js';
-import { diffStoredRows, formatStoredBytes, MAX_SAVED_BYTES, requireWithinLimit, type Store } from './store.js';
+import {
+  createMissingRowError,
+  diffStoredRows,
+  formatStoredBytes,
+  isSameRow,
+  MAX_SAVED_BYTES,
+  pickChangedColumns,
+  type RowWrite,
+  requireWithinLimit,
+  type Store,
+  StoreError,
+} from './store.js';
 
 const MAX_KEYS = 200_000;
 /** Up to this size of all keys, reading them is cheap. Tracking is then off, so that its reports do not add to a trial's traffic. */
@@ -35,6 +46,9 @@ interface KeyCopy {
   /** A stream's consumer groups. */
   groups: string[];
 }
+
+/** What a write must know about a key, beyond its row. */
+type KeyShape = Pick<KeyCopy, 'database' | 'key' | 'type' | 'ttlMs'>;
 
 interface ServerCopy {
   copies: Map<string, KeyCopy>;
@@ -80,6 +94,9 @@ export function createRedisStore(url: string): Store {
   const stack: ServerCopy[] = [];
   /** The keys that may differ from the top saved state, in any database. Undefined means all. */
   let written: Set<string> | undefined;
+
+  /** The new keys that reads have found, by their names. A write may have to create one of them again. */
+  const shapes = new Map<string, KeyShape>();
 
   /** Begins a new set of written keys. */
   async function track(): Promise<void> {
@@ -136,7 +153,29 @@ export function createRedisStore(url: string): Store {
       if (!isLarge) stopTracking();
       return [];
     },
-    read: async () => (await fetchVersions(await listPossiblyChangedKeys())).flatMap(diffKey),
+    async read() {
+      const versions = await fetchVersions(await listPossiblyChangedKeys());
+      for (const { saved, current } of versions) {
+        if (saved !== undefined || current === undefined) continue;
+        const { database, key, type, ttlMs } = current;
+        shapes.set(toText(key), { database, key, type, ttlMs });
+      }
+      return versions.flatMap(diffKey);
+    },
+    async write(write) {
+      client ??= await connect(url);
+      const { name, before, after } = write;
+      const key = Buffer.from(name).toString('latin1');
+      const copies = [...(await fetchKeys(client, [key])).values()];
+      // Several databases may have a key of this name.
+      const existing = copies.find(
+        (copy) => before === undefined || toRows(copy).some((row) => isSameRow(row, before)),
+      );
+      if (existing === undefined && before !== undefined) throw createMissingRowError(name);
+      const type = Object.keys(pickFields(after)).join() === 'value' ? 'string' : 'hash';
+      const guessed = { database: client.options.db ?? 0, key, type, ttlMs: -1 };
+      await writeKey(client, existing ?? shapes.get(name) ?? guessed, write);
+    },
     async restore({ level }) {
       // The reports cover only the writes since the top saved state, so a return to a lower one must read all keys.
       if (stack.splice(level + 1).length > 0) written = undefined;
@@ -247,6 +286,26 @@ function toRows(copy: KeyCopy | undefined): StoredRow[] {
     const fields = flat.flatMap((name, i) => (i % 2 === 0 ? [[toText(name), toText(flat[i + 1]!)]] : []));
     return { ...(copy!.ttlMs >= 0 && { expires: true }), ...Object.fromEntries(fields) };
   });
+}
+
+/** Leaves out the `expires: true` that `toRows` adds. The value of a real field is never a boolean. */
+function pickFields(row: StoredRow): Record<string, string> {
+  const fields = Object.entries(row).filter(([, value]) => value !== true);
+  return Object.fromEntries(
+    fields.map(([name, value]) => [name, typeof value === 'string' ? value : JSON.stringify(value)]),
+  );
+}
+
+async function writeKey(client: Redis, { database, key, type, ttlMs }: KeyShape, write: RowWrite): Promise<void> {
+  if (type !== 'string' && type !== 'hash')
+    throw new StoreError(`${write.name} is a ${type}. Only a string or a hash can be written`);
+  const fields = pickFields(pickChangedColumns(write));
+  if (Object.keys(fields).length === 0) return;
+  const transaction = client.multi().select(database);
+  if (type === 'string') transaction.set(toBytes(key), fields.value!);
+  else transaction.hset(toBytes(key), fields);
+  if (ttlMs >= 0) transaction.pexpire(toBytes(key), ttlMs);
+  for (const [error] of (await transaction.exec()) ?? []) if (error) throw error;
 }
 
 function needsRestore(versions: KeyVersions): boolean {

@@ -20,6 +20,17 @@ export interface SavePoint {
   isMark: boolean;
   /** The counters that must be in their original range after this call. The others must be in the range to which they were moved. */
   unmoved?: UnmovedCounters | undefined;
+  /** How far into their ranges the counters start that this call moves. */
+  idOffset?: number | undefined;
+}
+
+/** A write of one row, in the form in which `read` returns rows. */
+export interface RowWrite {
+  /** The name of a table or a key. */
+  name: string;
+  /** Missing if the row does not exist yet. */
+  before: StoredRow | undefined;
+  after: StoredRow;
 }
 
 /** The data of one group. A store connects when it needs to, and a call that has failed may be repeated. */
@@ -28,6 +39,8 @@ export interface Store {
   save(point: SavePoint): Promise<string[]>;
   /** Returns the parts that differ from the top saved state. */
   read(): Promise<StoreChange[]>;
+  /** Replaces or inserts a row, as a member could. */
+  write?(write: RowWrite): Promise<void>;
   /** Forgets the saved states above `point`. */
   restore(point: SavePoint): Promise<void>;
   /** Makes a broker deliver these unacknowledged messages again, without waiting for their timeout. */
@@ -70,6 +83,21 @@ function subtractRows(rows: readonly StoredRow[], others: readonly StoredRow[]):
   });
 }
 
+export function isSameRow(a: StoredRow, b: StoredRow): boolean {
+  return identifyRow(a) === identifyRow(b);
+}
+
+/** Returns the columns that a write changes, with their new values. */
+export function pickChangedColumns({ before, after }: RowWrite): StoredRow {
+  return Object.fromEntries(
+    Object.entries(after).filter(([column, value]) => JSON.stringify(value) !== JSON.stringify(before?.[column])),
+  );
+}
+
+export function createMissingRowError(name: string): StoreError {
+  return new StoreError(`${name} does not have the row that was to be replaced`);
+}
+
 function identifyRow(row: StoredRow): string {
   return JSON.stringify(Object.entries(row).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -88,7 +116,7 @@ export function fitsDouble(number: string): boolean {
 const ID_RANGES = { min: 1e7, max: 1e9 };
 
 /** Returns the value to which a plain save moves one of `count` ID counters. */
-export function startOfIdRange(index: number, count: number): number {
+export function startOfIdRange(index: number, count: number, idOffset = 0): number {
   const { min, max } = ID_RANGES;
-  return min + index * Math.min(min, Math.floor((max - min) / count));
+  return min + index * Math.min(min, Math.floor((max - min) / count)) + idOffset;
 }

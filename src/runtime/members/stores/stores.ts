@@ -24,9 +24,10 @@ const STORES: Record<StoreKind, (url: string) => Store> = {
  */
 export interface CombinedStores extends Pick<Store, 'redeliver' | 'disconnect'> {
   read(): Promise<GroupChange[]>;
-  save(unmoved?: UnmovedCounters): Promise<string[]>;
+  write(group: string | undefined, change: StoreChange): Promise<void>;
+  save(unmoved?: UnmovedCounters, idOffset?: number): Promise<string[]>;
   restore(unmoved?: UnmovedCounters): Promise<void>;
-  mark(): Promise<string[]>;
+  mark(idOffset?: number): Promise<string[]>;
   rewind(mark: number): Promise<void>;
 }
 
@@ -41,12 +42,16 @@ export function combineStores(
     const store = isStoreKind(state)
       ? STORES[state](member.url!)
       : createModuleStore(() => importModule(state), member, cluster);
-    return { store, label: group === undefined ? 'the members' : `the group ${group}` };
+    return { store, group, label: describeGroup(group) };
   });
 
-  async function callEach<Result>(verb: string, call: (store: Store, label: string) => Promise<Result>) {
+  async function callEach<Result>(
+    verb: string,
+    call: (store: Store, label: string) => Promise<Result>,
+    called = stores,
+  ) {
     const results: Result[] = [];
-    for (const { store, label } of stores)
+    for (const { store, label } of called)
       try {
         results.push(await retryOnce(store, () => call(store, label)));
       } catch (error) {
@@ -65,14 +70,19 @@ export function combineStores(
   let markCount = 0;
 
   return {
-    save: (unmoved) => save({ level: markCount, isMark: false, unmoved }),
+    save: (unmoved, idOffset) => save({ level: markCount, isMark: false, unmoved, idOffset }),
     read: async () =>
       (await callEach('read', readStore)).flatMap((changes, i) =>
         changes.map((change) => ({ ...change, group: groups[i]!.group })),
       ),
+    async write(group, change) {
+      const called = stores.filter((one) => one.group === group);
+      if (called.length === 0) throw new Error(`${describeGroup(group)} must have "state"`);
+      await callEach('change', (store) => writeStore(store, change), called);
+    },
     restore: (unmoved) => restore({ level: markCount, isMark: false, unmoved }),
-    async mark() {
-      const omissions = await save({ level: markCount, isMark: true });
+    async mark(idOffset) {
+      const omissions = await save({ level: markCount, isMark: true, idOffset });
       markCount++;
       return omissions;
     },
@@ -86,6 +96,8 @@ export function combineStores(
     },
   };
 }
+
+const describeGroup = (group: string | undefined) => (group === undefined ? 'the members' : `the group ${group}`);
 
 /** The classes of SQLSTATE for connections, logins, missing databases and shutdowns, and the code of a missing privilege. */
 const ACCESS_ERRORS = /^(?:08|28|3D|53|57|42501|42000|HY000|70100)/;
@@ -106,6 +118,12 @@ async function readStore(store: Store): Promise<StoreChange[]> {
   const count = changes.reduce((sum, { added, removed }) => sum + added.length + removed.length, 0);
   requireWithinLimit(count, MAX_CHANGED_ROWS, 'changed rows');
   return changes;
+}
+
+async function writeStore(store: Store, { name, added, removed }: StoreChange): Promise<void> {
+  if (store.write === undefined) throw new StoreError('this kind of store cannot write a row');
+  if (added.length !== 1 || removed.length > 1) throw new StoreError('a write must replace or insert one row');
+  await store.write({ name, before: removed[0], after: added[0]! });
 }
 
 /** A fault may have broken the connection since the last call. */
