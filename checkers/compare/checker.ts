@@ -11,10 +11,10 @@ import {
   listDifferingTables,
   listNeededCompensations,
 } from './compare-trial.js';
-import { explainFinding } from './explain-finding.js';
-import type { ChangedRow } from './rows.js';
+import { explainFinding } from './findings/explain-finding.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
-import { listChangedPaths } from './states.js';
+import type { ChangedRow } from './state/rows.js';
+import { listChangedPaths } from './state/states.js';
 import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResultsOf } from './trial-results.js';
 
 /**

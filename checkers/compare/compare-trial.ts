@@ -1,10 +1,10 @@
 import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { sum } from '../../src/support/numbers.js';
-import { isResidue } from './residue.js';
-import type { ChangedRow } from './rows.js';
+import { isResidue } from './judgments/residue.js';
+import { isSecondSuccessHarmful } from './judgments/two-successes.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
-import { listChangedPaths, listRowsOfState, subtractStates } from './states.js';
-import { isSecondSuccessHarmful } from './two-successes.js';
+import type { ChangedRow } from './state/rows.js';
+import { listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
 
 /**
  * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state

@@ -9,18 +9,18 @@ import {
 } from '../../src/history/trials.js';
 import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { learnBookkeeping } from './bookkeeping.js';
-import { type ComparedRows, isStoredRow, learnComparedRows } from './compared-rows.js';
-import { listCompensations } from './compensations.js';
-import { learnCounterDuplicates } from './counter-duplicates.js';
-import { omitHarmlessRows } from './differences.js';
-import { learnFutureTimes } from './future-times.js';
-import { learnIdLinks } from './id-links.js';
-import { createRowReader } from './row-reader.js';
-import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './rows.js';
-import { indexRuns, keyOfOrder, type RunIndex } from './run-index.js';
-import { listChangedPaths, type NetState, subtractStates, toNetState } from './states.js';
-import { learnVariation, type Mask } from './variation.js';
+import { listCompensations } from './judgments/compensations.js';
+import { omitHarmlessRows } from './judgments/differences.js';
+import { learnBookkeeping } from './noise/bookkeeping.js';
+import { type ComparedRows, isStoredRow, learnComparedRows } from './noise/compared-rows.js';
+import { learnCounterDuplicates } from './noise/counter-duplicates.js';
+import { learnFutureTimes } from './noise/future-times.js';
+import { learnIdLinks } from './noise/id-links.js';
+import { learnVariation, type Mask } from './noise/variation.js';
+import { createRowReader } from './state/row-reader.js';
+import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './state/rows.js';
+import { indexRuns, keyOfOrder, type RunIndex } from './state/run-index.js';
+import { listChangedPaths, type NetState, subtractStates, toNetState } from './state/states.js';
 
 /**
  * A serial run sends its requests one at a time and without faults. What a service does in such runs serves as its

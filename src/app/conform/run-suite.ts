@@ -8,7 +8,7 @@
 
 import { dirname } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
-import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';

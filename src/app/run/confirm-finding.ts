@@ -24,7 +24,7 @@ import {
   type ComparisonFinding,
   explainFinding,
   findComparisonFinding,
-} from '../../../checkers/compare/explain-finding.js';
+} from '../../../checkers/compare/findings/explain-finding.js';
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';

@@ -1,5 +1,5 @@
 import { COMPARISON_NOTES } from '../../../checkers/compare/checker.js';
-import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';

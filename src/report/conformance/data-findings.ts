@@ -1,5 +1,5 @@
 import { isFailingAnomaly, listDifferingTables } from '../../../checkers/compare/compare-trial.js';
-import type { ComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import type { ComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { type TrialResult, trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';

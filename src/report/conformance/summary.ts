@@ -1,4 +1,4 @@
-import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import {
   isDefect,
   isNote,

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { explainFinding } from '../../../checkers/compare/explain-finding.js';
+import { explainFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { describeTrialReply, trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { listServerErrorNotes, type Verdict } from '../../../checkers/core/verdict.js';
 import type { ComparedRun, ComparisonDetails } from '../../../checkers/core/violation-details.js';

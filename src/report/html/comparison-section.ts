@@ -1,4 +1,4 @@
-import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare/explain-finding.js';
+import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare/findings/explain-finding.js';
 import type { ComparedRun, ComparisonDetails } from '../../../checkers/core/violation-details.js';
 import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';

@@ -1,4 +1,4 @@
-import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare/explain-finding.js';
+import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare/findings/explain-finding.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { escapeTerminal } from '../escape.js';
 import type { Report } from '../report.js';

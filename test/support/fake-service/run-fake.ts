@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { compare } from '../../../checkers/compare/checker.js';
-import { findComparisonFinding } from '../../../checkers/compare/explain-finding.js';
+import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { concludeRun } from '../../../checkers/core/obligations/conclude.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';

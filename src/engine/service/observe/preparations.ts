@@ -1,5 +1,5 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
-import { flattenReply } from '../../../../checkers/compare/rows.js';
+import { flattenReply } from '../../../../checkers/compare/state/rows.js';
 import { findErrorRow } from '../../../history/error-table.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { sourceOfReference } from '../../../history/references.js';

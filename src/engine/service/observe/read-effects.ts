@@ -1,4 +1,4 @@
-import { flattenReply, listColumnValues } from '../../../../checkers/compare/rows.js';
+import { flattenReply, listColumnValues } from '../../../../checkers/compare/state/rows.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';

@@ -1,4 +1,4 @@
-import { LINK_TABLE } from '../../../../checkers/compare/id-links.js';
+import { LINK_TABLE } from '../../../../checkers/compare/noise/id-links.js';
 import type { StateDifference } from '../../../../checkers/core/violation-details.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';

@@ -1,6 +1,6 @@
-import { isStoredRow } from '../../../../../checkers/compare/compared-rows.js';
-import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/rows.js';
+import { isStoredRow } from '../../../../../checkers/compare/noise/compared-rows.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';

@@ -1,4 +1,4 @@
-import { mayDifferInDuration } from '../../../../../checkers/compare/durations.js';
+import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import type { Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';

@@ -1,6 +1,6 @@
-import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checkers/compare/rows.js';
 import { isAcknowledged, studySerialRuns } from '../../../../../checkers/compare/serial-runs.js';
-import { subtractStates } from '../../../../../checkers/compare/states.js';
+import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
+import { subtractStates } from '../../../../../checkers/compare/state/states.js';
 import { findReportedError } from '../../../../history/error-table.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
 import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';

@@ -7,7 +7,7 @@ import {
   listDifferingTables,
   listNearestRuns,
 } from '../../../../../checkers/compare/compare-trial.js';
-import { mayDifferInDuration } from '../../../../../checkers/compare/durations.js';
+import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';

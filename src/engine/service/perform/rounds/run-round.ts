@@ -1,5 +1,5 @@
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
-import { listRowsOfState } from '../../../../../checkers/compare/states.js';
+import { listRowsOfState } from '../../../../../checkers/compare/state/states.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import { isUpdateIn } from '../../../../history/updates.js';

@@ -1,5 +1,5 @@
-import type { StoreChange } from '../../src/history/store-changes.js';
-import { generalizeIds } from '../../src/history/traffic/message-pattern.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
+import { generalizeIds } from '../../../src/history/traffic/message-pattern.js';
 
 /**
  * Flattens the changes of stores, the calls to stubs and the replies into rows of plain cells, so that one comparison

@@ -1,8 +1,8 @@
-import { groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
-import { type ChangedRow, KEY_COLUMN } from './rows.js';
-import { listChangedCells, type NetState, toNetState } from './states.js';
-import { TIME_MASK } from './variation.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { sum } from '../../../src/support/numbers.js';
+import { TIME_MASK } from '../noise/variation.js';
+import { type ChangedRow, KEY_COLUMN } from '../state/rows.js';
+import { listChangedCells, type NetState, toNetState } from '../state/states.js';
 
 /**
  * Residue is what a failed attempt at a request may leave behind without doing any of the request's work. For example, a booking

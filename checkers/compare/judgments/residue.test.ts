@@ -1,4 +1,4 @@
-import type { StoreChange } from '../../src/history/store-changes.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
 import {
   add,
   type FakeService,
@@ -6,10 +6,10 @@ import {
   remove,
   set,
   setIfAbsent,
-} from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
-import { exactlyOnce } from '../../test/support/fake-service/services.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+} from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { exactlyOnce } from '../../../test/support/fake-service/services.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 // An attempt that fails may leave residue. Each harmless case has a similar bug beside it.
 

@@ -1,6 +1,6 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { getOrCreate } from '../../src/support/collections.js';
-import { type CellValue, type ChangedRow, pathOfCell } from './rows.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
 import { type Mask, TIME_MASK } from './variation.js';
 
 /**

@@ -1,9 +1,9 @@
-import { maskQuotedData, nameStoredField } from '../../src/history/output-masking.js';
-import { clipWireText } from '../../src/history/traffic/masking.js';
-import { groupByKey } from '../../src/support/collections.js';
-import type { StateDifference } from '../core/violation-details.js';
-import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from './rows.js';
-import { listChangedCells } from './states.js';
+import { maskQuotedData, nameStoredField } from '../../../src/history/output-masking.js';
+import { clipWireText } from '../../../src/history/traffic/masking.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import type { StateDifference } from '../../core/violation-details.js';
+import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from '../state/rows.js';
+import { listChangedCells } from '../state/states.js';
 
 /**
  * Prepares the rows in which a trial differs from a serial run for a report. An extra row and a missing row with the same key are

@@ -1,6 +1,6 @@
-import type { Header } from '../../src/history/header.js';
-import { matchesIgnored, type TrialEvent } from '../../src/history/trials.js';
-import { getOrCreate } from '../../src/support/collections.js';
+import type { Header } from '../../../src/history/header.js';
+import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell, omitPaths } from './rows.js';
 
 /**

@@ -1,9 +1,9 @@
-import { matchesIgnored, type TrialEvent } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
+import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { LINK_TABLE } from '../noise/id-links.js';
+import type { ChangedRow } from '../state/rows.js';
+import { listChangedCells } from '../state/states.js';
 import { listCompensations } from './compensations.js';
-import { LINK_TABLE } from './id-links.js';
-import type { ChangedRow } from './rows.js';
-import { listChangedCells } from './states.js';
 
 /**
  * Removes the harmless rows from the difference between a trial and a serial run. A correct service may differ in these

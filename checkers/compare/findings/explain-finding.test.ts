@@ -1,6 +1,6 @@
-import { add, type FakeService, post, set } from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario, runFakeService } from '../../test/support/fake-service/run-fake.js';
-import { LOST_UPDATE } from '../../test/support/fake-service/services.js';
+import { add, type FakeService, post, set } from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario, runFakeService } from '../../../test/support/fake-service/run-fake.js';
+import { LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 
 import { findComparisonFinding, listWaiverChoices } from './explain-finding.js';
 

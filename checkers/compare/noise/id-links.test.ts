@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import type { StoreChange } from '../../src/history/store-changes.js';
-import { type FakeService, set } from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
+import { type FakeService, set } from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 test('a line under the wrong order fails, although both IDs are masked', () => {
   const ordering = (usesLatestId: boolean): FakeService => ({

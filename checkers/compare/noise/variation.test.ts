@@ -1,4 +1,4 @@
-import { flattenChanges } from './rows.js';
+import { flattenChanges } from '../state/rows.js';
 import { learnVariation } from './variation.js';
 
 test('keys that an ORM counts up in memory are generated, and so are the references to them, but no other counter is', () => {

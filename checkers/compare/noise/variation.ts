@@ -1,5 +1,5 @@
-import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
-import { type CellValue, type ChangedRow, listNewKeys, pathOfCell } from './rows.js';
+import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
+import { type CellValue, type ChangedRow, listNewKeys, pathOfCell } from '../state/rows.js';
 
 /**
  * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets

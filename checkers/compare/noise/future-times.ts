@@ -1,7 +1,7 @@
-import { parseStoredTime } from '../../src/history/store-changes.js';
-import type { TrialEvent } from '../../src/history/trials.js';
-import { getOrCreate } from '../../src/support/collections.js';
-import { type ChangedRow, pathOfCell } from './rows.js';
+import { parseStoredTime } from '../../../src/history/store-changes.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { type ChangedRow, pathOfCell } from '../state/rows.js';
 import { type Mask, TIME_MASK } from './variation.js';
 
 /**

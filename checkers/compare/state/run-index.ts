@@ -1,5 +1,5 @@
-import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
+import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
 
 /**
  * Groups the serial runs by their requests, so that repetitions can be compared with each other. For example, two runs of `book` and

@@ -1,5 +1,5 @@
-import type { StoreChange } from '../../src/history/store-changes.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 const TABLE = { kind: 'table' as const, primaryKey: ['id'], removed: [] };
 

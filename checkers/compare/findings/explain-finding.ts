@@ -1,18 +1,18 @@
-import type { History } from '../../src/history/history.js';
-import { canonicalJson } from '../../src/history/json/exact-json.js';
-import { clipWireText } from '../../src/history/traffic/masking.js';
-import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { type Diagnosis, failingStep, step } from '../core/findings.js';
-import type { Verdict, Violation } from '../core/verdict.js';
-import type { ComparedRun, ComparisonDetails, StateDifference } from '../core/violation-details.js';
-import { formatReportedErrorRow } from '../diagnosis/error-rows.js';
-import { findFinalObservation, listNearestRuns } from './compare-trial.js';
+import type { History } from '../../../src/history/history.js';
+import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { clipWireText } from '../../../src/history/traffic/masking.js';
+import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import { type Diagnosis, failingStep, step } from '../../core/findings.js';
+import type { Verdict, Violation } from '../../core/verdict.js';
+import type { ComparedRun, ComparisonDetails, StateDifference } from '../../core/violation-details.js';
+import { formatReportedErrorRow } from '../../diagnosis/error-rows.js';
+import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
+import { LINK_TABLE } from '../noise/id-links.js';
+import { isAcknowledged } from '../serial-runs.js';
+import type { ChangedRow } from '../state/rows.js';
+import { listChangedPaths } from '../state/states.js';
+import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from '../trial-results.js';
 import { describeStateDifferences } from './describe-differences.js';
-import { LINK_TABLE } from './id-links.js';
-import type { ChangedRow } from './rows.js';
-import { isAcknowledged } from './serial-runs.js';
-import { listChangedPaths } from './states.js';
-import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from './trial-results.js';
 import { findIgnorableRows, listRepeatedCalls } from './waiver-hints.js';
 
 /**

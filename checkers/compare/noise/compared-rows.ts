@@ -1,9 +1,9 @@
-import type { TrialEvent } from '../../src/history/trials.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { type ChangedRow, omitPaths } from '../state/rows.js';
+import type { RunIndex } from '../state/run-index.js';
+import { listChangedPaths, subtractStates, toNetState } from '../state/states.js';
 import { findDurations, maskDurations } from './durations.js';
 import { learnIdBlocks } from './id-blocks.js';
-import { type ChangedRow, omitPaths } from './rows.js';
-import type { RunIndex } from './run-index.js';
-import { listChangedPaths, subtractStates, toNetState } from './states.js';
 import { learnVariation, type Mask, type Repetitions } from './variation.js';
 
 /**

@@ -1,6 +1,6 @@
-import { type FakeService, get, set } from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
-import { ATOMIC, LOST_UPDATE } from '../../test/support/fake-service/services.js';
+import { type FakeService, get, set } from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { ATOMIC, LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
 

@@ -1,10 +1,10 @@
-import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
-import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from './rows.js';
-import type { SerialRuns } from './serial-runs.js';
-import { listChangedCells, listRowsOfState } from './states.js';
-import { ID_MASK, VALUE_MASK } from './variation.js';
+import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { sum } from '../../../src/support/numbers.js';
+import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
+import type { SerialRuns } from '../serial-runs.js';
+import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from '../state/rows.js';
+import { listChangedCells, listRowsOfState } from '../state/states.js';
 
 /**
  * Both requests of a race have succeeded, although each serial run with the same state refuses one of them. Returns

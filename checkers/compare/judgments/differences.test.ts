@@ -1,7 +1,7 @@
-import { listTablesReadSkippingLocks } from '../../src/engine/service/model/conflicts.js';
-import type { StoreChange } from '../../src/history/store-changes.js';
-import { createStatement } from '../../test/support/fake-service/script-model.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+import { listTablesReadSkippingLocks } from '../../../src/engine/service/model/conflicts.js';
+import type { StoreChange } from '../../../src/history/store-changes.js';
+import { createStatement } from '../../../test/support/fake-service/script-model.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 // stub-calls.test.ts has the harmless differences in calls.
 

@@ -1,6 +1,6 @@
-import { keyedRandom } from '../../src/runtime/node-api/random.js';
-import { add, type FakeService, get, set, setIfAbsent } from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
+import { keyedRandom } from '../../../src/runtime/node-api/random.js';
+import { add, type FakeService, get, set, setIfAbsent } from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
 const MINUTE_MS = 60e3;

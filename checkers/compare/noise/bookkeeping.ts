@@ -1,8 +1,8 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { sum } from '../../src/support/numbers.js';
-import { type ChangedRow, omitPaths, pathOfCell } from './rows.js';
-import type { RunIndex } from './run-index.js';
-import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from './states.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { sum } from '../../../src/support/numbers.js';
+import { type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
+import type { RunIndex } from '../state/run-index.js';
+import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
 
 /**
  * Bookkeeping is data that changes without any update request, such as a heartbeat or an access log. It is not compared. It is

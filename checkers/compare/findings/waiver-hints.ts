@@ -1,10 +1,10 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { groupByKey } from '../../src/support/collections.js';
-import { findFinalObservation, isAfterResend, listNearestRuns } from './compare-trial.js';
-import { isResidueInTable } from './residue.js';
-import type { ChangedRow } from './rows.js';
-import type { SerialRuns } from './serial-runs.js';
-import { listChangedPaths, type NetState } from './states.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { findFinalObservation, isAfterResend, listNearestRuns } from '../compare-trial.js';
+import { isResidueInTable } from '../judgments/residue.js';
+import type { SerialRuns } from '../serial-runs.js';
+import type { ChangedRow } from '../state/rows.js';
+import { listChangedPaths, type NetState } from '../state/states.js';
 
 /**
  * Chooses what the report of a failing trial suggests for `compare.ignore` and `compare.repeatable`. No verdict depends on it.

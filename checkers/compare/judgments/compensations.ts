@@ -1,5 +1,5 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from './rows.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
 
 /**
  * A service that loses a race may undo a call that it has already made to a stub. For example, two requests each send

@@ -1,7 +1,7 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { getOrCreate } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
-import { type ChangedRow, pathOfCell } from './rows.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { sum } from '../../../src/support/numbers.js';
+import { type ChangedRow, pathOfCell } from '../state/rows.js';
 
 /**
  * A service may store how long its work took, as in `jobs.elapsed_ms`. Such a column needs a mask, but it looks like

@@ -1,6 +1,6 @@
-import { type FakeService, set, setIfAbsent, setText, sleep } from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
-import { checkModelTrial } from '../../test/support/history/trial-histories.js';
+import { type FakeService, set, setIfAbsent, setText, sleep } from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 const RACE = createFakeScenario(['pay', 'pay']);
 

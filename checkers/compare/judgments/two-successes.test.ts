@@ -7,9 +7,9 @@ import {
   remove,
   set,
   setIfAbsent,
-} from '../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../test/support/fake-service/run-fake.js';
-import { LOST_UPDATE } from '../../test/support/fake-service/services.js';
+} from '../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 
 // What the replies of a race show, if its state is that of a serial run.
 

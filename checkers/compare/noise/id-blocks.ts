@@ -1,6 +1,6 @@
-import { groupByKey } from '../../src/support/collections.js';
-import { type ChangedRow, listNewKeys } from './rows.js';
-import { listChangedCells } from './states.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { type ChangedRow, listNewKeys } from '../state/rows.js';
+import { listChangedCells } from '../state/states.js';
 import type { Repetitions } from './variation.js';
 
 /**

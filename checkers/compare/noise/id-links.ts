@@ -1,7 +1,7 @@
-import type { TrialEvent } from '../../src/history/trials.js';
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { type Cell, type ChangedRow, KEY_COLUMN, pathOfCell } from './rows.js';
-import { toNetState } from './states.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
+import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { type Cell, type ChangedRow, KEY_COLUMN, pathOfCell } from '../state/rows.js';
+import { toNetState } from '../state/states.js';
 import { listMaskedIds, type Mask } from './variation.js';
 
 /**

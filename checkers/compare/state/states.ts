@@ -1,5 +1,5 @@
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
+import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { sum } from '../../../src/support/numbers.js';
 import { type Cell, type CellValue, type ChangedRow, pathOfCell } from './rows.js';
 
 /**
