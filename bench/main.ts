@@ -125,7 +125,11 @@ await new Command('npm run bench --')
   .option('--seeds <n>', 'distributed, finding, searching: the number of seeds in each exploration', parseIntegerOption)
   .option('--cases <names...>', 'comparing (kinds): run only these cases, versions (NAME.bug, NAME.fixed) or groups')
   .option('--logs <folder>', 'comparing (kinds): keep the output and the histories of each run in this folder')
-  .option('--rounds <n>', 'node-library, rejecting, waiting: the number of measurements of each command', parseIntegerOption)
+  .option(
+    '--rounds <n>',
+    'node-library, rejecting, waiting: the number of measurements of each command',
+    parseIntegerOption,
+  )
   .option('--rates', 'finding: run all seeds, and print the failures per CPU second by ingredient')
   .option('--ingredient <names...>', 'finding: like --rates, but run only the seeds that have one of these ingredients')
   .option('--minutes <n>', 'real-bugs: the CPU time of each search (default: 10)', parseIntegerOption)

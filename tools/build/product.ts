@@ -50,11 +50,11 @@ const COMMONJS: BuildOptions = { format: 'cjs', outExtension: { '.js': '.cjs' } 
 
 const COMMONJS_BUNDLE: BuildOptions = {
   ...COMMONJS,
-      supported: { 'dynamic-import': false },
-      // A computed import must use `importNatively`.
-      logOverride: { 'unsupported-dynamic-import': 'error' },
-      define: { 'import.meta.url': 'bundleUrl' },
-      banner: { js: "'use strict'; const bundleUrl = require('node:url').pathToFileURL(__filename).href;" },
+  supported: { 'dynamic-import': false },
+  // A computed import must use `importNatively`.
+  logOverride: { 'unsupported-dynamic-import': 'error' },
+  define: { 'import.meta.url': 'bundleUrl' },
+  banner: { js: "'use strict'; const bundleUrl = require('node:url').pathToFileURL(__filename).href;" },
 };
 
 const EXTERNAL_IMPORT_FILE: Plugin = {

@@ -229,7 +229,9 @@ test('says that the client gave up, and after how long', () => {
   expect(summary).toMatch(
     /no operation succeeded: c1 gave up after [\d.]+ m?s and \d+ requests\. Last error: no leader/,
   );
-  expect(unmet[0]!.summary).toMatch(/returned fail \(no leader\) with code 11; expected ok\. c1 gave up after [\d.]+ m?s/);
+  expect(unmet[0]!.summary).toMatch(
+    /returned fail \(no leader\) with code 11; expected ok\. c1 gave up after [\d.]+ m?s/,
+  );
 });
 
 test('says that the client gave up on a read, even if other operations succeeded', () => {

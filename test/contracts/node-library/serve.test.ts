@@ -24,7 +24,11 @@ const failedWith = (text: RegExp) => ({ code: 1, out: expect.stringMatching(text
 const HOSTS = [
   { host: 'real time', flags: [], test },
   { host: 'the portable simulator', flags: ['--sim', '--simulator', 'portable'], test },
-  { host: 'the native simulator', flags: ['--sim', '--simulator', 'native'], test: testUnlessMissing(probeNativeLink()) },
+  {
+    host: 'the native simulator',
+    flags: ['--sim', '--simulator', 'native'],
+    test: testUnlessMissing(probeNativeLink()),
+  },
 ];
 
 /** The built-in programs, without the rest of the library, which a simulator would have to load for every start. */
