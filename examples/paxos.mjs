@@ -91,7 +91,9 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
   function promise(ballot) {
     if (!isLowerBallot(promised, ballot)) return;
     if (isLeader) event('resign');
-    [promised, acks, isLeader] = [ballot, undefined, false];
+    promised = ballot;
+    acks = undefined;
+    isLeader = false;
     persist('promise', ballot);
   }
 
@@ -102,7 +104,10 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     viewEnd = Math.max(executed, ...reported.map(({ number }) => number));
     for (let number = executed + 1; number <= viewEnd; number++)
       if (!values.has(`${number} entry`)) values.set(`${number} entry`, { number, phase: 'entry', value: null });
-    [acks, isLeader, votes, rounds] = [undefined, true, new Map(), new Map()];
+    acks = undefined;
+    isLeader = true;
+    votes = new Map();
+    rounds = new Map();
     event('lead', { ballot: promised });
     propose('NEW-VIEW', [...values.values()]);
   }
@@ -123,8 +128,9 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     if (src === id) event('accepted', vote); // the leader's own vote is not a message, so report it
     sendTo(src, 'ACCEPTED', vote);
   }
-  function accept(all) {
-    const added = all.filter((proposal) => !isSameBallot(accepted.get(keyOf(proposal))?.ballot ?? [], proposal.ballot));
+  function accept(proposals) {
+    const isNew = (proposal) => !isSameBallot(accepted.get(keyOf(proposal))?.ballot ?? [], proposal.ballot);
+    const added = proposals.filter(isNew);
     if (added.length === 0) return;
     for (const proposal of added) accepted.set(keyOf(proposal), proposal);
     lastSlot = Math.max(lastSlot, ...added.map(({ number }) => number));
@@ -147,30 +153,34 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     if (performance.now() > deadline) return campaign();
     if (!isLeader) return;
     confirmLeadership(resetDeadline);
-    if (votes.size > 0)
-      propose(
-        'ACCEPT',
-        [...votes.keys()].map((key) => accepted.get(key)),
-      ); // resend, because a proposal or a vote may have been lost
+    const undecided = [...votes.keys()].map((key) => accepted.get(key));
+    if (undecided.length > 0) propose('ACCEPT', undecided); // a proposal or a vote may have been lost
   }
   /** Runs `action` once a quorum confirms that it still follows this leader, so that no other leader exists yet. */
   function confirmLeadership(action) {
-    rounds.set(++round, { followers: new Set(), action });
+    round++;
+    rounds.set(round, { followers: new Set(), action });
     broadcast('HEARTBEAT', { ballot: promised, round });
   }
   function onHeartbeatOk(src, round, theirs) {
     catchUp(src, theirs);
     const pending = rounds.get(round);
-    if (pending === undefined || pending.followers.add(src).size < quorum) return;
+    if (pending === undefined) return;
+    pending.followers.add(src);
+    if (pending.followers.size < quorum) return;
     rounds.delete(round);
     pending.action();
   }
   const progress = () => ({ executed, open: [...open.keys()] });
   /** Returns the proposals accepted here that a node with the given progress may lack. */
   function acceptedAfter(theirs) {
-    const numbers = Array.from({ length: Math.max(0, lastSlot - theirs.executed) }, (_, n) => theirs.executed + 1 + n);
-    const keys = [...numbers.map((n) => `${n} entry`), ...[...theirs.open, ...numbers].map((n) => `${n} decision`)];
-    return keys.filter((key) => accepted.has(key)).map((key) => accepted.get(key));
+    const laterSlots = slotsAfter(theirs.executed);
+    const entries = laterSlots.map((slot) => `${slot} entry`);
+    const decisions = [...theirs.open, ...laterSlots].map((slot) => `${slot} decision`);
+    return [...entries, ...decisions].filter((key) => accepted.has(key)).map((key) => accepted.get(key));
+  }
+  function slotsAfter(slot) {
+    return Array.from({ length: Math.max(0, lastSlot - slot) }, (_, index) => slot + 1 + index);
   }
   function catchUp(dest, theirs) {
     const missing = acceptedAfter(theirs).filter((proposal) => chosen.has(keyOf(proposal)));
@@ -239,10 +249,7 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, w
     open: () => [...open.values()],
     /** The open transfers, plus those that are proposed but not yet executed. */
     inProgress() {
-      const proposed = Array.from(
-        { length: lastSlot - executed },
-        (_, n) => accepted.get(`${executed + 1 + n} entry`).value,
-      );
+      const proposed = slotsAfter(executed).map((slot) => accepted.get(`${slot} entry`).value);
       return [...open.values(), ...proposed];
     },
     // Call the following only while this node is serving.

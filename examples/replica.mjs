@@ -60,7 +60,8 @@ export function run({ onMessage, onApplied = (_transfer) => {}, onInit, afterMes
   };
 
   function init({ node_ids, config }) {
-    [names, groups] = [node_ids, config.groups];
+    names = node_ids;
+    groups = config.groups;
     for (const [name, group] of Object.entries(groups))
       for (const [first, last] of group.accounts.map((range) => range.split('..').map(Number)))
         for (let account = first; account <= last; account++) groupByAccount.set(String(account), name);
@@ -91,8 +92,8 @@ export function run({ onMessage, onApplied = (_transfer) => {}, onInit, afterMes
       for (const [account, change] of changes) event('hold', { tx, account, change });
     } else {
       outcomes.set(tx, { state: 'commit', details: share === undefined ? legs : [...legs, share] });
-      for (const [n, [account, change]] of changes.entries()) {
-        const { version, balance } = legs[n];
+      for (const [index, [account, change]] of changes.entries()) {
+        const { version, balance } = legs[index];
         accounts.set(account, { version, balance });
         event('post', { tx, account, change, version, balance });
       }

@@ -11,7 +11,11 @@ const read = (name, initial) => (isLocal() ? (memory.get(name) ?? initial) : rea
 
 /** Replaces a value atomically, and returns the new one. */
 async function update(name, initial, change) {
-  if (isLocal()) return memory.set(name, change(memory.get(name) ?? initial)).get(name);
+  if (isLocal()) {
+    const changed = change(memory.get(name) ?? initial);
+    memory.set(name, changed);
+    return changed;
+  }
   for (;;) {
     const from = await read(name, initial);
     const to = change(from);
@@ -36,7 +40,8 @@ async function pollKey([key, from]) {
 
 serve({
   async send({ key, msg }) {
-    const offset = (await update(`log ${key}`, [], (log) => [...log, msg])).length - 1;
+    const log = await update(`log ${key}`, [], (before) => [...before, msg]);
+    const offset = log.length - 1;
     if (bug === 'commits-on-send') await commit(key, offset);
     return { offset };
   },

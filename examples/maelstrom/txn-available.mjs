@@ -13,11 +13,11 @@ serve({
     const stamp = { time: ++clock, by: node.id };
     const writes = new Map();
     const results = [];
-    for (const [f, key, value] of txn) {
+    for (const [action, key, value] of txn) {
       if (bug === 'interleaves') await new Promise((resolve) => setTimeout(resolve, 5));
-      if (f === 'w') registers.set(key, { value, ...stamp });
-      if (f === 'w' && !(bug === 'sends-first-write' && writes.has(key))) writes.set(key, value);
-      results.push([f, key, registers.get(key)?.value ?? null]);
+      if (action === 'w') registers.set(key, { value, ...stamp });
+      if (action === 'w' && !(bug === 'sends-first-write' && writes.has(key))) writes.set(key, value);
+      results.push([action, key, registers.get(key)?.value ?? null]);
     }
     if (writes.size > 0) for (const peer of peers()) enqueue(peer, { writes: [...writes], ...stamp });
     return { txn: results };

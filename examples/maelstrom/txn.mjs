@@ -7,10 +7,10 @@ const bug = plantedBug('no-cas', 'stale-reads', 'reads-zero');
 let lastSeen = {};
 
 function execute(txn, database) {
-  return txn.map(([f, key, value]) => {
-    if (f === 'r') return [f, key, database[key] ?? (bug === 'reads-zero' ? 0 : null)];
-    database[key] = f === 'append' ? [...(database[key] ?? []), value] : value;
-    return [f, key, value];
+  return txn.map(([action, key, value]) => {
+    if (action === 'r') return [action, key, database[key] ?? (bug === 'reads-zero' ? 0 : null)];
+    database[key] = action === 'append' ? [...(database[key] ?? []), value] : value;
+    return [action, key, value];
   });
 }
 
@@ -26,7 +26,7 @@ async function commit(from, to) {
 
 serve({
   async txn({ txn }) {
-    const isReadOnly = txn.every(([f]) => f === 'r');
+    const isReadOnly = txn.every(([action]) => action === 'r');
     const before = isReadOnly && bug === 'stale-reads' ? lastSeen : await readOr('lin-kv', 'root', {});
     const after = { ...before };
     const results = execute(txn, after);

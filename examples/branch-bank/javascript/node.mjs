@@ -1,6 +1,8 @@
 // An example node for branch-bank. It implements specs/README.md and specs/branch-bank/README.md.
 import { event, id, reply, send, serve } from '../../link.mjs';
 
+const MAX_RETRANSMITTED_WRITES = 4; // to one branch at a time
+
 let names = [];
 let others = [];
 let balance;
@@ -8,7 +10,8 @@ let retransmitMs;
 function init({ node_ids, config }) {
   names = node_ids;
   others = names.filter((name) => name !== id);
-  ({ initialBalance: balance, retransmitMs } = config);
+  balance = config.initialBalance;
+  retransmitMs = config.retransmitMs;
   setInterval(retransmit, retransmitMs);
 }
 
@@ -65,7 +68,7 @@ function onAcknowledgment(src, { seq }) {
 }
 function retransmit() {
   for (const branch of others) {
-    const oldest = unacknowledged.filter((pending) => pending.branch === branch).slice(0, 4);
+    const oldest = unacknowledged.filter((pending) => pending.branch === branch).slice(0, MAX_RETRANSMITTED_WRITES);
     for (const { message, since } of oldest)
       if (Date.now() - since >= retransmitMs) send(branch, { ...message, clock: tick() });
   }

@@ -8,13 +8,19 @@ let names = [];
 let config;
 let clock = 0;
 const tick = (received = 0) => (clock = Math.max(clock, received) + 1);
-const broadcast = (body) =>
-  names.filter((name) => name !== id).map((name) => `${name} ${send(name, { clock: tick(), ...body })}`);
+/** Sends a message to every other node, and returns "NODE MSG_ID" for each. */
+function broadcast(body) {
+  const others = names.filter((name) => name !== id);
+  return others.map((name) => {
+    const msgId = send(name, { clock: tick(), ...body });
+    return `${name} ${msgId}`;
+  });
+}
 
 // The ledger: the balances and the chain of blocks that produced them.
-const table = new Map();
-const outcomes = new Map();
-const early = new Map();
+const table = new Map(); // the version and balance, by account
+const outcomes = new Map(); // by tx
+const early = new Map(); // blocks that arrived before their predecessors, by height
 let height = 0;
 let head = '0'.repeat(64);
 function hashOf(block) {
@@ -27,7 +33,8 @@ function append(block) {
   event('block', block);
   const funds = table.get(block.from).balance;
   event('assert', { name: 'no overdraft', ok: funds >= block.amount, funds }); // an invariant, which Touchstone checks
-  [height, head] = [block.height, block.hash];
+  height = block.height;
+  head = block.hash;
   outcomes.set(block.tx, 'applied');
   return [
     [block.from, -block.amount],
@@ -40,21 +47,25 @@ function append(block) {
 }
 
 // Lamport's mutual exclusion: request the lock, and enter the critical section as soon as that is allowed.
-const queue = new Map();
-const transfers = new Map();
-const backlog = [];
-let awaited = new Set();
-let current;
-let request = 0;
+const queue = new Map(); // the stamps of pending lock requests, by node
+const transfers = new Map(); // by tx
+const backlog = []; // the txs that wait for their turn
+let awaited = new Set(); // "NODE MSG_ID" of each unanswered REQUEST
+let current; // the tx for which this node has requested the lock
+let request = 0; // the number of that request
 let isInside = false;
-const isFirstInQueue = () =>
-  [...queue].sort(([a, stampA], [b, stampB]) => stampA - stampB || (a < b ? -1 : 1))[0][0] === id;
+function isFirstInQueue() {
+  const inOrder = [...queue].sort(([a, stampA], [b, stampB]) => stampA - stampB || (a < b ? -1 : 1));
+  const [firstNode] = inOrder[0];
+  return firstNode === id;
+}
 function advance() {
   if (current === undefined && backlog.length > 0) {
     current = backlog.shift();
     const stamp = tick();
     queue.set(id, stamp);
-    event('request', { request: ++request, clock: stamp, tx: current });
+    request++;
+    event('request', { request, clock: stamp, tx: current });
     awaited = new Set(broadcast({ type: 'REQUEST', request, stamp }));
   }
   if (current === undefined || isInside || awaited.size > 0 || !isFirstInQueue()) return;
@@ -84,7 +95,8 @@ function decideAndLeave() {
   queue.delete(id);
   broadcast({ type: 'RELEASE', request });
   for (const [src, body] of transfer.requests) reply(src, body, transfer.response);
-  [current, isInside] = [undefined, false];
+  current = undefined;
+  isInside = false;
   advance();
 }
 
@@ -113,7 +125,8 @@ const PEER_HANDLERS = {
 const REQUEST_HANDLERS = {
   init(_, body) {
     if (names.length === 0) {
-      ({ node_ids: names, config } = body);
+      names = body.node_ids;
+      config = body.config;
       for (const [name, balance] of Object.entries(config.balances)) table.set(name, { version: 0, balance });
     }
     return { type: 'init_ok' };
