@@ -2,6 +2,7 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { operationEffectsOf, UNANSWERED } from '../../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../../../checkers/analysis/operations.js';
 import { clientRepliesOf } from '../../../../checkers/analysis/replies.js';
+import { NODE_KINDS } from '../../../history/event.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
 import { isUpdateIn } from '../../../history/updates.js';
@@ -262,8 +263,8 @@ const CALLS_BY_DISK_EVENT: Readonly<Record<string, DiskCall>> = {
   remove: 'remove',
 };
 
-/** The built-in nodes report these on every step, and invariants say nothing about a node's phase. */
-const ROUTINE_EVENTS = ['recv', 'timer', 'synced', 'agree', 'monotonic', 'assert'];
+/** The node runtime reports its kinds on every step, and invariants say nothing about a node's phase. */
+const ROUTINE_EVENTS = [...Object.values(NODE_KINDS), 'agree', 'monotonic', 'assert'];
 
 /** Counts what can trigger a fault. A name's count is its mean over the runs in which it occurred. */
 export function countTriggers(
