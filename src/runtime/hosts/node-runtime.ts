@@ -45,8 +45,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   let handlers: Handlers | undefined;
   const replyCallbacks = createReplyCallbacks();
 
-  function publish(dest: string, body: Body, inReplyTo?: number): number {
-    const msgId = body.msg_id ?? ++lastMsgId;
+  function publish(dest: string, body: Body, inReplyTo?: number, msgId = body.msg_id ?? ++lastMsgId): number {
     // Object.assign is ten times faster in V8 than a spread followed by more properties.
     const fullBody: Record<string, unknown> = Object.assign({}, body);
     if (inReplyTo !== undefined) fullBody.in_reply_to = inReplyTo;
@@ -55,10 +54,17 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
     return msgId;
   }
 
+  // A program may pass on a request and its reply as they arrived. Their msg_ids are then another sender's, and not unique here.
   function send(dest: string, body: Body, onReply?: Handlers[string]): number {
-    const msgId = publish(dest, body);
-    if (onReply !== undefined) replyCallbacks.add(dest, msgId, onReply);
+    if (onReply === undefined) return publish(dest, body);
+    const msgId = publish(dest, body, undefined, ++lastMsgId);
+    replyCallbacks.add(dest, msgId, onReply);
     return msgId;
+  }
+
+  function reply(request: Message, body: Body): void {
+    const isPassedOn = body.in_reply_to !== undefined;
+    publish(request.src, body, request.body.msg_id, isPassedOn ? ++lastMsgId : undefined);
   }
 
   const seen = () => (deferredTypes === undefined ? lastDelivery : undefined);
@@ -79,7 +85,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
       id,
       peers: init.node_ids.filter((other) => other !== id),
       send,
-      reply: (request, body) => void publish(request.src, body, request.body.msg_id),
+      reply,
       after(ms, action) {
         const timer = ++timers;
         return ports.setTimer(ms, () => {

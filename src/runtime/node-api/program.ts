@@ -43,8 +43,8 @@ export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
   readonly peers: readonly string[];
   /**
    * Sends a message and returns its msg_id. If the body has none, it gets the incarnation's next one, counted from 1.
-   * With `onReply`, the first reply from `dest` goes to that function instead of a handler. The reply may never come, so use
-   * `after` to retry. After a restart, a late reply to the earlier incarnation can have the same in_reply_to.
+   * With `onReply`, it always does, and the first reply from `dest` goes to that function instead of a handler. The reply may
+   * never come, so use `after` to retry. After a restart, a late reply to the earlier incarnation can have the same in_reply_to.
    *
    * @example
    * node.send('lin-kv', { type: 'read', key: 'x' }, ({ body }) => console.log(body.type === 'error' ? body.code : body.value));
@@ -55,7 +55,7 @@ export interface NodeContext<Protocol extends NodeProtocol = UntypedProtocol> {
     onReply?: (reply: Message<ReplyOf<ProtocolAt<Protocol, Dest>, Type>>) => void,
   ): number;
   /**
-   * Replies to a request, setting in_reply_to to the request's msg_id.
+   * Replies to a request, setting in_reply_to to the request's msg_id. The body may be that of another node's reply.
    *
    * @example
    * node.reply(request, { type: 'error', code: 12, text: 'the amount must be positive' });

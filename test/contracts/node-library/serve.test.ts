@@ -94,6 +94,36 @@ describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
     });
 });
 
+/** Starts a node as n3 without Touchstone, and gives it init and these messages. */
+function pipeInto(node: string, messages: object[]) {
+  const init = { src: 'c3', body: { type: 'init', msg_id: 1, node_id: 'n3', node_ids: ['n3'] } };
+  const input = [init, ...messages].map((message) => `${JSON.stringify({ ...message, dest: 'n3' })}\n`).join('');
+  const { status, stdout, stderr } = spawnSync(process.execPath, [node], { input, encoding: 'utf8' });
+  const lines = stdout.split('\n').slice(0, -1);
+  return { status, stderr, output: lines.map((line) => JSON.parse(line)) };
+}
+
+test('a node can pass on requests and replies whose msg_ids are the same', () => {
+  const node = write(
+    'proxy.mjs',
+    `${SERVE} serve((node) => ({
+      read: (request) => node.send('n2', request.body, ({ body }) => node.reply(request, body)),
+    }));`,
+  );
+  const { output } = pipeInto(node, [
+    { src: 'c1', body: { type: 'read', key: 'a', msg_id: 7 } },
+    { src: 'c2', body: { type: 'read', key: 'b', msg_id: 7 } },
+    { src: 'n2', body: { type: 'read_ok', value: 'a', msg_id: 1, in_reply_to: 2 } },
+    { src: 'n2', body: { type: 'read_ok', value: 'b', msg_id: 2, in_reply_to: 3 } },
+  ]);
+  expect(output.slice(1)).toMatchObject([
+    { dest: 'n2', body: { key: 'a', msg_id: 2 } },
+    { dest: 'n2', body: { key: 'b', msg_id: 3 } },
+    { dest: 'c1', body: { value: 'a', msg_id: 4, in_reply_to: 7 } },
+    { dest: 'c2', body: { value: 'b', msg_id: 5, in_reply_to: 7 } },
+  ]);
+});
+
 test('without Touchstone, a CommonJS node speaks only what Maelstrom understands', () => {
   const node = write(
     'alone.cjs',
@@ -106,19 +136,16 @@ test('without Touchstone, a CommonJS node speaks only what Maelstrom understands
     }));`,
   );
   const answer = { type: 'read_ok', value: '\u2028', in_reply_to: 2 };
-  const input = [
-    { src: 'c3', body: { type: 'init', msg_id: 1, node_id: 'n3', node_ids: ['n3'] } },
+  const { status, output, stderr } = pipeInto(node, [
     { src: 'c4', body: { type: 'read', msg_id: 7 } },
     { src: 'seq-kv', body: { ...answer, value: 'from another sender' } },
     { src: 'lin-kv', body: answer },
     { src: 'lin-kv', body: { ...answer, value: 'a duplicate' } },
-  ].map((message) => `${JSON.stringify({ ...message, dest: 'n3' })}\n`);
-  const { status, stdout, stderr } = spawnSync(process.execPath, [node], { input: input.join(''), encoding: 'utf8' });
+  ]);
   expect([status, stderr]).toEqual([0, 'debugging {} true\n']);
-  expect(stdout.split('\n', 4).map((line) => line && JSON.parse(line))).toEqual([
+  expect(output).toEqual([
     { src: 'n3', dest: 'c3', body: { type: 'init_ok', msg_id: 1, in_reply_to: 1 } },
     { src: 'n3', dest: 'lin-kv', body: { type: 'read', key: 'a\u2028', msg_id: 2 } },
     { src: 'n3', dest: 'c4', body: { type: 'read_ok', value: '\u2028', msg_id: 3, in_reply_to: 7 } },
-    '',
   ]);
 });
