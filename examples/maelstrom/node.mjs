@@ -25,7 +25,6 @@ export class RpcError extends Error {
   }
 }
 
-/** @type {Map<number, (reply: object) => void>} */
 const pending = new Map();
 let lastMsgId = 0;
 
@@ -37,8 +36,7 @@ export function send(dest, body) {
 export function rpc(dest, body) {
   const id = ++lastMsgId;
   send(dest, { ...body, msg_id: id });
-  /** @type {Promise<Record<string, any>>} */
-  const replied = new Promise((resolve, reject) => {
+  return new Promise((resolve, reject) => {
     const settle = (reply) => {
       clearTimeout(timer);
       pending.delete(id);
@@ -48,7 +46,6 @@ export function rpc(dest, body) {
     const timer = setTimeout(settle, RPC_TIMEOUT_MS, { type: 'error', code: ERRORS.timeout, text: 'timeout' });
     pending.set(id, settle);
   });
-  return replied;
 }
 
 /** Reads a key from a key-value service. */

@@ -19,7 +19,6 @@ let clock = 0;
 const tick = (received = 0) => (clock = Math.max(clock, received) + 1);
 
 // The version vector: for each branch, how many of its writes have been applied here.
-/** @type {Record<string, number>} */
 const writes = {};
 const hasApplied = ({ seen = {}, also = [] }) =>
   [...Object.entries(seen), ...also].every(([by, seq]) => seq <= (writes[by] ?? 0));

@@ -81,7 +81,6 @@ function decide(tx, { to, amount }) {
     outcomes.set(tx, 'never');
     return { type: 'transfer_ok', result: 'refused', tx, account: id, ...own };
   }
-  /** @type {Record<string, string | number>} */
   const block = { height: height + 1, prev: head, from: id, to, amount, tx };
   block.hash = hashOf(block);
   const legs = append(block);

@@ -128,7 +128,6 @@ function sendTransfer(to, transfer) {
 }
 
 // A node that joins late replies to `create` once every other node has acknowledged its Hello.
-/** @type {[src: string, body: object][]} */
 const createRequests = [];
 const awaitingHello = new Set();
 function join() {
@@ -191,7 +190,6 @@ function consume(src, body) {
     if (response !== undefined) reply(src, body, response);
     return true;
   }
-  /** @type {Record<string, number>} */
   const received = body.vclock ?? {};
   for (const [node, count] of Object.entries(received)) vclock[node] = Math.max(vclock[node] ?? 0, count);
   if (consumedIds.has(`${src} ${body.msg_id}`)) return false;

@@ -7,7 +7,6 @@ import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
 const project = useNodeProject();
-const UNTYPED = ['branch-bank', 'paxos-bank', 'shard-bank', 'snapshot-bank'];
 const WITH_TOUCHSTONE = { devDependencies: { touchstone: 'git+https://example.test/touchstone.git' } };
 
 async function initBeside(manifest: object | string, name: string, system = 'echo') {
@@ -20,13 +19,25 @@ async function initBeside(manifest: object | string, name: string, system = 'ech
 test.each(Object.keys(SYSTEMS))('the starter of %s compiles, and passes its scenario', async (system) => {
   const { to } = await initBeside(WITH_TOUCHSTONE, system, system);
   const { compilerOptions } = JSON.parse(readFileSync(join(to, 'tsconfig.json'), 'utf8'));
-  expect(compilerOptions.strict).toBe(!UNTYPED.includes(system));
+  expect(compilerOptions.strict).toBe(true);
   const compiler = join(PACKAGE_ROOT, 'node_modules', '.bin', 'tsc');
   expect(spawnSync(compiler, { cwd: to, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
   const node = `node --import tsx ${to}/node.mts`;
   expect(await runCli(['run', join(to, 'scenario.yaml'), '--sim', '--node', node, '--out', to])).toMatchObject({
     code: 0,
   });
+});
+
+// The node of branch-bank reads its clock, which must not give the generated search an event to aim at.
+test.each([
+  ['branch-bank', []],
+  ['snapshot-bank', ['--first', '99']],
+  ['paxos-bank', ['--only', 'durable-votes']],
+  ['shard-bank', ['--only', 'durable-votes']],
+])('the starter of %s conforms', async (system, scope) => {
+  const { to } = await initBeside(WITH_TOUCHSTONE, `${system}-conforms`, system);
+  const flags = ['--node', `node --import tsx ${to}/node.mts`, '--sim', '--seeds', '1', '--jobs', '1', '--out', to];
+  expect(await runCli(['conform', system, ...flags, ...scope])).toMatchObject({ code: 0 });
 });
 
 test('a project keeps the Touchstone that it has, and is told how to get a test script', async () => {

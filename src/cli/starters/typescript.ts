@@ -3,13 +3,15 @@ import { packPackage } from '../../app/pack-package.js';
 import { UsageError } from '../../app/usage-error.js';
 import { BANK_SYSTEMS } from '../../engine/catalog/registry.js';
 import { quoteShellWord } from '../../report/escape.js';
-import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { type ExampleNode, formatNodeFlags } from './example-node.js';
 import { exampleNameOf } from './maelstrom.js';
 import { readExample, readExampleFolder, readIfPresent, type StarterTexts, TARBALL_PATH } from './starter.js';
 
 /** An .mts file is an ES module whatever package.json says, and is imported by the name of its .mjs file. */
 const COMMAND = 'node --import tsx node.mts';
+
+/** The files that the sharded banks share. A starter has them next to its node. */
+const PAXOS_FOLDER = 'internal/typescript';
 
 const TOOLS = ['@types/node', 'tsx', 'typescript'];
 
@@ -19,57 +21,40 @@ interface Manifest {
   devDependencies?: Record<string, string>;
 }
 
-/**
- * Returns a project with the system's node on `touchstone/node`. If there is no such example, the project has the node in
- * JavaScript instead, which passes the compiler without `strict`.
- */
+/** Returns a project with the system's node on `touchstone/node`. The JavaScript starter supplies its scenario and its flags. */
 export function toTypeScript(javaScript: ExampleNode, system: string, folder: string): ExampleNode {
-  const typed = readTypedNode(system);
-  const isTyped = Object.keys(typed).length > 0;
   const node = { ...javaScript, command: COMMAND };
   const existing = readManifest(join(folder, 'package.json'));
-  const packages = listMissingPackages(existing, isTyped);
+  const packages = listMissingPackages(existing);
   const test = `tsc && touchstone conform ${system}${formatNodeFlags(node)} --sim`;
   const manifest = { private: true, type: 'module', scripts: { test }, devDependencies: packages };
   return {
     ...node,
     files: {
-      ...(isTyped ? typed : annotate(javaScript.files)),
+      ...readTypedNode(system),
       'package.json': formatJson(manifest),
       'tsconfig.json': formatJson({
-        compilerOptions: { target: 'es2023', module: 'nodenext', types: ['node'], noEmit: true, strict: isTyped },
+        compilerOptions: { target: 'es2023', module: 'nodenext', types: ['node'], noEmit: true, strict: true },
       }),
       '.gitignore': 'node_modules/\nruns/\n',
       ...('touchstone' in packages && { [TARBALL_PATH]: packPackage() }),
     },
     prepare: ['npx tsc'],
     firstSteps: existing === undefined ? ['npm install', 'npm test'] : listStepsToExtend(existing, packages, test),
-    notes: [...javaScript.notes, ...(isTyped ? [] : [formatUntypedNote(system)])],
   };
 }
 
 const formatJson = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
 
 function readTypedNode(system: string): StarterTexts {
-  return Object.hasOwn(BANK_SYSTEMS, system)
-    ? readExampleFolder(join(system, 'typescript'))
-    : { 'node.mts': readExample(`maelstrom/typescript/${exampleNameOf(system)}.mts`) };
+  if (!Object.hasOwn(BANK_SYSTEMS, system))
+    return { 'node.mts': readExample(`maelstrom/typescript/${exampleNameOf(system)}.mts`) };
+  const own = Object.entries(readExampleFolder(join(system, 'typescript')));
+  return {
+    ...Object.fromEntries(own.map(([file, text]) => [file, text.replaceAll(`'../../${PAXOS_FOLDER}/`, "'./")])),
+    ...(BANK_SYSTEMS[system].starter.usesPaxos && readExampleFolder(PAXOS_FOLDER)),
+  };
 }
-
-const TYPED_DECLARATION = /\/\*\* @type \{(.+)\} \*\/\s+((?:export )?(?:const|let) \w+)/g;
-
-/** Turns the `@type` comments of JavaScript files into annotations. */
-function annotate(files: ExampleNode['files']): StarterTexts {
-  return Object.fromEntries(
-    Object.entries(files).map(([path, text]) => [
-      path.replace(/\.mjs$/, '.mts'),
-      text.toString().replace(TYPED_DECLARATION, '$2: $1'),
-    ]),
-  );
-}
-
-const formatUntypedNote = (system: string) =>
-  `The starter of ${system} has few types, and does not use touchstone/node. To write a typed node, see ${join(PACKAGE_ROOT, 'docs/nodes.md')}`;
 
 function readManifest(file: string): Manifest | undefined {
   const text = readIfPresent(file);
@@ -81,14 +66,9 @@ function readManifest(file: string): Manifest | undefined {
 }
 
 /** Returns the versions of the packages that the node needs and the project lacks. */
-function listMissingPackages(existing: Manifest | undefined, isTyped: boolean): Record<string, string> {
+function listMissingPackages(existing: Manifest | undefined): Record<string, string> {
   const { devDependencies: versions } = JSON.parse(readExample('templates/own-system/package.json'));
-  const { dependencies } = JSON.parse(readIfPresent(join(PACKAGE_ROOT, 'package.json')));
-  const needed = [
-    ...TOOLS.map((name) => [name, versions[name]]),
-    ...(isTyped ? [] : [['nats', dependencies.nats]]),
-    ['touchstone', `file:${TARBALL_PATH}`],
-  ];
+  const needed = [...TOOLS.map((name) => [name, versions[name]]), ['touchstone', `file:${TARBALL_PATH}`]];
   const present = { ...existing?.dependencies, ...existing?.devDependencies };
   return Object.fromEntries(needed.filter(([name]) => !(name in present)).sort());
 }
