@@ -11,7 +11,8 @@ export function declareOption(name: OptionName, help?: string, syntax?: string):
   const spec = optionSpecOf(name);
   const option = new Option(syntax ?? spec.flag, help ?? spec.help);
   if (spec.default !== undefined) option.default(spec.default);
-  return spec.value.type === 'list' && !option.variadic ? option.argParser(collectFlagValues) : option;
+  const isRepeatable = spec.value.type.split(' or ').includes('list');
+  return isRepeatable && !option.variadic ? option.argParser(collectFlagValues) : option;
 }
 
 /**
