@@ -13,7 +13,7 @@ import { joinWithAnd } from '../../support/format-text.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
-import type { RecordedRun } from './replay-with-programs.js';
+import { hasOldTrials, type RecordedRun } from './replay-with-programs.js';
 import { createProgramPreparer } from './simulated-programs.js';
 
 export interface InspectionFlags {
@@ -70,6 +70,9 @@ export function inspectRun(
     ...(divergence === undefined
       ? []
       : [`The replay differs from the history from event #${divergence} on, so this may not be the recorded state.`]),
+    ...(divergence !== undefined && hasOldTrials(scenario)
+      ? ['An earlier release recorded these trials. Run "replay" without --at, and inspect the history that it writes.']
+      : []),
   ];
   if (run.inspection.code !== 0) return { stdout, stderr, notes, code: EXIT.notAsExpected };
   return { stdout, stderr, notes, code: divergence === undefined ? EXIT.asExpected : EXIT.undecided };

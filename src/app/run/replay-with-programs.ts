@@ -13,6 +13,7 @@ import { withClientCommand, withNodeCommand } from '../../engine/scenario/overri
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
+import { hasOldRevision } from '../../history/revisions.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { System } from '../../systems/api/system.js';
@@ -47,7 +48,7 @@ export interface ProgramReplay {
   /** The report of the new run. */
   report: Report;
   history: History | undefined;
-  /** How the new run compares with the recorded one. Absent unless both were simulated. */
+  /** How the new run compares with the recorded one. Absent unless both were simulated, and their events must be equal. */
   comparison?: ReplayResult;
   /** Sentences that say what the new run shows about the recorded violations. */
   conclusion: string[];
@@ -55,6 +56,14 @@ export interface ProgramReplay {
 }
 
 const VIOLATION_GONE = obligate('search', 'the recorded violation is gone', 'replay');
+
+const OLD_TRIALS_NOTE =
+  'An earlier release recorded these trials, and this one performs others. The trials were run anew, and the verdicts were compared instead of the events.';
+
+/** Releases keep the meaning of a comparison, and not its sequence of trials. So such a scenario has other events than it had. */
+export function hasOldTrials(scenario: Scenario): boolean {
+  return scenario.trials !== undefined && hasOldRevision(scenario);
+}
 
 /**
  * Runs a history's scenario and seed again with the programs that the user named. The commands in the history are never
@@ -80,8 +89,10 @@ export async function replayWithPrograms(
   ];
   const run = await runAndReport(planned, again, request, context);
   const { history: path, log: history } = run.result;
+  const areBothSimulated = wasSimulated && hostChoice.kind === 'sim';
+  const comparesVerdicts = areBothSimulated && hasOldTrials(planned.scenario);
   const comparison =
-    wasSimulated && hostChoice.kind === 'sim'
+    areBothSimulated && !comparesVerdicts
       ? compareEvents(recorded.history, recorded.bytes, readFileSync(path!))
       : undefined;
   const before = listFindingIds(recorded.checks);
@@ -92,7 +103,7 @@ export async function replayWithPrograms(
   const isSame = isSameProgram(was, is) || (hasSameConfig && mayDifferOnlyInGroups(planned.scenario, was?.sources));
   const hasDiverged = comparison?.difference !== undefined;
   // In real time, or with another schedule of the same program, a bug that does not show may just have been lucky.
-  const mayBeLuck = comparison === undefined || (hasDiverged && isSame);
+  const mayBeLuck = !areBothSimulated || ((hasDiverged || comparesVerdicts) && isSame);
   const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
   const own = { ...run.report, file: recorded.file };
   const doubt = VIOLATION_GONE.open(
@@ -100,12 +111,14 @@ export async function replayWithPrograms(
   );
   const report = isInconclusive && own.asExpected ? withObligations(own, [doubt, ...own.obligations!]) : own;
   const changes = comparison && history ? describeNativeChanges(recorded.history.header, history.header, isSame) : [];
-  const conclusion = [
-    ...describeSchedule(comparison),
-    ...changes,
-    ...(hasDiverged ? describeChangedVariables(was?.variables, is?.variables) : []),
-    ...describeViolations(before, own, comparison, mayBeLuck),
-  ];
+  const conclusion = comparesVerdicts
+    ? [OLD_TRIALS_NOTE, ...describeVerdicts(recorded.checks, own, isSame)]
+    : [
+        ...describeSchedule(comparison),
+        ...changes,
+        ...(hasDiverged ? describeChangedVariables(was?.variables, is?.variables) : []),
+        ...describeViolations(before, own, comparison, mayBeLuck),
+      ];
   return {
     report,
     history,
@@ -234,6 +247,27 @@ function describeChangedVariables(before: string[] | undefined, after: string[] 
   ];
 }
 
+/** Compares the report of trials that were run anew with the checks of the recorded history. */
+function describeVerdicts(recordedChecks: readonly Verdict[], report: Report, isProgramSame: boolean): string[] {
+  const before = listFindingIds(recordedChecks);
+  const after = listFindingIds(report.checks);
+  const newViolations = describeNewViolations(before, after);
+  const hasPassed = report.verdict === 'pass' && report.asExpected;
+  if (before.length === 0 && after.length > 0) return newViolations;
+  if (before.length === 0) return [`Neither run has a violation${hasPassed ? '' : ', but the replay did not pass'}.`];
+  const remaining = before.filter((rule) => after.includes(rule));
+  if (remaining.length > 0) return [`The violation is still there: ${remaining.join(', ')}.`, ...newViolations];
+  const rules = before.join(', ');
+  if (hasPassed && !isProgramSame) return [`The violation is gone: the trials no longer violate ${rules}.`];
+  const doubt = after.length === 0 && isProgramSame ? 'no change of the program was found' : 'the replay did not pass';
+  return [`It is unknown whether the violation is gone: ${rules} did not occur, but ${doubt}.`, ...newViolations];
+}
+
+function describeNewViolations(before: readonly string[], after: readonly string[]): string[] {
+  const added = after.filter((rule) => !before.includes(rule));
+  return added.length === 0 ? [] : [`The replay violates ${added.join(', ')}, which the recorded run did not.`];
+}
+
 function describeViolations(
   before: readonly string[],
   report: Report,
@@ -243,9 +277,7 @@ function describeViolations(
   const after = listFindingIds(report.checks);
   const difference = comparison?.difference;
   const remaining = before.filter((rule) => after.includes(rule));
-  const added = after.filter((rule) => !before.includes(rule));
-  const newViolations =
-    added.length === 0 ? [] : [`The replay violates ${added.join(', ')}, which the recorded run did not.`];
+  const newViolations = describeNewViolations(before, after);
   const ifUnchanged =
     difference === undefined || report.isNative ? [] : ['If you did not change the program, it is not deterministic.'];
   if (before.length === 0) return [...newViolations, ...ifUnchanged];

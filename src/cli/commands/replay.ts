@@ -83,7 +83,8 @@ Examples:
   touchstone replay failures/oversold.yaml --at 1530ms --exec 'curl -s {first:{address.http}}/stock'
 
 A history from the simulator is simulated again and must match byte for byte. For a history from a broker, each node gets
-its recorded inputs in the recorded order and must produce the recorded outputs.
+its recorded inputs in the recorded order and must produce the recorded outputs. Trials that an earlier release recorded
+are run anew, and only the verdicts are compared.
 
 A command in a history is never run, so name your programs with --node and --client. They run in the recorded scenario
 with the recorded seed, and the output says whether the violation is still there. A history from a broker cannot be
