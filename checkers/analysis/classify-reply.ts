@@ -56,6 +56,11 @@ export function classifyReply(
   return { class: row === 'redirect' ? 'redirected' : row, cause, isDeclared: true };
 }
 
+/** Whether a result, as opposed to an error, shows by its status, `ok` or `result` that the request has not succeeded. */
+export function isRefusedResult({ status, ok, result }: Record<string, unknown>): boolean {
+  return classifyByNumbers({ ok, result }, LATEST_SETTINGS, Number(status)) !== ACKNOWLEDGED;
+}
+
 /** Whether it is an exception that no row explains. */
 export function isException(found: ReplyClass): boolean {
   return found.cause === 'exception' && found.class !== 'redirected' && !found.isDeclared;

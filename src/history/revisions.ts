@@ -113,6 +113,7 @@ export const REVISION_CHANGES = {
   wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
 
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
+  retriedBodyErrors: [8, 'A retry that gets an error in the body of a reply below 400 counts as refused.'],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 

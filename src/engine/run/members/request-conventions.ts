@@ -7,7 +7,8 @@ import { listTrialRequests, type Scenario } from '../../scenario/scenario.js';
 import { listStepOperations } from '../expectations.js';
 
 export function findRequestConventions(scenario: Scenario): RequestConventions {
-  const { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, replyHeaders } = revisionOf(scenario);
+  const { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, retriedBodyErrors, replyHeaders } =
+    revisionOf(scenario);
   const references = replyHeaders ? listReferencesWithOperations(scenario) : [];
   // Other headers, such as Date, would make equal results differ. A secret one must not reach a history.
   function listRecordedHeaders(name: string): string[] {
@@ -17,7 +18,7 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
   }
   const names = Object.keys(scenario.members?.requests ?? {});
   const recordedHeaders = Object.fromEntries(names.map((name) => [name, listRecordedHeaders(name)]));
-  return { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, recordedHeaders };
+  return { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, retriedBodyErrors, recordedHeaders };
 }
 
 /** Lists the references of the system and the scenario, each with the operation whose result it reads. */

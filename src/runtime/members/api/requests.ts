@@ -26,7 +26,10 @@ export interface DeclaredRequest {
 
 /** What the declared requests take from the scenario. */
 export interface RequestConventions
-  extends Pick<RevisionSettings, 'decodedReplies' | 'defaultCookiePaths' | 'filledKeys' | 'spreadRetries'> {
+  extends Pick<
+    RevisionSettings,
+    'decodedReplies' | 'defaultCookiePaths' | 'filledKeys' | 'spreadRetries' | 'retriedBodyErrors'
+  > {
   /** The headers that the results of each operation have, spelled as its references do. */
   recordedHeaders: Record<string, string[]>;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DIFFERENT_ERRORS } from '../../../history/error-table.js';
+import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
+import { DIFFERENT_ERRORS, findReportedError } from '../../../history/error-table.js';
 import { DeadlineError, ReplyLimitError, UnsentRequestError, withDeadline } from '../adapter/adapter.js';
 import { type DeclaredRequest, REQUEST_RETRY_PAUSE_MS } from '../api/requests.js';
 
@@ -9,6 +10,7 @@ type Fields = Record<string, unknown>;
  * Sends a request, and repeats it while `send` throws. All attempts together count as one request, whose outcome must
  * be true for all of them. Suppose that a DELETE times out and its retry gets a 404. The first attempt may have deleted
  * the row, so the outcome is unknown, and the timeout is thrown. After such an attempt, only a success is returned.
+ * An error in the body of a reply, as in GraphQL, is no success.
  *
  * If `spread` is set, the retries are spread over the request's timeout. Otherwise they follow each other closely.
  */
@@ -16,6 +18,7 @@ export async function sendWithRetries(
   { retries, timeoutMs }: DeclaredRequest,
   { totalMs, spread }: { totalMs: number; spread: boolean },
   send: (signal: AbortSignal) => Promise<Fields>,
+  { retriedBodyErrors } = { retriedBodyErrors: true },
 ): Promise<Fields> {
   const start = performance.now();
   const deadline = start + totalMs;
@@ -27,7 +30,7 @@ export async function sendWithRetries(
     const leftMs = deadline - performance.now();
     try {
       const result = await sendOnce(Math.min(timeoutMs ?? leftMs / (retriesLeft + 1), leftMs), send);
-      const isRefusal = Number(result.status) >= 400 || result.ok === false || result.result === 'refused';
+      const isRefusal = isRefusedResult(result) || (retriedBodyErrors && findReportedError(result) !== undefined);
       if (uncertainError === undefined || !isRefusal) return result;
       throw uncertainError;
     } catch (error) {

@@ -160,6 +160,20 @@ describe('over HTTP', () => {
     expect(await open({ retries: 1 })()).toMatchObject(result);
   });
 
+  test.each(['{"errors":[{"message":"already booked"}]}', '{"error":{"code":-32000}}', '{"ok":false}'])(
+    'a retry that gets %s under the status 200 leaves the outcome unknown',
+    async (body) => {
+      const send = (scripted: typeof replies, conventions?: Partial<RequestConventions>) => {
+        replies = scripted;
+        return open({ retries: 1 }, undefined, conventions)();
+      };
+      const answer = { status: 200, body: JSON.parse(body) };
+      expect(await send([[500], [200, {}, body]])).toMatchObject({ code: 13, [HTTP_STATUS]: 500 });
+      expect(await send([[200, {}, body]])).toMatchObject(answer);
+      expect(await send([[500], [200, {}, body]], { retriedBodyErrors: false })).toMatchObject(answer);
+    },
+  );
+
   const ZOE = '{"name":"Zoë"}';
   const encodedAs = (coding: string) => ({ 'content-encoding': coding });
   const inCharset = (charset: string) => ({ 'content-type': `application/json; charset=${charset}` });

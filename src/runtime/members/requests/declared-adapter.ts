@@ -55,7 +55,7 @@ export function createDeclaredAdapter(
     const host = server.host;
     const port = declared.port ? server.ports[declared.port] : 0;
     const listCookies = () => sessions.cookiesOf(client);
-    const { filledKeys, spreadRetries, recordedHeaders } = conventions;
+    const { filledKeys, spreadRetries, retriedBodyErrors, recordedHeaders } = conventions;
     const scope = {
       client,
       config: cluster.config,
@@ -94,7 +94,7 @@ export function createDeclaredAdapter(
 
     // A probe is repeated anyway, and long pauses would delay the start.
     const schedule = { totalMs: timeoutMs, spread: spreadRetries && client !== undefined };
-    return sendWithRetries(declared, schedule, method === undefined ? sendOnNats : sendOnHttp);
+    return sendWithRetries(declared, schedule, method === undefined ? sendOnNats : sendOnHttp, { retriedBodyErrors });
   }
 
   function remember({ client }: AdapterRoute, { type: operation }: AdapterRequest, result: unknown): void {
