@@ -11,7 +11,7 @@ import {
   TEST_FOR_MEMBERS,
   TOP_LEVEL,
 } from './conventions.js';
-import { forbiddenImports, importsOf, LAYERS, resolveImport } from './layers.js';
+import { forbiddenImports, importsOf, LAYERS, resolveImport, SERVICE_ORDER } from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
 /** These tests enforce the conventions in CONTRIBUTING.md. Each compares a list of offenders with the empty list. */
@@ -29,12 +29,20 @@ test('every path that a convention names exists', () => {
     ...sets.flatMap(({ paths, except = [] }) => [...paths, ...except]),
     ...Object.values(PACKAGES).flat(),
     ...Object.entries(LAYERS).flat(2),
+    ...SERVICE_ORDER,
   ];
   expect(named.filter((path) => !files.some((file) => isInFileSet(file, { paths: [path] })))).toEqual([]);
 });
 
 test('product files import only the layers that they may use', () => {
   expect(productFiles.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
+});
+
+test.each([
+  ['model/a.ts', '../plan/b.js'],
+  ['perform/controls/a.ts', '../rounds/b.js'],
+])('in the service path, %s could not import %s', (path, module) => {
+  expect(forbiddenImports(`src/engine/service/${path}`, `import '${module}';`)).toHaveLength(1);
 });
 
 const CATALOG = 'src/engine/catalog/registry.ts';

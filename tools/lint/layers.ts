@@ -67,9 +67,29 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   specs: [],
 };
 
+/** The parts of the service path. In addition to the rules of its layer, each may import only the earlier ones. */
+export const SERVICE_ORDER = [
+  'waits.ts',
+  'model',
+  'plan',
+  'perform/trial',
+  'perform/controls',
+  'perform/rounds',
+  'perform/sessions',
+  'observe',
+  'suite',
+].map((part) => `src/engine/service/${part}`);
+
+const isWithin = (path: string, parent: string) => path === parent || path.startsWith(`${parent}/`);
+
+function importsLaterServicePart(path: string, target: string): boolean {
+  const rankOf = (file: string) => SERVICE_ORDER.findIndex((part) => isWithin(file, part));
+  return isWithin(path, 'src/engine/service') && rankOf(target) > rankOf(path);
+}
+
 function layerOf(path: string): string | undefined {
   return Object.keys(LAYERS)
-    .filter((layer) => path === layer || path.startsWith(`${layer}/`))
+    .filter((layer) => isWithin(path, layer))
     .sort((a, b) => b.length - a.length)[0];
 }
 
@@ -93,6 +113,6 @@ export function forbiddenImports(path: string, source: string): string[] {
   const allowed = [layer, ...LAYERS[layer]!];
   return importsOf(source)
     .flatMap((module) => resolveImport(path, module) ?? [])
-    .filter((target) => !allowed.includes(layerOf(target) ?? ''))
+    .filter((target) => !allowed.includes(layerOf(target) ?? '') || importsLaterServicePart(path, target))
     .map((target) => `${path} (layer ${layer}) must not import ${target}`);
 }

@@ -1,7 +1,6 @@
 import { isHurriedRun } from '../../history/trials.js';
 import { parseDuration } from '../../runtime/node-api/duration.js';
 import type { Scenario } from '../scenario/scenario.js';
-import type { TracedTraffic } from './model/caused-exchanges.js';
 
 /**
  * Every wait of the service path, in ns. The patience is how long the service may take to recover. Simulated time is cheap, so
@@ -119,7 +118,13 @@ const MAX_WATCHED_EXCHANGES = 20_000;
  * Returns for how many ns idle members may be watched: `timerWatch`, or less if they would send too many exchanges at the rate of this
  * shorter trace.
  */
-export function limitTimerWatch({ exchanges, start, end, isRealTime }: TracedTraffic): number {
+export function limitTimerWatch(trace: {
+  exchanges: readonly unknown[];
+  start: number;
+  end: number;
+  isRealTime?: boolean | undefined;
+}): number {
+  const { exchanges, start, end, isRealTime } = trace;
   const affordable =
     exchanges.length === 0 ? Infinity : Math.ceil((MAX_WATCHED_EXCHANGES * (end - start)) / exchanges.length);
   return Math.min(serviceWaitsOf(isRealTime).timerWatch, affordable);

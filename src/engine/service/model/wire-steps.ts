@@ -5,16 +5,16 @@ import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { getOrCreate, groupByKey } from '../../../support/collections.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { createRealTimeTrigger, type GroupLookup } from '../plan/step-address.js';
+import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
+import { findMiddleIterations } from './loops.js';
+import { createRealTimeTrigger, type GroupLookup } from './step-address.js';
 import {
   type ConnectedTraffic,
   createSimulatedTrigger,
   isSentByServer,
   listStepFaults,
   type StepFault,
-} from '../plan/step-faults.js';
-import { type CausedExchange, findCausedExchanges, type TracedTraffic } from './caused-exchanges.js';
-import { findMiddleIterations } from './loops.js';
+} from './step-faults.js';
 
 /**
  * Turns a trace, the recorded traffic of a run without faults, into the steps of each request. An exchange is one

@@ -2,8 +2,8 @@ import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { ownCheckersOf } from '../../run/open-system.js';
+import type { GroupLookup } from '../model/step-address.js';
 import { estimateLagMs, type WireStep, type WireTrace } from '../model/wire-steps.js';
-import type { GroupLookup } from '../plan/step-address.js';
 import { limitTimerWatch } from '../waits.js';
 import { createRowReporter } from './operation-rows.js';
 import {

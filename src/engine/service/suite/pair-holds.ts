@@ -3,12 +3,12 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import type { FaultEntry } from '../../explore/generate/ingredient.js';
+import type { ConnectedTraffic } from '../model/step-faults.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { RaceScript } from '../observe/pair-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { DEFAULT_MAX_STEPS } from '../plan/choose-steps.js';
 import { type LoneRequest, planHolds } from '../plan/holds.js';
-import type { ConnectedTraffic } from '../plan/step-faults.js';
 import { serviceWaitsOf } from '../waits.js';
 
 /**

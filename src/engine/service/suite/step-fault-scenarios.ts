@@ -4,11 +4,11 @@ import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { hasFinalRead } from '../../explore/generate/load.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
+import type { StepFault } from '../model/step-faults.js';
 import { createGroupLookup } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
 import { chooseSteps } from '../plan/choose-steps.js';
-import type { StepFault } from '../plan/step-faults.js';
 import { isVisibleWrite } from '../plan/unseen-writes.js';
 import {
   createSuiteScenario,

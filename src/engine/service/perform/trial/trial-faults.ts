@@ -4,7 +4,7 @@ import type { PlannedFault } from '../../../../runtime/faults/fault.js';
 import { ALL_CLIENTS } from '../../../../runtime/faults/lose-reply.js';
 import { FAULTS } from '../../../../runtime/faults/registry.js';
 import { formatScenarioDuration } from '../../../../runtime/node-api/duration.js';
-import type { StepMatcher } from '../../plan/step-address.js';
+import type { StepMatcher } from '../../model/step-address.js';
 import { serviceWaitsOf } from '../../waits.js';
 
 /**

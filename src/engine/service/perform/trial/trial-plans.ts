@@ -1,6 +1,8 @@
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
+import { createStepMatcher, type GroupLookup } from '../../model/step-address.js';
+import type { StepFault } from '../../model/step-faults.js';
 import {
   createGroupLookup,
   estimateLagMs,
@@ -12,8 +14,6 @@ import {
 } from '../../model/wire-steps.js';
 import { chooseSteps } from '../../plan/choose-steps.js';
 import { findHeldReply, findWriteUnderLock, type LoneRequest, type PlannedHold, planHolds } from '../../plan/holds.js';
-import { createStepMatcher, type GroupLookup } from '../../plan/step-address.js';
-import type { StepFault } from '../../plan/step-faults.js';
 import { serviceWaitsOf } from '../../waits.js';
 import type { AimedFault } from './trial-faults.js';
 

@@ -3,8 +3,8 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
-import type { CausedExchange, TracedTraffic } from '../model/caused-exchanges.js';
 import { serviceWaitsOf } from '../waits.js';
+import type { CausedExchange, TracedTraffic } from './caused-exchanges.js';
 
 /**
  * Lists the faults that can be injected at a step, which is one statement, command or message that a request causes. At

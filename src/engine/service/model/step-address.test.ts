@@ -1,6 +1,6 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import type { CausedExchange } from '../model/caused-exchanges.js';
+import type { CausedExchange } from './caused-exchanges.js';
 import { createRealTimeTrigger } from './step-address.js';
 import { createRealTimeFaultEntry, type StepFault } from './step-faults.js';
 

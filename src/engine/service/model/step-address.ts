@@ -3,7 +3,7 @@ import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
 import { ALL_CLIENTS } from '../../../runtime/faults/lose-reply.js';
-import { type CausedExchange, outlineExchange, type TracedTraffic } from '../model/caused-exchanges.js';
+import { type CausedExchange, outlineExchange, type TracedTraffic } from './caused-exchanges.js';
 
 /**
  * Gives a step an address, so that a later run can recognize it, and inject a fault or a hold there. A step
