@@ -4,8 +4,8 @@ import { serviceWaitsOf } from '../waits.js';
 import { scriptAlone } from './operation-scripts.js';
 import type { TracedRequest } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
+import { chooseMembers, createScriptWriter } from './script-writer.js';
 import type { ServiceModel } from './service-model.js';
-import { chooseMembers, createStepWriter } from './step-writer.js';
 
 /**
  * Finds the state in which an update is about to reach a limit of the service. Suppose that a user may have three API
@@ -37,7 +37,7 @@ export async function findLimit(
   const preparation = inputs.preparations?.needed.get(name);
   const [at, other] = chooseMembers(inputs);
   // `request` returns the script entry that sends an operation to a member, and `prepare` the entries that must precede it.
-  const { request, prepare, drawArguments } = createStepWriter(inputs, preparation?.choice);
+  const { request, prepare, drawArguments } = createScriptWriter(inputs, preparation?.choice);
   const preparing = prepare([name], preparation?.after);
   // `model.trace` runs a script without faults. It returns how each request under test ended, or a string if the run is unusable.
   const alone = await model.trace(scriptAlone({ ...inputs, waits: model.waits }, name, preparation));

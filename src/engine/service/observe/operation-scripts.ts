@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { splitMix } from '../../run/drivers/requests.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 
 /**
  * Writes the scripts that exercise a system's operations. A script is a list of scenario steps, which are requests and waits. In this
@@ -25,7 +25,7 @@ import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
  * sometimes a `further` one, after which it behaves differently.
  *
  * Each argument comes from a named random draw. In a script, all requests get the same value from a draw, so two bookings ask for the
- * same seat. `changedDraw` names a draw that gets another value, such as that of the seat. See step-writer.ts.
+ * same seat. `changedDraw` names a draw that gets another value, such as that of the seat. See script-writer.ts.
  */
 
 /** A few steps that exercise some of a system's operations, without faults. */
@@ -74,7 +74,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
   const { updates, reads } = listScriptedOperations(inputs);
   const { between, last, prepared } = inputs.waits;
   const members = chooseMembers(inputs);
-  const { request, requestEverywhere, prepare } = createStepWriter(inputs, preparation?.choice);
+  const { request, requestEverywhere, prepare } = createScriptWriter(inputs, preparation?.choice);
   const isRead = reads.includes(name);
   // The script is later repeated with faults, after which one member may miss what another has done. A serial operation is safe only
   // if it sees all earlier requests, so it stays at one member.
@@ -109,7 +109,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
 /** Returns a script that shows which reads an update affects. It sends every read twice before the update, and once after it. */
 export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparation?: Preparation): OperationScript {
   const subjects = listAllReads(inputs);
-  const { requestEverywhere, prepare } = createStepWriter(inputs, preparation?.choice);
+  const { requestEverywhere, prepare } = createScriptWriter(inputs, preparation?.choice);
   const wait = { wait: inputs.waits.last };
   const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
   const reads = subjects.flatMap(requestEverywhere);
@@ -124,7 +124,7 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
 export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
   const { updates, reads } = listScriptedOperations(inputs);
   if (updates.length < 2) return [];
-  const { request, requestEverywhere, prepare } = createStepWriter(inputs);
+  const { request, requestEverywhere, prepare } = createScriptWriter(inputs);
   const { between, last } = inputs.waits;
   const steps = [
     ...updates.flatMap((name, i) => [
@@ -165,7 +165,7 @@ export function scriptTrial(
   { after, choice }: Preparation,
   changedDraw?: string,
 ): TrialScript {
-  const { request, prepare } = createStepWriter(inputs, choice);
+  const { request, prepare } = createScriptWriter(inputs, choice);
   const preparing = prepare(names, after);
   const together = names.map((name, i) =>
     request(name, at[i], `c${i + 1}`, i === 1 || changedDraw === ALL_DRAWS ? changedDraw : undefined),

@@ -8,7 +8,7 @@ import {
   type TrialScript,
 } from './operation-scripts.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 
 /**
  * Writes the scripts in which two operations race. A script is a list of requests and waits. That of `book` and `cancel` first sends a
@@ -128,7 +128,7 @@ function scriptPair(
   // For example, [[n1, n2], [n1, n1]].
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
   // `request` returns one request of the script, and `prepare` the requests and waits that must precede some operations.
-  const { request, prepare } = createStepWriter(inputs, preparation.choice);
+  const { request, prepare } = createScriptWriter(inputs, preparation.choice);
   // `given` are the requests that set up the initial state before every script.
   const { given } = inputs.pilot;
   // This read comes from the mix. A final read would not do, because a rule may assume that clients never send it.
@@ -176,7 +176,7 @@ function combinePreparations(all: readonly Preparation[]): Preparation {
 function findArgumentsToVary(inputs: ScriptInputs, pair: string[], choice: number | undefined): Map<string, string> {
   const members = chooseMembers(inputs);
   const drawBoth = (changedDraw?: string) => {
-    const { drawArguments } = createStepWriter(inputs, choice);
+    const { drawArguments } = createScriptWriter(inputs, choice);
     return pair.map((name, i) => drawArguments(name, members[i], `c${i + 1}`, i === 1 ? changedDraw : undefined));
   };
   const [first, second] = drawBoth();

@@ -5,8 +5,8 @@ import { mayWrite } from '../model/wire-steps.js';
 import { isObserved, listAllReads, listScriptedOperations } from './operation-scripts.js';
 import { hasWritten } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 import type { ServiceModel } from './service-model.js';
-import { ALL_DRAWS, chooseMembers, createStepWriter } from './step-writer.js';
 
 /**
  * Finds the reads that do more than read, because those need races of their own. A read may fill a cache, create a row,
@@ -134,7 +134,7 @@ async function sendInTurn(
   const { updates } = listScriptedOperations(inputs);
   const subjects = [...new Set(names)];
   const needed = subjects.flatMap((name) => inputs.preparations?.needed.get(name) ?? []);
-  const { request, prepare } = createStepWriter(inputs, needed[0]?.choice);
+  const { request, prepare } = createScriptWriter(inputs, needed[0]?.choice);
   const preparing = prepare(subjects, needed[0]?.after);
   const requests = names.flatMap((name, i) => {
     const changed = updates.includes(name) && names.indexOf(name) < i ? ALL_DRAWS : undefined;

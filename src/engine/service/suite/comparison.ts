@@ -18,8 +18,8 @@ import {
 } from '../observe/operation-scripts.js';
 import { listOperationPairs } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
+import { chooseMembers } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
-import { chooseMembers } from '../observe/step-writer.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';

@@ -15,8 +15,8 @@ import {
 } from '../observe/operation-scripts.js';
 import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
+import { chooseMembers, createScriptWriter } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
-import { chooseMembers, createStepWriter } from '../observe/step-writer.js';
 import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';
 
 /**
@@ -122,10 +122,10 @@ export function listSpecialRaces(
 
 type Arguments = Record<string, unknown>;
 
-const argumentsOf = (step: object, name: string): Arguments => Object(step).do[name] ?? {};
+const argumentsOf = (request: object, name: string): Arguments => Object(request).do[name] ?? {};
 
-function withArguments(steps: readonly object[], name: string, all: readonly Arguments[]): object[] {
-  return steps.map((step, i) => ({ ...step, do: { [name]: all[i] } }));
+function withArguments(requests: readonly object[], name: string, all: readonly Arguments[]): object[] {
+  return requests.map((request, i) => ({ ...request, do: { [name]: all[i] } }));
 }
 
 /**
@@ -140,7 +140,7 @@ function swapArguments(
   writes: readonly TrafficExchange[],
 ): object[] | undefined {
   const drawArguments = (choice: number) =>
-    createStepWriter(inputs, choice).drawArguments(name, chooseMembers(inputs)[0], 'c1').args;
+    createScriptWriter(inputs, choice).drawArguments(name, chooseMembers(inputs)[0], 'c1').args;
   // `choice` stands in for the random numbers from which arguments are made. So these have each argument at the lowest value of its
   // range, and at the highest.
   const lowest = drawArguments(0);
@@ -189,7 +189,7 @@ function shareKey(
 ): object[] | undefined {
   const { properties = {} } = inputs.pilot.definition.operations[name].arguments as { properties?: Arguments };
   const keys = Object.keys(properties).filter((key) => properties[key] === TX_ARGUMENT);
-  const [first, second] = together.map((step) => argumentsOf(step, name));
+  const [first, second] = together.map((request) => argumentsOf(request, name));
   if (keys.length === 0 && (!hasHeader || isDeepStrictEqual(first, second))) return undefined;
   const args = { ...first, ...Object.fromEntries(keys.map((key) => [key, SHARED_KEY])) };
   return withArguments(together, name, [args, args]);
@@ -219,7 +219,11 @@ function scriptMemoryRace(
   const { preparing, together: requests } = scriptTrial(inputs, names, Array(names.length).fill(at), needed);
   return {
     kind: 'memory',
-    trialScripts: chosen.map((one) => ({ ...one, preparing, together: one.together.map((step) => ({ ...step, at })) })),
-    readsAfter: requests.slice(pair.length).map((step) => ({ ...step, client: 'c1' })),
+    trialScripts: chosen.map((one) => ({
+      ...one,
+      preparing,
+      together: one.together.map((request) => ({ ...request, at })),
+    })),
+    readsAfter: requests.slice(pair.length).map((request) => ({ ...request, client: 'c1' })),
   };
 }

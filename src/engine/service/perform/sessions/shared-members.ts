@@ -25,21 +25,21 @@ import {
  * stores are rewound to the state after `given`, the requests that set up the service. Each scenario returns the ranges of events that
  * make up its own history, which is an excerpt of the members' whole history.
  *
- * A scenario is served in one of two ways: `trace` sends its steps without faults, and `compare` runs its trials. Both run inside
- * `serve`, which afterwards checks that the members still behave like new ones. In this file, steps are always the entries of a
- * scenario's `steps`, which are requests and waits. In a scenario with trials, they prepare the state from which each trial starts.
+ * A scenario is served in one of two ways: `trace` sends its script, a list of requests and waits, without faults. `compare` runs its
+ * trials, for which the script prepares the state. Both run inside `serve`, which afterwards checks that the members still behave like
+ * new ones.
  *
  * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
- * and its witness is sent again: steps in which `book` has worked on these members before. If the witness works, the result stands. If
+ * and its witness is sent again: a script in which `book` has worked on these members before. If the witness works, the result stands. If
  * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
  * then, the members are unusable, and the scenario needs new ones.
  */
 
 /** How a scenario has ended. */
 export interface SharedOutcome {
-  /** When its steps began and ended, in ns. */
+  /** When its script began and ended, in ns. */
   window?: { start: number; end: number };
-  /** The tables and keys that its steps have changed. */
+  /** The tables and keys that its script has changed. */
   changed?: string[];
   /** The ranges of events for its excerpt. Absent with `isLast`, because the events with which the run ends will belong to it too. */
   rows?: RowRange[];
@@ -83,7 +83,7 @@ export function shareMembers(ports: TrialPorts) {
     describeStage: () => 'preparing the state',
   };
   return {
-    /** Sends the steps of a scenario without trials. Only the changes of the steps from the index `changesFrom` on are reported. */
+    /** Sends the script of a scenario without trials. Only the changes of the entries from the index `changesFrom` on are reported. */
     trace: (scenario: Scenario, changesFrom?: number) => serve(shared, () => trace(shared, scenario, changesFrom)),
     /** Runs the trials of a scenario. */
     compare: (scenario: Scenario) => serve(shared, () => compare(shared, scenario)),
@@ -134,9 +134,9 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
 /** With `renewsGiven`, each replay of a witness first sends `given` again. */
 function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean): WitnessPorts {
   return {
-    *replay(steps) {
+    *replay(script) {
       yield* marks.rewind(renewsGiven);
-      return yield* sendSteps(ports, steps);
+      return yield* sendScript(ports, script);
     },
     *hasChangedState() {
       return (yield* readStoreChanges(ports, UnusableMembersError)).length > 0;
@@ -146,24 +146,24 @@ function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean)
 }
 
 /**
- * Sends the steps, and notes each operation's witness, or that it is a suspect. The steps before the index `changesFrom` only prepare
+ * Sends the script, and notes each operation's witness, or that it is a suspect. The entries before the index `changesFrom` only prepare
  * the state, as `book` does for `cancel`, so their changes are not reported.
  */
-function* trace(shared: SharedState, { steps = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
+function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
   const { ports, witnesses } = shared;
-  const hasPreparingSteps = changesFrom > 0;
-  const sent = yield* rewindAndSend(shared, hasPreparingSteps ? steps.slice(0, changesFrom) : steps);
+  const hasPreparation = changesFrom > 0;
+  const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script);
   if (sent === undefined) return { isLast: true };
-  const before = hasPreparingSteps ? yield* readStoreChanges(ports, UnusableMembersError) : [];
-  const acknowledged = hasPreparingSteps ? yield* sendSteps(ports, steps.slice(changesFrom)) : sent.acknowledged;
+  const before = hasPreparation ? yield* readStoreChanges(ports, UnusableMembersError) : [];
+  const acknowledged = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.acknowledged;
   const window = { start: sent.start, end: ports.context.now() };
   if (ports.members.hasExit()) return { window, isLast: true };
   const after = yield* readStoreChanges(ports, UnusableMembersError);
   for (const [operation, isAcknowledged] of acknowledged) {
-    if (isAcknowledged) addWitness(witnesses, operation, { steps, hasChangedState: after.length > 0 });
+    if (isAcknowledged) addWitness(witnesses, operation, { script, hasChangedState: after.length > 0 });
     else witnesses.suspects.set(operation, 'refused');
   }
-  // This keeps the exchanges of these steps from piling up as the traffic of the current trial.
+  // This keeps the exchanges of this script from piling up as the traffic of the current trial.
   shared.crossTrial.traffic.beginTrial();
   return { window, changed: listDifferingNames(before, after) };
 }
@@ -202,9 +202,9 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
 
 /**
  * Notes a witness if the request was acknowledged, and a suspect if it was not, or if it is an update that changed nothing. The latest
- * serial run that had only this request decides. `steps` would repeat that run.
+ * serial run that had only this request decides. `script` would repeat that run.
  */
-function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps: ScenarioStep[]): void {
+function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, script: ScenarioStep[]): void {
   const { ports, crossTrial, witnesses } = shared;
   const { operation } = request;
   // Requests with the same operation and arguments have the same ID. `changes` are what the serial run has changed in the stores.
@@ -217,7 +217,7 @@ function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps
     if (!witnesses.suspects.has(operation)) witnesses.suspects.set(operation, 'refused');
     return;
   }
-  addWitness(witnesses, operation, { steps, hasChangedState: changes.length > 0 });
+  addWitness(witnesses, operation, { script, hasChangedState: changes.length > 0 });
   if (changes.length === 0 && isUpdateRequest(ports.run.header, requests[0]))
     witnesses.suspects.set(operation, 'unchanged');
 }
@@ -225,12 +225,12 @@ function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, steps
 /** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
 function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<PreparedTrials | undefined> {
   const { ports, marks } = shared;
-  const { steps = [], limits } = scenario;
-  // If the previous scenario had the same steps, the state that they prepared is used again.
+  const { steps: script = [], limits } = scenario;
+  // If the previous scenario had the same script, the state that it prepared is used again.
   const key = canonicalJson(Object(scenario.source).steps ?? []);
   const wereUsed = marks.areUsed();
   function* prepare(mustRenewGiven?: boolean): TrialTask<boolean> {
-    const sent = yield* rewindAndSend(shared, steps, mustRenewGiven);
+    const sent = yield* rewindAndSend(shared, script, mustRenewGiven);
     if (sent !== undefined) marks.rememberSteps(key, sent.firstRow);
     return sent !== undefined;
   }
@@ -247,10 +247,10 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
 }
 
 /**
- * Sends the steps from the state after `given`, and repeats them while the service is starting. Returns undefined if `given` has
+ * Sends the script from the state after `given`, and repeats it while the service is starting. Returns undefined if `given` has
  * failed.
  */
-function* rewindAndSend(shared: SharedState, steps: readonly ScenarioStep[], mustRenewGiven?: boolean) {
+function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], mustRenewGiven?: boolean) {
   const { ports, marks } = shared;
   if (!(yield* marks.rewind(mustRenewGiven))) return undefined;
   return yield* repeatUntilServed(ports, function* (isRepeated) {
@@ -261,18 +261,18 @@ function* rewindAndSend(shared: SharedState, steps: readonly ScenarioStep[], mus
     }
     const start = ports.context.now();
     const firstRow = ports.context.eventCount();
-    return { start, firstRow, acknowledged: yield* sendSteps(ports, steps) };
+    return { start, firstRow, acknowledged: yield* sendScript(ports, script) };
   });
 }
 
 /** Returns for each operation whether any of its requests was acknowledged. */
-function* sendSteps({ run, context }: TrialPorts, steps: readonly ScenarioStep[]): TrialTask<Map<string, boolean>> {
+function* sendScript({ run, context }: TrialPorts, script: readonly ScenarioStep[]): TrialTask<Map<string, boolean>> {
   const acknowledged = new Map<string, boolean>();
   const executor = createStepExecutor(stepExecutorPortsOf(context), ({ operation }, completion) => {
     const outcome = completion && toTrialRequest(0, operation, completion, run).outcome;
     acknowledged.set(operation, acknowledged.get(operation) || outcome === 'acknowledged');
   });
-  for (const step of steps) yield* awaitCallback<unknown>((then) => executor.run(step, then));
+  for (const entry of script) yield* awaitCallback<unknown>((then) => executor.run(entry, then));
   yield* awaitCallback(executor.finish);
   return acknowledged;
 }

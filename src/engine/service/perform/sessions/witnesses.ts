@@ -17,9 +17,9 @@ import type { TrialTask } from '../trial/task.js';
  */
 
 export interface Witness {
-  /** The requests and the waits. These are the steps of a scenario, and not the statements that a request causes. */
-  steps: readonly ScenarioStep[];
-  /** Whether they changed the stores when they first worked. */
+  /** The requests and the waits. */
+  script: readonly ScenarioStep[];
+  /** Whether it changed the stores when it first worked. */
   hasChangedState: boolean;
 }
 
@@ -31,8 +31,8 @@ export interface Witnesses {
 
 /** How a witness is sent again. */
 export interface WitnessPorts {
-  /** Rewinds the stores, and sends the steps. Returns for each operation whether any of its requests was acknowledged. */
-  replay(steps: readonly ScenarioStep[]): TrialTask<Map<string, boolean>>;
+  /** Rewinds the stores, and sends the script. Returns for each operation whether any of its requests was acknowledged. */
+  replay(script: readonly ScenarioStep[]): TrialTask<Map<string, boolean>>;
   /** Returns whether the latest replay has changed the stores. */
   hasChangedState(): TrialTask<boolean>;
   /** The longest wait between two requests, in ns, if only their replies matter. */
@@ -62,11 +62,11 @@ export function* findFailingWitness(
   { replay, hasChangedState, shortWait }: WitnessPorts,
 ): TrialTask<string | undefined> {
   // A long wait is for background work, which has no bearing on a refusal.
-  const shorten = (step: ScenarioStep) => ('wait' in step ? { wait: Math.min(step.wait, shortWait) } : step);
+  const shorten = (entry: ScenarioStep) => ('wait' in entry ? { wait: Math.min(entry.wait, shortWait) } : entry);
   for (const operation of operations) {
     const witness = byOperation.get(operation)!;
     const mustChangeState = witness.hasChangedState && suspects.get(operation) === 'unchanged';
-    const acknowledged = yield* replay(mustChangeState ? witness.steps : witness.steps.map(shorten));
+    const acknowledged = yield* replay(mustChangeState ? witness.script : witness.script.map(shorten));
     if (!acknowledged.get(operation)) return operation;
     if (mustChangeState && !(yield* hasChangedState())) return operation;
   }

@@ -46,7 +46,7 @@ export function chooseMembers({ pilot: { nodes }, hasLeader }: ScriptInputs): st
  * Returns the functions that write one script. They remember what they have written, so each script needs a writer of its own.
  * If `choice` is given, it is the number of every draw that requests share: 0 gives each such argument its lowest value.
  */
-export function createStepWriter(inputs: ScriptInputs, choice?: number) {
+export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
   // The pilot is the system's default scenario. Its `given` requests set up the initial state before every script.
   const { pilot, setup, hasLeader, waits, preparations } = inputs;
   const { operations } = pilot.definition;
