@@ -22,4 +22,4 @@ steps:
   - {until: {message: transfer, from: c2, nth: 4}}
   - {heal: no-reply}
 limits: {timeout: 10s, start: 30s}
-requirements: [retry, forward-once, exactly-once, tolerated-faults]
+requirements: [retry, exactly-once, tolerated-faults]

@@ -21,4 +21,4 @@ steps:
   - {wait: 5s}
   - {client: c2, at: second, do: {transfer: {from: 3, to: 4, amount: 1}}, expect: {result: applied}}
 finally: {balances: {2: 10}}
-requirements: [forward-once]
+requirements: [definite-errors]

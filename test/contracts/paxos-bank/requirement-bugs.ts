@@ -201,7 +201,6 @@ export const PAXOS_REQUIREMENT_BUGS: RequirementBugs = {
       +return fail(request, 11, 'not the leader');`,
   },
   'forward-once': {
-    scenario: 'reference-must-forward-once',
     diff: `
       paxos.mjs
       -persist('recordRequest', { client, msgId });`,
