@@ -52,6 +52,10 @@ export const exampleMutantsCampaign: Campaign = {
   findProblems: (_bank, { rules }) => rules[UNEXPECTED]?.summary.trim().split('\n') ?? [],
 };
 
+export function listExampleMutantNames(bank: string): string[] {
+  return listMutants(readSources(`${bank}/javascript/node.mjs`)).map(({ name }) => name);
+}
+
 /** Returns a module and those that it imports, by their paths below `examples/`. */
 function readSources(file: string): [file: string, text: string][] {
   const text = readFileSync(join(PACKAGE_ROOT, 'examples', file), 'utf8');
