@@ -1,8 +1,9 @@
 import type { History } from '../../src/history/history.js';
 import { isHarnessRead, RAW_BODY_FIELD, RAW_OPERATION } from '../../src/history/raw-requests.js';
+import { WHY_RAW_REPLY } from '../../src/history/recorded-why.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_INFO, PENDING } from './operations.js';
-import { clientRepliesOf, isDefiniteErrorReply } from './replies.js';
+import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf } from './replies.js';
 
 /** Describes the first request of a `raw` step that may have had any effect: no operation has it, and no node rejected it. */
 export const findUnexplainedRequest = oncePerHistory((history: History): string | undefined => {
@@ -25,4 +26,12 @@ export function findRejectedRawRequests(history: History): Set<number> {
       isDefiniteErrorReply(history, reply) && reply.operation >= 0 && args(reply.operation).do === RAW_OPERATION,
   );
   return new Set(rejections.map(({ request }) => request));
+}
+
+/** Returns the reply to the operation of a `raw` step, unless it is an error. The operation's outcome is unknown all the same. */
+export function findRawReply(history: History, operation: number): Record<string, unknown> | undefined {
+  const { ending, end } = clientOperationsOf(history);
+  if (ending[operation] !== ENDED_INFO || history.why(end[operation]) !== WHY_RAW_REPLY) return undefined;
+  const reply = lastRepliesOf(history).get(end[operation]);
+  return reply && history.body(reply.row);
 }

@@ -7,6 +7,8 @@
 export const WHY_TIMEOUT = 'timeout';
 /** The client gave up, and none of its requests had a reply. */
 export const WHY_NO_REPLY = 'no reply';
+/** A `raw` step got a reply that is no error. The checkers treat the effect of its request as unknown. */
+export const WHY_RAW_REPLY = 'answered, but the reply to a raw request is no result';
 
 /** The `why` of an error reply that has no text. */
 export function formatErrorCodeWhy(code: unknown): string {

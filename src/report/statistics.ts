@@ -1,6 +1,7 @@
 import type { EventSourceName } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { readPendingWork } from '../history/pending-work.js';
+import { WHY_RAW_REPLY } from '../history/recorded-why.js';
 
 /** Counts of what happened in a history. */
 export interface HistoryStatistics {
@@ -64,7 +65,8 @@ function operationsOf(history: History): Pick<HistoryStatistics, 'operations' | 
     if (k === 'invoke') operations++;
     else {
       ended++;
-      add(k === 'ok' ? resultOf(row) : k === 'fail' ? 'failed' : 'indeterminate', 1);
+      if (k === 'info') add(history.why(row) === WHY_RAW_REPLY ? 'completed' : 'indeterminate', 1);
+      else add(k === 'ok' ? resultOf(row) : 'failed', 1);
     }
   }
   if (operations > ended) add('pending', operations - ended);

@@ -3,11 +3,19 @@ import { isEmptyUpdate } from '../../../src/history/updates.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { DECLINED, operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
+import { findRawReply } from '../../analysis/raw-requests.js';
 
-/** Returns `operationEffectsOf`, with empty updates as declined. An imported log is not parsed again for this. */
+/**
+ * Returns `operationEffectsOf`, with empty updates as declined, and with `raw` steps as their replies say. An imported log is not
+ * parsed again for this.
+ */
 export const observableEffectsOf = oncePerHistory((history: History): Uint8Array => {
   const effects = operationEffectsOf(history);
   if (history.header.host === 'import') return effects;
   const { args } = clientOperationsOf(history);
-  return effects.map((effect, i) => (effect === TOOK_EFFECT && isEmptyUpdate(args(i)) ? DECLINED : effect));
+  return effects.map((effect, i) => {
+    const rawReply = findRawReply(history, i);
+    if (rawReply !== undefined) return rawReply.result === 'refused' ? DECLINED : TOOK_EFFECT;
+    return effect === TOOK_EFFECT && isEmptyUpdate(args(i)) ? DECLINED : effect;
+  });
 });

@@ -15,6 +15,7 @@ import { clientRepliesOf } from '../../analysis/replies.js';
 import { MIN_ANSWERED_SHARE, MIN_ATTEMPTS, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
 import { BETWEEN_CLUSTERS, findSkippedOperations, type KindExercise, kindOfOperation } from '../exercise/exercise.js';
+import { observableEffectsOf } from '../exercise/observable-effects.js';
 import type { UnseenWrites } from '../exercise/unseen-writes.js';
 import { truncateMessage } from '../findings.js';
 import { formatTimes } from '../format-times.js';
@@ -83,7 +84,7 @@ function noteUnprovokedErrors({ history, exercise, author }: RunFacts): Obligati
   const mayHide = traitsOf(history.header.spec).hasAdapterErrors || (author === 'user' && steps.size > 0);
   if (!isScenarioRun(history) || exercise.operations.unanswered === 0) return [];
   const { invoke, end } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
+  const effects = observableEffectsOf(history);
   const classes = operationClassesOf(history);
   const isDisturbed = faultLookupOf(history);
   const isUnprovoked = (i: number) =>
@@ -101,7 +102,7 @@ function noteUnprovokedErrors({ history, exercise, author }: RunFacts): Obligati
 
 /** Counts the unanswered operations whose steps say what becomes of them. */
 export function countExpectedFailures(history: History): number {
-  const effects = operationEffectsOf(history);
+  const effects = observableEffectsOf(history);
   return [...operationStepsOf(history).keys()].filter((i) => effects[i] === UNANSWERED && isExpected(history, i))
     .length;
 }

@@ -4,6 +4,7 @@ import { traitsOf } from '../../../src/history/traits.js';
 import { memberEventsOf } from '../../analysis/member-events.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
+import { findRawReply } from '../../analysis/raw-requests.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
 import { CHECKERS } from '../../registry.js';
 import { FINAL_READ_RULES } from '../bad-evidence.js';
@@ -71,7 +72,7 @@ function requireInheritedChecks({ history, promises, checks, isSelection }: RunF
 
 function requireProperty(
   facts: RunFacts,
-  { property, attempted, refused, isExercised }: ReturnType<typeof countAttempts>[number],
+  { property, attempted, refused, isExercised, hasRawReply }: ReturnType<typeof countAttempts>[number],
 ): Obligation | undefined {
   const { history } = facts;
   const { says, rules } = property;
@@ -97,6 +98,8 @@ function requireProperty(
 
   const undecided = checks.find(({ verdict }) => verdict === 'unknown');
   if (!isExercised) {
+    if (hasRawReply && undecided === undefined)
+      return obligation.note(`only partly exercised, because the checkers ignore the reply to a raw request: ${says}`);
     if (attempted > 0 && isScenarioRun(history) && !expectsResults(history) && !property.mayAllFail) {
       const open = leaveOpen({ reason: 'vacuous', isExternal: true, ...whyNotExercised(attempted, refused) });
       // That transfers were refused for insufficient funds says more than that they had no effect, so it comes first.
@@ -206,7 +209,7 @@ function findOwnAdvice(checker: string, unjudged: readonly UncheckedRule[]): Pic
 
 /**
  * For each property, counts the operations that exercise it and those that were refused, and notes whether any
- * succeeded.
+ * succeeded. An answered `raw` step is no attempt, because it has neither failed nor given the checkers a result.
  */
 function countAttempts(history: History, promises: readonly PromiseSpec[]) {
   const operations = clientOperationsOf(history);
@@ -217,6 +220,7 @@ function countAttempts(history: History, promises: readonly PromiseSpec[]) {
     attempted: 0,
     refused: 0,
     isExercised: false,
+    hasRawReply: false,
     prepared: new Set<number>(),
   }));
   for (let i = 0; i < operations.count && attempts.some(({ isExercised }) => !isExercised); i++) {
@@ -225,11 +229,13 @@ function countAttempts(history: History, promises: readonly PromiseSpec[]) {
     const session = operations.session[i];
     const isRefused = operations.result(i).result === 'refused';
     const succeeded = effects[i] === TOOK_EFFECT;
+    const hasRawReply = findRawReply(history, i) !== undefined;
     for (const attempt of attempts) {
       const { by, after, betweenGroups } = attempt.property;
       if (betweenGroups && !isBetweenGroups(history, operations.args(i))) continue;
       if (by.includes(name) && (after === undefined || attempt.prepared.has(session))) {
-        attempt.attempted++;
+        attempt.attempted += Number(!hasRawReply);
+        attempt.hasRawReply ||= hasRawReply;
         attempt.refused += Number(isRefused);
         attempt.isExercised ||= succeeded;
       }

@@ -1,7 +1,8 @@
 import { isDefiniteError } from '../../history/error-codes.js';
 import type { NewEvent } from '../../history/event.js';
 import { createLazyJson, type LazyJson } from '../../history/json/lazy-json.js';
-import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
+import { RAW_BODY_FIELD } from '../../history/raw-requests.js';
+import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_RAW_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { ReferenceEvent } from '../../history/references.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Body, Message } from '../node-api/message.js';
@@ -139,6 +140,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     });
     const running = createRunningProgram(coroutine, {
       isDefinite: operation.isDefinite ?? (({ code }) => isDefiniteError(code)),
+      isRaw: RAW_BODY_FIELD in args,
       acceptsAnyReplier: ports.acceptsAnyReplier,
       send: (message) => send(orphaned.get(running) ?? incarnation, message),
       after: (ns, action) => ports.schedule(ports.now() + ns, action),
@@ -252,6 +254,8 @@ interface ProgramPorts extends Pick<SessionPorts, 'acceptsAnyReplier'> {
   after(ns: number, action: () => void): Timer;
   done(ending: Ending): void;
   isDefinite(error: Body): boolean;
+  /** Whether the operation is that of a `raw` step. */
+  isRaw: boolean;
 }
 
 function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts): RunningProgram {
@@ -287,7 +291,7 @@ function createRunningProgram(coroutine: OperationCoroutine, ports: ProgramPorts
     return {
       kind: isFail ? 'fail' : 'info',
       result: {},
-      why: failureReason(lastReply),
+      why: failureReason(lastReply, ports.isRaw),
       errorCode: lastReply?.code,
       reply: lastReply,
     };
@@ -348,8 +352,8 @@ export function firstTransactionId({ ask = [] }: CoroutineStep): string | undefi
 }
 
 /** Explains from the last reply why an operation has no result. */
-function failureReason(lastReply: Body | undefined): string {
+function failureReason(lastReply: Body | undefined, isRaw: boolean): string {
   if (lastReply === undefined) return WHY_NO_REPLY;
-  if (lastReply.type !== 'error') return `unexpected reply of type ${lastReply.type}`;
+  if (lastReply.type !== 'error') return isRaw ? WHY_RAW_REPLY : `unexpected reply of type ${lastReply.type}`;
   return String(lastReply.text ?? formatErrorCodeWhy(lastReply.code)).slice(0, 200);
 }

@@ -50,6 +50,19 @@ test('an acknowledged raw request of an operation may have taken effect', () => 
   expect(run([step], { finally: { balances: { n1: 7 } } })).toEqual(PASSED);
 });
 
+test.each([
+  ['snapshot-bank', { type: 'send', to: 'n2', amount: 1, tx: 'a' }],
+  ['mutex-ledger', { type: 'transfer', to: 'n2', amount: 1, tx: 'a' }],
+])('in %s, an acknowledged raw request counts as answered', (system, raw) => {
+  const steps = [
+    { at: 'n1', raw: { type: 'nonsense' }, expect: { code: 10 } },
+    { at: 'n1', raw, expect: 'ok' },
+  ];
+  const { verdict } = checkInSimulation(parse(steps, { system }));
+  expect(verdict).toMatchObject({ verdict: 'pass', exercise: { operations: { tookEffect: 1 } } });
+  expect(verdict.remarks.join()).not.toMatch(/succeeded|without any fault/);
+});
+
 test('any other raw request that is acknowledged leads to neither a pass nor an accusation', () => {
   // The node does not mind that `clock` is missing, but no operation sends such a body.
   const steps = [
