@@ -126,6 +126,13 @@ export const SNAPSHOT_REQUIREMENT_BUGS: RequirementBugs = {
       -for (const name of names) if (name !== id) awaitingHello.add(name);
       +for (const name of names) if (name !== id && members.has(name)) awaitingHello.add(name);`,
   },
+  'early-create': {
+    diff: `
+      ${NODE}
+      -createRequests.push([src, body]);
+      +if (members.has(id)) return { type: 'create_ok', result: 'created' };
+      +createRequests.push([src, body]);`,
+  },
   'before-joining': {
     scenario: 'reference-must-joining',
     diff: `
@@ -202,6 +209,12 @@ export const SNAPSHOT_REQUIREMENT_BUGS: RequirementBugs = {
       -consumedIds.add(\`\${src} \${body.msg_id}\`);
       +consumedIds.clear();
       +consumedIds.add(\`\${src} \${body.msg_id}\`);`,
+  },
+  'duplicate-hello': {
+    diff: `
+      ${NODE}
+      -consumedIds.add(\`\${src} \${body.msg_id}\`);
+      +if (body.type !== 'Hello') consumedIds.add(\`\${src} \${body.msg_id}\`);`,
   },
   'merge-clocks': { mutant: 'only-sender-merged', scenario: 'reference-no-income' },
   'exact-clocks': {
