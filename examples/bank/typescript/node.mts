@@ -1,5 +1,5 @@
 // A minimal bank. The first node is the primary and keeps the ledger; the others forward requests to it.
-import { type BankProtocol, type BodyOf, type Message, type ReplyOf, serve } from 'touchstone/node';
+import { type BankProtocol, type BodyOf, type Handlers, type Message, type ReplyOf, serve } from 'touchstone/node';
 
 type Request = Message<BodyOf<BankProtocol, 'transfer' | 'balance' | 'read'>>;
 type Reply = ReplyOf<BankProtocol, Request['body']['type']>;
@@ -9,7 +9,7 @@ type Protocol = BankProtocol & { messages: { forward: { request: Request } } };
 const MALFORMED_REQUEST = 12;
 const NO_SUCH_ACCOUNT = 20;
 
-serve<Protocol>((node, { balances }) => {
+serve<Protocol>((node, { balances }): Handlers<Protocol> => {
   const [primary] = [node.id, ...node.peers].sort();
   /** By tx, so that a repeated request is not applied twice. */
   const results = new Map<string, 'applied' | 'refused'>();

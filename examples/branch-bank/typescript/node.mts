@@ -1,6 +1,13 @@
 // A node for branch-bank, which specs/branch-bank/README.md specifies.
 // A client's request or another branch's write waits until this branch has applied all the writes that it depends on.
-import { type BodyOf, type Message, type BranchBankProtocol as Protocol, type ReplyOf, serve } from 'touchstone/node';
+import {
+  type BodyOf,
+  type Handlers,
+  type Message,
+  type BranchBankProtocol as Protocol,
+  type ReplyOf,
+  serve,
+} from 'touchstone/node';
 
 type Kind = 'deposit' | 'withdraw';
 /** The branch that accepted a write, and the write's sequence number there. */
@@ -23,7 +30,7 @@ const MALFORMED_REQUEST = 12;
 /** To one branch at a time. */
 const MAX_RETRANSMITTED_WRITES = 4;
 
-serve<Protocol>((node, config) => {
+serve<Protocol>((node, config): Handlers<Protocol> => {
   /** The version vector: for each branch, how many of its writes are applied here. */
   const writes: Record<string, number> = {};
   /** By tx. */

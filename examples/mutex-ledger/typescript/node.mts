@@ -1,6 +1,13 @@
 // A node for mutex-ledger, which specs/mutex-ledger/README.md specifies.
 // It appends each transfer to the ledger inside a critical section, which it acquires with Lamport's algorithm.
-import { type BodyOf, type Message, type MutexLedgerProtocol, type ReplyOf, serve } from 'touchstone/node';
+import {
+  type BodyOf,
+  type Handlers,
+  type Message,
+  type MutexLedgerProtocol,
+  type ReplyOf,
+  serve,
+} from 'touchstone/node';
 import { createLedger } from './ledger.mjs';
 
 type PeerBody = BodyOf<MutexLedgerProtocol, 'REQUEST' | 'REPLY' | 'BLOCK' | 'RELEASE'>;
@@ -18,7 +25,7 @@ interface Transfer {
 const MALFORMED_REQUEST = 12;
 const TRANSACTION_CONFLICT = 30;
 
-serve<MutexLedgerProtocol>((node, config) => {
+serve<MutexLedgerProtocol>((node, config): Handlers<MutexLedgerProtocol> => {
   const ledger = createLedger(node, config);
   /** Every transfer that a client has requested here, by tx. */
   const transfers = new Map<string, Transfer>();

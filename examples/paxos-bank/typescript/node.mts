@@ -1,6 +1,6 @@
 // A node for paxos-bank, which specs/paxos-bank/README.md specifies.
 // The leader serves requests, and a follower forwards them. The sender's cluster coordinates two-phase commit.
-import { type BodyOf, type Message, type PaxosBankProtocol, type ReplyOf, serve } from 'touchstone/node';
+import { type BodyOf, type Handlers, type Message, type PaxosBankProtocol, type ReplyOf, serve } from 'touchstone/node';
 import type { Entry, Leg, Transfer, WithPaxos } from '../../internal/typescript/protocol.mjs';
 import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mjs';
 
@@ -27,7 +27,7 @@ const READ_MODES = ['leader', 'linearizable', 'eventual', 'own-writes'];
 const error = (code: number, text: string) => ({ type: 'error', code, text }) as const;
 const commandOf = (entry: Entry): Command => ({ ...transferOf(entry), clusters: entry.clusters! });
 
-serve<Protocol>((node, config) => {
+serve<Protocol>((node, config): Handlers<Protocol> => {
   const replica = createReplica(node, config, { onApplied });
   const { paxos, accounts, outcomes, whenDurable } = replica;
   /** The clients that wait for a transfer, by tx. */

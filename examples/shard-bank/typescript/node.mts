@@ -1,6 +1,6 @@
 // A node for shard-bank, which specs/shard-bank/README.md specifies.
 // The node that receives a request becomes its cluster's leader. Clients coordinate two-phase commit.
-import { type BodyOf, type Message, type ReplyOf, type ShardBankProtocol, serve } from 'touchstone/node';
+import { type BodyOf, type Handlers, type Message, type ReplyOf, type ShardBankProtocol, serve } from 'touchstone/node';
 import type { Ballot, WithPaxos } from '../../internal/typescript/protocol.mjs';
 import { createReplica, haveLocked, transferOf } from '../../internal/typescript/replica.mjs';
 
@@ -25,7 +25,7 @@ const TRANSACTION_CONFLICT = 30;
 const error = (code: number, text: string) => ({ type: 'error', code, text }) as const;
 const isDecision = ({ type }: Request['body']) => type === '2PC-COMMIT' || type === '2PC-ABORT';
 
-serve<Protocol>((node, config) => {
+serve<Protocol>((node, config): Handlers<Protocol> => {
   const replica = createReplica(node, config, { afterPaxosMessage: servePending });
   const { paxos, accounts, outcomes, whenDurable } = replica;
   const retryMs = config.patienceMs * (1 + node.random());

@@ -1,6 +1,13 @@
 // A node for snapshot-bank, which specs/snapshot-bank/README.md specifies.
 // For a Chandy-Lamport snapshot, it records its balance first, and then the transfers in flight on each incoming channel.
-import { type BodyOf, type Message, type SnapshotBankProtocol as Protocol, type ReplyOf, serve } from 'touchstone/node';
+import {
+  type BodyOf,
+  type Handlers,
+  type Message,
+  type SnapshotBankProtocol as Protocol,
+  type ReplyOf,
+  serve,
+} from 'touchstone/node';
 import { type ChannelMessage, createChannels } from './channels.mjs';
 
 type PeerBody = BodyOf<Protocol, 'Transfer' | 'SnapshotToken' | 'Hello' | 'Hello_ok'>;
@@ -29,7 +36,7 @@ const PRECONDITION_FAILED = 22;
 const error = (code: number, text: string) => ({ type: 'error', code, text }) as const;
 const sumOf = (transfers: Transfer[]) => transfers.reduce((sum, { amount }) => sum + amount, 0);
 
-serve<Protocol>((node, config) => {
+serve<Protocol>((node, config): Handlers<Protocol> => {
   /** The nodes that have joined. */
   const members = new Set([node.id, ...node.peers].filter((id) => !config.late.includes(id)));
   /** The nodes that have not acknowledged our Hello yet, and the requests that wait for them. */

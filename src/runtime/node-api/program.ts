@@ -28,6 +28,14 @@ export interface NodeProgram<Config, Protocol extends NodeProtocol = UntypedProt
 /**
  * Message handlers by type. They run one at a time, in the order of delivery. A handler's result is ignored: it answers
  * with `node.reply`, at once or later. Without a handler, a request gets error 10 (not supported), and a reply is ignored.
+ *
+ * A message counts as consumed when its handler returns or first awaits. If you process it later, defer it with `node.keep`, or
+ * else the checkers assume that the node knew of it too early.
+ *
+ * The compiler rejects a misspelled handler only if the program declares this as its return type.
+ *
+ * @example
+ * serve<EchoProtocol>((node): Handlers<EchoProtocol> => ({ ehco: answer })); // error: 'ehco' does not exist
  */
 export type Handlers<Protocol extends NodeProtocol = UntypedProtocol> = IfTyped<
   Protocol,

@@ -13,6 +13,7 @@ import type { Body, EventFields } from './message.js';
  *
  * @example
  * // An intersection adds messages or fields to a built-in protocol, and narrows a field of type `unknown`.
+ * // Only `bank` and Maelstrom's workloads allow further messages. In the other systems, they violate `protocol/unknown-type`.
  * type Gossip = BroadcastProtocol & { messages: { broadcast: { message: number }; gossip: { messages: number[] } } };
  */
 export interface NodeProtocol {

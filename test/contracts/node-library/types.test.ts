@@ -8,7 +8,7 @@ const project = useNodeProject();
 
 /** Each line after `@ts-expect-error` must fail to compile, and all others must compile. */
 const USE = `
-import { type BodyOf, type Message, type NodeContext, type NodeProgram, serve } from 'touchstone/node';
+import { type BodyOf, type Handlers, type Message, type NodeContext, type NodeProgram, serve } from 'touchstone/node';
 import type { GCounterProtocol, MutexLedgerProtocol, ShardBankProtocol, SnapshotBankProtocol } from 'touchstone/node';
 import { mutexLedger, type NodeProgram as LibraryProgram } from 'touchstone';
 
@@ -52,6 +52,12 @@ serve<SnapshotBankProtocol>((node) => {
   const consume = node.keep(['Transfer', 'SnapshotToken']);
   return { Transfer: (message) => queue.push(message), receive: () => consume(queue[0]) };
 });
+
+serve<SnapshotBankProtocol>((): Handlers<SnapshotBankProtocol> => ({
+  SnapshotToken: () => {},
+  // @ts-expect-error There is no such message.
+  Tranfser: () => {},
+}));
 
 serve<GCounterProtocol>((node) => ({
   read(request) {
