@@ -175,7 +175,13 @@ function createSnapshot(
       channels: { from: string; amount: number }[];
     }[],
     /** Replies with no snapshot, or the wrong one, from a node that had completed this snapshot. */
-    withheld: [] as { part: SnapshotPart; row: number; returned: string | undefined; isNamed: boolean }[],
+    withheld: [] as {
+      part: SnapshotPart;
+      row: number;
+      returned: string | undefined;
+      code: unknown;
+      isNamed: boolean;
+    }[],
   };
 }
 

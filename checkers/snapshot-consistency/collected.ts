@@ -1,6 +1,7 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { firstAbove, sum } from '../../src/support/numbers.js';
 import { isAlive } from '../analysis/incarnations.js';
+import { lastErrorsOf } from '../analysis/last-errors.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { step } from '../core/findings.js';
 import type { SnapshotContext } from './analysis.js';
@@ -58,8 +59,9 @@ function noteWithheld(
     other !== undefined &&
     other.completedAt >= 0 &&
     (other.completedAt >= part.completedAt || other.record!.row >= part.record!.row);
+  const code = lastErrorsOf(history).get(operation)?.code;
   if (isAlive(history, history.process[part.completedAt], row) && (isNamed || !isLast))
-    expected.withheld.push({ part, row, returned: returned?.name, isNamed });
+    expected.withheld.push({ part, row, returned: returned?.name, code, isNamed });
 }
 
 /** Rule `told`: a returned part must match the recorded state, and list each recorded channel once. */
@@ -81,12 +83,13 @@ export function checkCollected(context: SnapshotContext): void {
     const why = `a client collected snapshot ${snapshot.name} while ${node.name} was still recording the channel from ${early.from}`;
     findings.unjudged('told', 'precondition', why);
   }
-  for (const { part, row, returned, isNamed } of snapshot.withheld) {
+  for (const { part, row, returned, code, isNamed } of snapshot.withheld) {
     const { name } = part.node;
     const requested = isNamed
       ? `snapshot ${snapshot.name}, which it had completed`
       : `its latest snapshot, which was ${snapshot.name}`;
-    const reply = returned === undefined ? 'no snapshot' : `snapshot ${returned}`;
+    const refusal = code === undefined ? 'no snapshot' : `error ${code}`;
+    const reply = returned === undefined ? refusal : `snapshot ${returned}`;
     const steps = [step(`${name} completes ${snapshot.name}`, part.completedAt), step(`${name} returns ${reply}`, row)];
     report('told', `${name} was asked for ${requested}, but returned ${reply}.`, ...steps);
   }

@@ -2,6 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { splitMessageLines } from '../../../src/support/plain-text.js';
 import { listTrialObligations } from '../../compare/obligations.js';
 import { hasTrials } from '../../compare/trial-results.js';
+import { describeUnhandledMessage } from '../../diagnosis/unhandled-message.js';
 import { measureExercise, type RunExercise } from '../exercise/exercise.js';
 import { countAsPassIfHeld } from '../exercise/hazards.js';
 import { endSentence } from '../findings.js';
@@ -111,7 +112,7 @@ export function concludeIncomplete(why: string): RunVerdict {
   return concludeObligations([RUN_COMPLETES.open(why)]);
 }
 
-/** Quotes what members printed and could not reach if the run did not pass. */
+/** If the run did not pass, quotes what members printed and could not reach, and a message that a node did not support. */
 function addLikelyCauses(concluded: RunVerdict, history: History): RunVerdict {
   const { verdict, because } = concluded;
   if (verdict === 'pass') return concluded;
@@ -121,9 +122,12 @@ function addLikelyCauses(concluded: RunVerdict, history: History): RunVerdict {
   const remarks = [...deadEnds, ...concluded.remarks];
   const exception = quotePrintedException(history)?.text;
   const repeated = quoteRepeatedError(history)?.text;
-  if (verdict === 'fail') return { ...concluded, remarks: [exception ?? [], repeated ?? [], remarks].flat() };
+  const unhandled = describeUnhandledMessage(history);
+  const hint = unhandled === undefined ? '' : `\nPossible cause: ${unhandled}`;
+  if (verdict === 'fail')
+    return { ...concluded, because: `${because}${hint}`, remarks: [exception ?? [], repeated ?? [], remarks].flat() };
   const lead = exception === undefined ? '' : `${endSentence(exception)} That may be why the run is undecided: `;
-  return { ...concluded, because: `${lead}${because}${cause}`, remarks: [repeated ?? [], remarks].flat() };
+  return { ...concluded, because: `${lead}${because}${cause}${hint}`, remarks: [repeated ?? [], remarks].flat() };
 }
 
 function formatPassed(checks: readonly Verdict[], notExercised: readonly string[]): string {

@@ -1,10 +1,13 @@
 import { finalReadsOf, hasEndedUnsettled } from '../../../checkers/analysis/final-reads.js';
+import { lastErrorsOf } from '../../../checkers/analysis/last-errors.js';
 import { clientOperationsOf, ENDED_OK } from '../../../checkers/analysis/operations.js';
 import type { History } from '../../history/history.js';
 import { joinWithAnd, joinWithOr, truncateText } from '../../support/format-text.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
+
+const MAX_ERROR_LENGTH = 120;
 
 /** The balances that one node returned in the final reads. `row` is the event of its last reply. */
 interface FinalRead {
@@ -28,12 +31,22 @@ export function findUnmetBalances(
   const reads = finalBalances(history);
   if (reads.length === 0 || reads.every(({ balances }) => balances.size === 0)) {
     if (stopped) return [];
-    return [{ where, summary: 'the final balances are unknown: no node replied to the final reads', events: [] }];
+    return [{ where, summary: `the final balances are unknown: ${explainMissingReads(history)}`, events: [] }];
   }
   const unknown = stopped ? [] : findMissingAccounts(alternatives, reads);
   const wrong = others.length === 0 ? compareAccounts(first, reads) : compareStates(alternatives, reads);
   const caveat = hasEndedUnsettled(history) ? '. The system had not settled, so replicas may have lagged' : '';
   return [...unknown, ...wrong.map((one) => ({ ...one, summary: `${one.summary}${caveat}` }))];
+}
+
+function explainMissingReads(history: History): string {
+  const errors = lastErrorsOf(history);
+  const rejected = finalReadsOf(history).operations.find((i) => errors.has(i));
+  if (rejected === undefined) return 'no node replied to the final reads';
+  const { at, do: request } = clientOperationsOf(history).args(rejected);
+  const { code, text } = errors.get(rejected)!;
+  const detail = typeof text === 'string' ? ` (${truncateText(text, MAX_ERROR_LENGTH)})` : '';
+  return `${at} answered "${request}" with error ${code}${detail}`;
 }
 
 /** Reports accounts that have an expected balance but are missing from every final read. */

@@ -33,7 +33,13 @@ export interface RunCoverage {
   faults: { never: string[]; idle: string[] };
   properties: PropertyCoverage[];
   /** The requirements on `dump` and `outcome` that a node did not have to meet, because it does not support the request. */
-  declined?: string[];
+  declined?: DeclinedRequirement[];
+}
+
+interface DeclinedRequirement {
+  requirement: string;
+  /** The type of the request that got error 10. */
+  request: string;
 }
 
 export function measureCoverage(
@@ -49,12 +55,14 @@ export function measureCoverage(
   };
 }
 
-function listDeclinedRequirements(history: History): string[] {
+function listDeclinedRequirements(history: History): DeclinedRequirement[] {
   const { args, end } = clientOperationsOf(history);
   return [...operationStepsOf(history)].flatMap(([operation, { requirement }]) => {
-    if (typeof requirement !== 'string' || !isHarnessRead(Object(args(operation)[RAW_BODY_FIELD]))) return [];
+    const body = Object(args(operation)[RAW_BODY_FIELD]);
+    if (typeof requirement !== 'string' || !isHarnessRead(body)) return [];
     const reply = lastRepliesOf(history).get(end[operation]);
-    return reply !== undefined && history.body(reply.row).code === ERROR_CODES.notSupported.code ? requirement : [];
+    const isDeclined = reply !== undefined && history.body(reply.row).code === ERROR_CODES.notSupported.code;
+    return isDeclined ? { requirement, request: body.type } : [];
   });
 }
 

@@ -128,7 +128,9 @@ function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly R
   if (unpassed.some(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0))
     return 'a matching scenario failed';
   if (unpassed.length > 0) return `${scenarioNameOf(unpassed[0].file!)} is undecided (${unpassed[0].because})`;
-  if (own.some(({ declined }) => declined?.includes(name))) return 'the node does not support the request (error 10)';
+  const declined = own.flatMap((run) => run.declined ?? []).find(({ requirement }) => requirement === name);
+  if (declined !== undefined)
+    return `the node answers "${declined.request}" with error 10 (not supported), which is allowed`;
   const wasChecked = (rule: string) => own.some(({ checks }) => checks.some((check) => hasChecked(check, rule)));
   return rules.length === 0 || rules.some(wasChecked) ? undefined : 'no run could check the rules';
 }

@@ -88,9 +88,9 @@ describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
 
   for (const [index, [where, handlers]] of Object.entries(FAILURES).entries())
     test(`an exception in ${where} ends the node, and the report has its line`, async () => {
-      const node = `node --import tsx ${write('failing.mts', formatFailing(handlers))}`;
+      const node = `node --import tsx ${write(`failing-${index}.mts`, formatFailing(handlers))}`;
       const result = await run(ping, node, ...flags, '--transport', index % 2 === 0 ? 'nats' : 'stdio');
-      expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing\.mts:5\)/));
+      expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing-\d\.mts:5\)/));
     });
 });
 
@@ -148,4 +148,33 @@ test('without Touchstone, a CommonJS node speaks only what Maelstrom understands
     { src: 'n3', dest: 'lin-kv', body: { type: 'read', key: 'a\u2028', msg_id: 2 } },
     { src: 'n3', dest: 'c4', body: { type: 'read_ok', value: '\u2028', msg_id: 3, in_reply_to: 7 } },
   ]);
+});
+
+test.each(['hello', '{}'])('the line %s on stdin gets an explanation instead of a stack trace', (line) => {
+  const node = write('idle.mjs', `${SERVE} serve(() => ({}));`);
+  const { status, stderr } = spawnSync(process.execPath, [node], { input: `${line}\n`, encoding: 'utf8' });
+  expect([status, stderr]).toEqual([
+    2,
+    expect.stringMatching(/^This line on stdin is not a message: .*\n.*"init".*\n$/),
+  ]);
+});
+
+test.each([
+  ['Transfer', /Possible cause: n2 answered n1's "Transfer" with error 10 \(n2 has no handler/],
+  ['dump', /the final balances are unknown: n1 answered "dump" with error 10 \(n1 has no handler/],
+  ['collect', /which it had completed, but returned error 10/],
+])('the report shows that a node has no handler for %s', async (type, text) => {
+  const node = write(
+    `without-${type}.mjs`,
+    `${SERVE} ${builtIn('snapshot-bank')} serve((node, config) => ({ ...program(node, config), ${type}: undefined }));`,
+  );
+  const scenario = write(
+    'incomplete.yaml',
+    `system: snapshot-bank
+nodes: 2
+steps: [{at: n1, send: {to: n2, amount: 1}}, {at: n1, snapshot: {snapshot: s}}, {until: settled}, {at: n1, collect: {snapshot: s}}]
+finally: {balances: {n1: 99}}`,
+  );
+  const { code, out } = await run(scenario, `node ${node}`, '--sim');
+  expect({ code, out: out.replace(/\s+/g, ' ') }).toMatchObject(failedWith(text));
 });

@@ -119,7 +119,7 @@ export const PASSED_RUN_SCHEMA = closedRecord(
           ),
         ),
       },
-      { declined: TEXTS },
+      { declined: listOf(closedRecord({ requirement: TEXT, request: TEXT })) },
     ),
   },
   { statistics: { type: 'object', required: ['operations', 'byOperation'] } },

@@ -68,6 +68,18 @@ function requireVariable(name: string): string {
   return value;
 }
 
+const SAMPLE_INIT =
+  '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"],"config":{}}}';
+
+function parseMessage(line: string): Message | undefined {
+  try {
+    const message = JSON.parse(line);
+    return typeof message?.body?.type === 'string' ? message : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Exchanges lines on stdin and stdout. Without `sendsEvidence`, it leaves out local events and order evidence, which
  * only Touchstone understands.
@@ -86,7 +98,16 @@ export function connectToStdio({ guard, end }: ServedProcess, sendsEvidence: boo
       function read(text: string): void {
         const lines = (unfinished + text).split('\n');
         unfinished = lines.pop()!;
-        for (const line of lines) if (line.trim() !== '') guard(() => consume(++deliveries, JSON.parse(line)));
+        for (const line of lines) if (line.trim() !== '') guard(() => deliver(line));
+      }
+      function deliver(line: string): void {
+        const message = parseMessage(line);
+        if (message !== undefined) consume(++deliveries, message);
+        else
+          end(
+            2,
+            `This line on stdin is not a message: ${line.slice(0, 100)}\nA first message looks like this: ${SAMPLE_INIT}`,
+          );
       }
       stdin.setEncoding('utf8');
       stdin.on('data', read);
