@@ -1,6 +1,6 @@
 /** The last lines that `conform` prints: the results, and the one thing to fix next. */
 
-import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import { isLikelyRootCause, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { hasFailed, quoteRequirement } from '../../report/conformance/render-requirements.js';
 import { formatSummaryText } from '../../report/conformance/render-summary.js';
@@ -130,7 +130,10 @@ export function formatConformanceConclusion(
 function quoteRequirementOf({ report }: ConformanceRun, { requirements = [] }: ConformanceSummary): string[] {
   const quote = (one: RequirementResult) => [`Requirement ${quoteRequirement(one)}`, one.link];
   const failed = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file ?? '')));
-  const owner = findOwnerOfRule(failed, violationsInReportOrder(report.checks)[0]?.name ?? '');
+  const rule = violationsInReportOrder(report.checks)[0]?.name ?? '';
+  const owner = findOwnerOfRule(failed, rule);
+  // A node that exits or never replies fails a step, whatever that step is about.
+  if (owner !== undefined && (isLikelyRootCause(rule) || rule === 'progress/unanswered')) return quote(owner);
   const step = report.unmet.find(({ requirement }) => requirement !== undefined);
   const named = requirements.filter(hasFailed).find(({ name }) => name === step?.requirement);
   const isFirst = step === report.unmet[0];

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
@@ -19,6 +19,7 @@ import type { Report } from '../../report/report.js';
 import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findSecretsInFile } from '../../support/redact-bytes.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
@@ -212,7 +213,7 @@ export function rerunArguments(
   { scenario, hostChoice }: PlannedRun,
   request: RunRequest,
   source: readonly string[] = [
-    asPathArgument(scenario.file),
+    asPathArgument(shortenBundledPath(scenario.file)),
     ...formatOptions(request.flags, scenario.hasConfigOverride ? ['system', 'config'] : ['system']),
     ...formatOptions(request.flags, ['mutant']),
   ],
@@ -226,6 +227,12 @@ export function rerunArguments(
     ...formatOptions(request.flags),
     ...checkerFlags(namedCheckersOf(request)),
   ];
+}
+
+/** A relative path into the project's `node_modules` also works in another checkout, such as the one outside CI. */
+function shortenBundledPath(file: string): string {
+  const path = relative('', file);
+  return file.startsWith(join(PACKAGE_ROOT, 'scenarios/')) && !path.startsWith('..') ? path : file;
 }
 
 /**

@@ -70,7 +70,8 @@ export function formatObserved({ outcome, fields, why }: StepObservation, allowe
 }
 
 export function formatAllowed(allowed: AllowedOutcome): string {
-  if ('outcome' in allowed) return allowed.outcome;
+  if ('outcome' in allowed)
+    return allowed.outcome === 'info' ? 'info (no reply, or an indefinite error)' : allowed.outcome;
   return Object.entries(allowed.values)
     .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
     .join(' and ');

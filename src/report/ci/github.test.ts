@@ -44,6 +44,13 @@ test('annotates a requirement once, whether a step or a rule shows it', () => {
   expect(render([MISSED, FAILED], { requirements })).toEqual([expect.stringMatching(/safety::.*Requirement retry/)]);
 });
 
+test('annotates an exit, but neither the rules nor the steps that fail after it', () => {
+  const [check] = FAILED.checks.filter(({ verdict }) => verdict === 'fail');
+  const died = { ...check, checker: 'protocol', violations: [{ ...check.violations[0], rule: 'died' }] };
+  const report = { ...FAILED, checks: [check, died], unmet: MISSED.unmet };
+  expect(render([report], { requirements: [RETRY] })).toEqual([expect.stringContaining('title=protocol/died::')]);
+});
+
 test('warns of a "should" requirement, even after ten errors', () => {
   const errors = Array.from({ length: 12 }, (_, i) => ({ ...PASSED, asExpected: false, broken: `cause ${i}` }));
   const lines = render(errors, { warnings: [MISSED], requirements: [{ ...RETRY, level: 'should' }] });

@@ -3,7 +3,8 @@
  * it, it appears once, with the command that repeats the first of them.
  */
 
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { mayFollowFrom } from '../../../checkers/core/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -48,14 +49,25 @@ const MAX_ANNOTATIONS = 10;
 /** Returns the annotations of the reports that are neither as expected nor excused. Those of rules come first. */
 export function annotateReports(reports: readonly Report[], suite: SuiteFindings = {}): GithubAnnotation[] {
   const failing = reports.filter((report) => !report.asExpected && !suite.isExcused?.(report));
-  const violations = new Map(failing.map((report) => [report, listViolations(report, suite)]));
+  const violations = new Map(failing.map((report) => [report, omitEffectsOfExit(listViolations(report, suite))]));
   const ofRules = [...violations.values()].flat();
   const named = new Set(ofRules.map(({ requirement }) => requirement));
   const others = failing
+    .filter((report) => !violations.get(report)!.some(isExit))
     .flatMap((report) => listOtherProblems(report, violations.get(report)!.length > 0, suite))
     .filter(({ requirement }) => requirement === undefined || !named.has(requirement));
   const warnings = (suite.warnings ?? []).flatMap((report) => listWarnings(report, suite));
   return [...groupByKey([...ofRules, ...others, ...warnings], ({ key }) => key).values()].map(toAnnotation);
+}
+
+function isExit({ key }: RunProblem): boolean {
+  return ruleOfFinding(key) === 'protocol/died';
+}
+
+/** A node that exits also leaves requests unanswered and work undone, but there is only one thing to fix. */
+function omitEffectsOfExit(violations: RunProblem[]): RunProblem[] {
+  const exit = violations.findIndex(isExit);
+  return violations.filter(({ key }, i) => exit < 0 || i <= exit || !mayFollowFrom(key, violations[exit].key));
 }
 
 function listViolations(report: Report, { isExcused, requirements = [] }: SuiteFindings): RunProblem[] {

@@ -111,6 +111,16 @@ test('a step breaks no requirement if its node had already exited', async () => 
   expect(results.filter(({ status }) => status === 'broken').map(({ name }) => name)).toEqual(['no-exit', 'progress']);
 });
 
+test('a node that dies during a step is quoted the requirement on exits', async () => {
+  const diff = `
+    mutex-ledger/javascript/node.mjs
+    -outcome: (_, { tx }) => ({ type: 'outcome_ok', tx, outcome: outcomes.get(tx) ?? 'unknown' }),
+    +outcome: () => process.exit(1),`;
+  const { out, err } = await conformWith(diff, 'outcome');
+  expect(out.slice(out.indexOf('Fix next'))).toMatch(/^Fix next: protocol\/died.*\nRequirement no-exit: /s);
+  expect(err.match(/^::.*/gm)).toEqual([expect.stringMatching(/protocol\/died.* run scenarios\/mutex-ledger\//)]);
+});
+
 test('a baseline of an earlier release excuses a wrong result in a scenario that it could not know', async () => {
   writeFileSync(pathOf('old.txt'), 'reference-reused-ids: exactly-once/twice\n');
   expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
@@ -124,7 +134,7 @@ test('a requirement on a request that the node does not support is not tested', 
     -outcome: (_, { tx }) => ({ type: 'outcome_ok', tx, outcome: outcomes.get(tx) ?? 'unknown' }),`;
   const { code, out } = await conformWith(diff, 'outcome');
   expect(code).toBe(0);
-  expect(out).toContain('The requirement outcome: the node does not support the request (error 10).');
+  expect(out).toContain('The requirement outcome: the node answers "outcome" with error 10');
 });
 
 test('list requirements has one line for each, and the same as JSON', async () => {
