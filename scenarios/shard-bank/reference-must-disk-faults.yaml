@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One follower is down, so each transfer depends on the other's disk. Its syncs fail, then it is full, and then crashes tear its log. After
+# One follower is down, so each transfer depends on the other's disk. Its syncs fail, and then it is full. After
 # each fault the follower restarts, and must still have every vote that it has sent.
-scenario: failed syncs, a full disk and a torn log
+scenario: failed syncs and a full disk
 system: shard-bank
 host: sim
 nodes: {count: 3}
@@ -18,18 +18,8 @@ steps:
   - {at: leader, transfer: {from: 3, to: 4, amount: 1}}
   - {fault: {crash: a, for: 100ms}}
   - {wait: 3s}
-  - {fault: {torn-write: a}}
-  - {fault: {when: {disk: write, node: a}, crash: a, for: 100ms}}
-  - {at: leader, transfer: {from: 5, to: 6, amount: 1}}
-  - {wait: 2s}
-  - {fault: {when: {disk: write, node: a}, crash: a, for: 100ms}}
-  - {at: leader, transfer: {from: 7, to: 8, amount: 1}}
-  - {wait: 2s}
-  - {fault: {when: {disk: write, node: a}, crash: a, for: 100ms}}
-  - {at: leader, transfer: {from: 9, to: 10, amount: 1}}
-  - {wait: 2s}
   - {fault: {crash: [leader, a], for: 100ms}}
   - {wait: 3s}
   - {at: leader, transfer: {from: 11, to: 12, amount: 1}}
 limits: {timeout: 10s, start: 30s}
-requirements: [failed-sync, full-disk, damaged-log, durable-votes]
+requirements: [failed-sync, full-disk, durable-votes]

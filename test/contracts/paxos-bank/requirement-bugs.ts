@@ -15,13 +15,6 @@ const SHARED_BUGS: RequirementBugs = {
       +};
       +return { recovered, write };`,
   },
-  'damaged-log': {
-    scenario: 'reference-must-disk-faults',
-    diff: `
-      replica.mjs
-      -const intact = damaged < 0 ? lines : lines.slice(0, damaged);
-      +const intact = lines.filter((line) => line !== '');`,
-  },
   'start-after-bit-flip': {
     diff: `
       replica.mjs
@@ -125,6 +118,13 @@ const MIGRATION_BUGS: RequirementBugs = {
 
 export const PAXOS_REQUIREMENT_BUGS: RequirementBugs = {
   ...SHARED_BUGS,
+  'damaged-log': {
+    scenario: 'reference-must-disk-faults',
+    diff: `
+      replica.mjs
+      -const intact = damaged < 0 ? lines : lines.slice(0, damaged);
+      +const intact = lines.filter((line) => line !== '');`,
+  },
   ...MIGRATION_BUGS,
   'any-tx': {
     diff: `

@@ -3,6 +3,12 @@ import type { RequirementBugs } from '../../support/systems/requirement-bugs.js'
 const NODE = 'shard-bank/javascript/node.mjs';
 
 export const SHARD_REQUIREMENT_BUGS: RequirementBugs = {
+  'torn-log': {
+    diff: `
+      replica.mjs
+      -const intact = damaged < 0 ? lines : lines.slice(0, damaged);
+      +const intact = lines.filter((line) => line !== '');`,
+  },
   'any-tx': {
     diff: `
       replica.mjs
