@@ -167,7 +167,7 @@ describe('what varies', () => {
 });
 
 describe('is undecided', () => {
-  const cached = paying((number) => [update('totals', { sum: 0 }, { sum: number < 6 ? number : number - 1 })]);
+  const cached = paying((number) => [update('totals', { sum: 0 }, { sum: number < 6 ? 1 : 2 })]);
   const nothing = { order: ['pay'], changes: [] };
 
   test.each<[string, Parameters<typeof checkModelTrial>, RegExp]>([
@@ -187,7 +187,7 @@ describe('is undecided', () => {
     ['if an event is malformed', [paying(), { ...PAID, changes: [null as never] }], /malformed/],
     ['if no serial run follows', [paying(), PAID, { omits: 'controls' }], /may have stopped working/],
     ['if the run was impatient', [paying(), LOST_UPDATE, { omits: 'patience' }], /did not wait/],
-    ['if a number grows from trial to trial', [cached, PAID], /ignore: \[totals.sum\]/],
+    ['if a number goes back and forth', [cached, PAID], /ignore: \[totals.sum\]/],
     [
       'if the service dies',
       [

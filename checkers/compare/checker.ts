@@ -12,6 +12,7 @@ import {
   listNeededCompensations,
 } from './compare-trial.js';
 import { explainFinding } from './findings/explain-finding.js';
+import { JUDGMENTS, type Judgment } from './judgments/table.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths } from './state/states.js';
@@ -114,13 +115,9 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
   'error-in-serial-run':
     'a request ended with a server error without a fault and without a concurrent one, which may hide a bug',
   replies: 'the state was right, but no serial order gives the replies (compare.strict: true fails that)',
-  compensated:
-    'a call on the named route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',
-  'needs-retry': 'a fault left a request half done, and only sending it again completed it',
-  'attempt-trace':
-    'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
-  'lost-trace':
-    'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
+  ...Object.fromEntries(
+    Object.entries<Judgment>(JUDGMENTS).flatMap(([name, { note }]) => (note ? [[name, note]] : [])),
+  ),
   'refusal-writes': 'a refused request changed the state',
   'refused-under-conflict': 'a request was refused or timed out because of a concurrent one',
   'failed-restore': 'a restore failed, so each trial got fresh members, which is slow',
@@ -149,6 +146,7 @@ function listPartlyCompared({ rows, serial }: TrialResults): string[] {
   );
   return [
     ...serial.erratic.map((path) => `${path}, which differs between equal serial runs`),
+    ...serial.noise.choices.map((path) => `${path}, which gets one of a few values at random`),
     ...(setsExpiry ? ['how long a key lasts before it expires'] : []),
   ];
 }
@@ -164,12 +162,14 @@ function listNotes(
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
   if (restoreError !== undefined) add('failed-restore', restoreError);
+  for (const { place } of serial.noise.counters) add('id-gap', place.path);
   for (const result of tests) {
     const { anomaly, subject } = result;
     if (neededFreshMembers && restoreError === undefined) add('fresh-members', subject);
     if (failingSubjects.includes(subject)) continue;
-    for (const route of listNeededCompensations(result.observations, serial))
-      add('compensated', `${subject} with ${route}`);
+    const compensating = listNeededCompensations(result.observations, serial);
+    for (const route of result.observations.flatMap(serial.listUnexpectedRoutes))
+      add(compensating.includes(route) ? 'compensated' : 'unexpected-call', `${subject} with ${route}`);
     if (anomaly === undefined) continue;
     const residue = findResidueOfAnomaly(result, serial);
     if (residue === undefined) add(anomaly, subject);

@@ -33,11 +33,17 @@ export function trialEventSchemas(length: number) {
   const flag = { type: 'boolean' };
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
+  const place = closedRecord({ path: TEXT, word: COUNT });
+  const counter = closedRecord({ name: TEXT, row: TEXT, place, holders: listOf(place), isAhead: flag });
+  const noise = closedRecord({ choices: listOf(TEXT), numbered: listOf(TEXT), counters: listOf(counter) });
   return {
     trial: {
       // The first form is a serial run. The second, which has a `test`, is a trial with a race or a fault.
       anyOf: [
-        closedRecord({ ...common, requests: listOf(request, { maxItems: 2 }) }, { clock, givenColumns: listOf(TEXT) }),
+        closedRecord(
+          { ...common, requests: listOf(request, { maxItems: 2 }) },
+          { clock, givenColumns: listOf(TEXT), noise },
+        ),
         closedRecord(
           { ...common, test, requests: listOf(request, { minItems: 1, maxItems: 2 }) },
           {

@@ -45,7 +45,13 @@ export function listTrialObligations(history: History): Obligation[] {
   });
   // The same hold or fault may be tried several times. Those obligations have the same name, and are merged into one.
   const merged: MergedObligations = {};
-  mergeObligations(merged, [finishes.met(), ...requireEffects(history), ...ofTrials, ...requireOverlaps(history)]);
+  mergeObligations(merged, [
+    finishes.met(),
+    ...requireEffects(history),
+    ...requireSeparableChanges(history),
+    ...ofTrials,
+    ...requireOverlaps(history),
+  ]);
   return Object.values(merged);
 }
 
@@ -106,6 +112,21 @@ function requireEffects(history: History): Obligation[] {
     ...requireFaultTrials(history),
     isCompared ? COMPARES_CHANGE.met() : COMPARES_CHANGE.open(why, { cause: 'chance' }),
   ];
+}
+
+/** A number that drifts at random, such as a load, may look contested in fewer runs. */
+export const RUNS_TO_CONTEST = 5;
+
+/** A column that both a timer and an update change is not compared, although the update's change may matter. */
+function requireSeparableChanges(history: History): Obligation[] {
+  return trialResultsOf(history)
+    .serial.listContested(RUNS_TO_CONTEST)
+    .map((path) =>
+      obligate('effect', `${path} is compared`, 'trials').open(
+        `${path} cannot be compared, because both a timer and an update change it. Turn the timer off for the test or, if the column does not matter, add: ${formatWaiver('ignore', [path])}`,
+        { cause: 'defect' },
+      ),
+    );
 }
 
 /** A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial. */

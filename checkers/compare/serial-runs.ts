@@ -1,6 +1,7 @@
 import type { Header } from '../../src/history/header.js';
 import {
   type CompareSettings,
+  type KnownNoise,
   matchesIgnored,
   operationOfRequest,
   type TrialEvent,
@@ -9,18 +10,20 @@ import {
 } from '../../src/history/trials.js';
 import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
-import { listCompensations } from './judgments/compensations.js';
+import { listCompensations, listNeedlessCompensations } from './judgments/compensations.js';
 import { omitHarmlessRows } from './judgments/differences.js';
 import { learnBookkeeping } from './noise/bookkeeping.js';
 import { type ComparedRows, isStoredRow, learnComparedRows } from './noise/compared-rows.js';
 import { learnCounterDuplicates } from './noise/counter-duplicates.js';
 import { learnFutureTimes } from './noise/future-times.js';
+import { learnGeneratedNames } from './noise/generated-names.js';
+import { renumberIds } from './noise/id-counters.js';
 import { learnIdLinks } from './noise/id-links.js';
 import { learnVariation, type Mask } from './noise/variation.js';
 import { createRowReader } from './state/row-reader.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './state/rows.js';
 import { indexRuns, keyOfOrder, type RunIndex } from './state/run-index.js';
-import { listChangedPaths, type NetState, subtractStates, toNetState } from './state/states.js';
+import { listChangedPaths, listRowsOfState, type NetState, subtractStates, toNetState } from './state/states.js';
 
 /**
  * A serial run sends its requests one at a time and without faults. What a service does in such runs serves as its
@@ -44,10 +47,15 @@ export interface SerialRuns {
    */
   succeedBackToBack(pair: readonly TrialRequest[]): boolean;
   settings: CompareSettings;
+  /** Returns the changed rows that are compared, before masking. */
+  rowsOf(trial: TrialEvent): ChangedRow[];
+  mask: Mask;
   /** Returns what a trial or a serial run has changed, in the form in which it is compared. */
   stateOf(trial: TrialEvent): NetState;
   /** Returns the rows that only the trial has with the sign 1, and those that only the run has with -1, except harmless ones. */
   differenceOf(trial: TrialEvent, run: TrialEvent): ChangedRow[];
+  /** Returns the routes of stubs that a trial has called, but no serial run has. */
+  listUnexpectedRoutes(trial: TrialEvent): string[];
   /** Returns the routes of the calls that count as undoing a surplus call of the trial, such as `pay POST /refunds`. */
   listCompensatingRoutes(trial: TrialEvent, run: TrialEvent): string[];
   /** Returns a reply as a state of one masked row, so that replies are compared in the same way. */
@@ -62,8 +70,11 @@ export interface SerialRuns {
   isAlwaysChanged(path: string): boolean;
   /** The tables and columns that change without any update. */
   bookkeeping: string[];
+  /** Returns the columns that an update changes although a timer does too, if at least this many runs of each show it. */
+  listContested(minRuns: number): string[];
   /** The columns that have a mask. */
   varying: string[];
+  noise: KnownNoise;
   /**
    * The calls to stubs and the replies of reads, or their fields, that differ between equal runs and are therefore
    * omitted.
@@ -99,7 +110,7 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
  *
  * The changes of an observation pass through these stages, each of which builds on the one before:
  *
- * 1. `readRows` turns them into added and removed rows, and drops what the user ignores.
+ * 1. `readRows` turns them into added and removed rows, drops what the user ignores, and finds the IDs from counters and within names.
  * 2. `rowsOf` also drops the bookkeeping, and the calls to stubs and the replies of reads that differ between equal runs.
  * 3. `stateOf` masks the values and counts equal rows. A booking may give the row `{id: <id>, seat: 1}` of `bookings` the count 1.
  * 4. `differenceOf` subtracts the state of a serial run from that of a trial, and drops harmless rows, such as a missing cache entry.
@@ -108,7 +119,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const settings = system.spec.compare || {};
   const repeatable = settings.repeatable ?? [];
   const index = indexRuns(events);
-  const { readRows, listUsedPatterns } = createRowReader(system.nodes, system.spec);
+  const reader = createRowReader(system.nodes, system.spec);
+  const readRows = learnNames(index, reader.readRows);
   const hasUpdate = ({ requests }: TrialEvent) => requests.some((request) => isUpdateRequest(system, request));
   const bookkeeping = learnBookkeeping(index, readRows, hasUpdate, listSelfRaced(system));
   const compared = learnComparedRows(index, readRows, bookkeeping.paths);
@@ -120,16 +132,27 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
   // A route that serial runs call is part of the normal work, even if `compare.ignore` names it.
   const mayCompensate = (route: string) => !routes.has(route);
+  const listUnexpectedRoutes = (trial: TrialEvent) => [
+    ...new Set(
+      readRows(trial).flatMap(({ table, source }) => (source.kind === 'call' && !routes.has(table) ? table : [])),
+    ),
+  ];
 
   return {
     find: index.find,
     succeedBackToBack: (pair) => [pair, pair.toReversed()].some((order) => succeededOrders.has(keyOfOrder(order))),
     settings,
+    rowsOf,
+    mask,
     stateOf,
     differenceOf(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
-      return omitHarmlessRows(difference, trial, run, { caches, mayCompensate, repeatable });
+      const needless = listNeedlessCompensations(trial, run, difference, listUnexpectedRoutes(trial));
+      return omitHarmlessRows(difference, trial, run, { caches, mayCompensate, repeatable }).concat(
+        listRowsOfState(toNetState(needless, mask)),
+      );
     },
+    listUnexpectedRoutes,
     listCompensatingRoutes(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
       const unexcused = omitHarmlessRows(difference, trial, run, { caches, mayCompensate: () => false, repeatable });
@@ -148,13 +171,23 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     bookkeeping: [...bookkeeping.paths],
     usedTables: bookkeeping.usedTables,
     isAlwaysChanged: bookkeeping.isAlwaysChanged,
+    listContested: bookkeeping.listContested,
     varying: compared.varying,
+    noise: index.noise,
     erratic: compared.erratic,
     listUsedWaivers: () => [
-      ...listUsedPatterns(),
+      ...reader.listUsedPatterns(),
       ...repeatable.filter((pattern) => [...routes].some((route) => matchesIgnored(pattern, route))),
     ],
   };
+}
+
+/** Builds `readRows`. IDs from a stored counter get numbers that no other run has, so that equal runs reveal them like any other ID. */
+function learnNames(index: RunIndex, readPlainRows: (trial: TrialEvent) => ChangedRow[]) {
+  const readRenumbered = (trial: TrialEvent) => renumberIds(readPlainRows(trial), index.noise.counters, trial.number);
+  const generalizeNames = learnGeneratedNames(index.settled.map((runs) => runs.map(readRenumbered)));
+  const rowsByTrial = new Map<TrialEvent, ChangedRow[]>();
+  return (trial: TrialEvent) => getOrCreate(rowsByTrial, trial, () => generalizeNames(readRenumbered(trial)));
 }
 
 /** Returns the operations that the scenario races with themselves, as in `trials: {races: [[{do: 'book'}, {do: 'book'}]]}`. */
@@ -183,16 +216,17 @@ function findCaches(
  * An invoice number that was given out twice becomes `<duplicate INV-7>`, which no serial run has.
  */
 function createStateReader(
-  { settled }: RunIndex,
-  { rowsOf, mask }: ComparedRows,
+  { settled, noise }: RunIndex,
+  { rowsOf, mask, listIds }: ComparedRows,
   caches: ReadonlySet<string>,
 ): SerialRuns['stateOf'] {
   // Calls to stubs, replies of reads and caches take no part in links.
   const primaryRowsOf = (trial: TrialEvent) =>
     rowsOf(trial).filter((row) => isStoredRow(row) && !caches.has(row.table));
-  const linksOf = learnIdLinks(settled, primaryRowsOf, mask);
+  const linksOf = learnIdLinks(settled, primaryRowsOf, { mask, listIds });
   const maskOf = learnFutureTimes(settled, rowsOf, mask);
-  const duplicatesOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask);
+  const numbered = [...noise.numbered, ...noise.counters.flatMap(({ holders }) => holders.map(({ path }) => path))];
+  const duplicatesOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask, numbered);
 
   function readState(trial: TrialEvent): NetState {
     const usualMask = maskOf(trial);

@@ -40,8 +40,10 @@ export interface TrialEvent {
    * - `restarted`: the run has a crash, but no request.
    * - `idle`: the run has neither, and lasts long enough for the members' own timers to fire.
    * - `slowed`: the members' own requests were delayed.
+   * - `controlled`: it is no run, and only states the result of the control runs so far, as `noise`.
    */
-  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle' | 'slowed';
+  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle' | 'slowed' | 'controlled';
+  noise?: KnownNoise;
   /** How the stores differ from the state in which the trial began. */
   changes: StoreChange[];
   /** When the trial began and when its state was read, in ms since 1970 on the members' clock. */
@@ -58,6 +60,34 @@ export interface TrialEvent {
   outlastsLock?: true;
   /** Set if the fault has lost a statement for which the client's request waited, so that the service saw it fail. */
   losesAwaitedStep?: true;
+}
+
+/** What control runs have shown about the data that differs between equal runs. A column is named with its table, as in `orders.id`. */
+export interface KnownNoise {
+  /** The columns that get one of a few values at random. */
+  choices: string[];
+  /** The columns in which each new row gets the next number of a counter that no restore resets. */
+  numbered: string[];
+  counters: IdCounter[];
+}
+
+/** A stored number from which the service takes the IDs of new rows. */
+export interface IdCounter {
+  /** The name of its table or key, and the values of its row's primary key. */
+  name: string;
+  row: string;
+  /** Where its number is. */
+  place: NumberPlace;
+  /** Where the IDs are stored. */
+  holders: NumberPlace[];
+  /** Whether it holds the next ID, and not the latest. */
+  isAhead: boolean;
+}
+
+/** A column, and the index of the word within its values. */
+export interface NumberPlace {
+  path: string;
+  word: number;
 }
 
 /** Returns whether both requests of a race were in progress at some moment. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { JUDGMENTS } from '../../checkers/compare/judgments/table.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { createFullProgram } from '../../src/cli/program.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
@@ -28,6 +29,7 @@ const PAGES: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
   'system-file.md': systemFilePage,
   'faults.md': faultsPage,
   'revisions.md': revisionsPage,
+  'judgments.md': judgmentsPage,
   'spec-json.md': specPage,
   'json-output.md': jsonOutputPage,
 };
@@ -287,6 +289,17 @@ function faultsPage(): string[] {
     schemaTable({ properties: FAULT_TIMING_SCHEMAS }, { root }),
     ...describeFaultsByHost(),
     ...sections,
+  ];
+}
+
+function judgmentsPage(): string[] {
+  return [
+    '# The judgments of the comparison',
+    'Besides [noise](comparison.md#noise), the comparison accepts these differences from the serial runs.',
+    markdownTable(
+      ['Judgment', 'A correct service that needs it', 'A bug that it may hide'],
+      Object.values(JUDGMENTS).map(({ rule, spares, hides }) => [rule, spares, hides]),
+    ),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { TrialEvent } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
 
 /**
@@ -8,6 +9,9 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../stat
  *
  * A compensation is a call to the same stub, on a route that no serial run uses. It must identify the surplus call, and its amounts
  * must be the same. An alert about the charge may look just like that, so the report has a note that names the route.
+ *
+ * A call on such a route may also refer to a call that is not surplus. The service has then probably refunded the only charge, so the
+ * call is *needless* and counts against the trial. Any other call on such a route, such as a request for a new token, only gets a note.
  *
  * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
  * the service has sent and those of the stub's reply.
@@ -30,12 +34,39 @@ export function listCompensations(
   const serialCells = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
   const idsInUse = findIdsInUse(trial, run, listValues(serialCells.filter(isReplyCell)));
   const undoes = (later: ChangedRow, call: ChangedRow) =>
-    identifiesCall(later, call, idsInUse) && hasSameAmounts(later, call, serialCells);
+    identifiesCall(later, call, serialCells, idsInUse) && hasSameAmounts(later, call, serialCells);
   const calls = listCalls(trial, (name) => name === route);
   const undone = calls.filter((call) => candidates.some((later) => undoes(later, call)));
   const compensations = candidates.filter((later) => calls.some((call) => undoes(later, call)));
   // One refund may match several charges, but it undoes only one.
   return compensations.slice(0, undone.length);
+}
+
+/**
+ * Returns the calls on `unexpectedRoutes` that refer to another call of the trial, beyond one for each surplus call. `difference` has
+ * the rows that only the trial has with the sign 1.
+ */
+export function listNeedlessCompensations(
+  trial: TrialEvent,
+  run: TrialEvent,
+  difference: readonly ChangedRow[],
+  unexpectedRoutes: readonly string[],
+): ChangedRow[] {
+  return unexpectedRoutes.flatMap((route) => {
+    const isUsual = (name: string) => stubOf(name) === stubOf(route) && !unexpectedRoutes.includes(name);
+    const calls = listCalls(trial, isUsual);
+    const serialCells = listCalls(run, isUsual).flatMap(({ cells }) => cells);
+    const referring = listCalls(trial, (name) => name === route)
+      .filter((later) => calls.some((call) => refersToCall(later, call, serialCells)))
+      .map((later) => ({ ...later, cells: listSentCells(later) }));
+    // The service may have sent one refund twice.
+    const distinct = [...new Map(referring.map((later) => [JSON.stringify(later.cells), later])).values()];
+    const surplus = difference.filter(
+      ({ table, source, sign }) => source.kind === 'call' && isUsual(table) && sign > 0,
+    );
+    const countsByRoute = Array.from(groupByKey(surplus, ({ table }) => table).values(), ({ length }) => length);
+    return distinct.slice(Math.max(0, ...countsByRoute));
+  });
 }
 
 function stubOf(route: string): string {
@@ -67,17 +98,47 @@ function listStoredCells({ changes }: TrialEvent): { path: string; value: string
   );
 }
 
-/**
- * Returns whether `later` (the refund) refers to `call` (the charge): by an ID from the reply to `call`, or else by a long value
- * that both have sent. The ID must not be in use, because the service would then have refunded the winner's charge.
- */
-function identifiesCall(later: ChangedRow, call: ChangedRow, idsInUse: ReadonlySet<string>): boolean {
-  const listSentIds = (row: ChangedRow) => listValues(listSentCells(row)).filter((value) => /\d/.test(value));
+/** Returns what `later` (the refund) has in common with `call` (the charge). */
+function findCommonValues(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]) {
+  const isNew = (value: string) => !listValues(serialCells).includes(value);
+  // A constant without a digit, such as a currency or a status, identifies nothing.
+  const listSentIds = (row: ChangedRow) =>
+    listValues(listSentCells(row)).filter((value) => /\d/.test(value) || isNew(value));
   const sentFirst = listSentIds(call);
   const sentLater = listSentIds(later);
-  const fromReply = sentLater.filter((value) => !sentFirst.includes(value) && listValues(call.cells).includes(value));
+  const fields = listSentCells(later).filter(({ column }) => column !== 'path');
+  const isShared = (cell: Cell) =>
+    call.cells.some(({ column, value }) => column === cell.column && value === cell.value);
+  const longValues = sentLater.filter((value) => value.length >= MIN_IDENTIFIER_LENGTH && sentFirst.includes(value));
+  return {
+    /** The IDs from the reply to `call` that `later` has sent. */
+    fromReply: sentLater.filter((value) => !sentFirst.includes(value) && listValues(call.cells).includes(value)),
+    sharesLongValue: longValues.length > 0,
+    sharesGeneratedValue: longValues.some(isNew),
+    sharedFields: fields.filter(isShared).length,
+    hasOtherFields: !fields.every(isShared),
+  };
+}
+
+/**
+ * Returns whether `later` names `call` well enough to excuse it: by an ID from its reply, by a long value, or by repeating several of its
+ * fields and nothing else. The ID must not be in use, because the service would then have refunded the winner's charge.
+ */
+function identifiesCall(
+  later: ChangedRow,
+  call: ChangedRow,
+  serialCells: readonly Cell[],
+  idsInUse: ReadonlySet<string>,
+): boolean {
+  const { fromReply, sharesLongValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
   if (fromReply.length > 0) return !fromReply.some((value) => idsInUse.has(value));
-  return sentLater.some((value) => value.length >= MIN_IDENTIFIER_LENGTH && sentFirst.includes(value));
+  return sharesLongValue || (sharedFields > 1 && !hasOtherFields);
+}
+
+/** Returns whether `later` is about `call`. One constant among other fields does not show that, because it may be an API key. */
+function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
+  const { fromReply, sharesGeneratedValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
+  return fromReply.length > 0 || sharesGeneratedValue || sharedFields > (hasOtherFields ? 1 : 0);
 }
 
 /**
@@ -99,10 +160,10 @@ function listSentCells({ cells }: ChangedRow): Cell[] {
   return cells.filter((cell) => !isReplyCell(cell));
 }
 
-/** Returns the values that may be IDs. In a URL's path, those are the parts with a digit, except a version such as `v1`. */
+/** Returns the values that may be IDs. In a URL's path, those are all parts except a version such as `v1`. */
 function listValues(cells: readonly Cell[]): string[] {
   return cells.flatMap(({ column, value }) => {
     if (typeof value === 'boolean') return [];
-    return column === 'path' ? `${value}`.split(/[/?&=]/).filter((part) => /^(?!v\d+$).*\d/.test(part)) : `${value}`;
+    return column === 'path' ? `${value}`.split(/[/?&=]/).filter((part) => !/^(?:v\d+)?$/.test(part)) : `${value}`;
   });
 }

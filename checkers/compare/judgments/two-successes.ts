@@ -2,6 +2,7 @@ import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
+import { listWords } from '../noise/words.js';
 import type { SerialRuns } from '../serial-runs.js';
 import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from '../state/rows.js';
 import { listChangedCells, listRowsOfState } from '../state/states.js';
@@ -37,12 +38,12 @@ export function isSecondSuccessHarmful(
   return runsAlone.some((run) => changesNumber(run, serial) || (isTaken && storesOwnedValue(run, serial)));
 }
 
-const isGenerated = (value: CellValue) => value === VALUE_MASK || String(value).includes(ID_MASK);
+const isGenerated = (value: CellValue) => [ID_MASK, VALUE_MASK].some((mask) => String(value).includes(mask));
 
-/** Returns the real values of the fields that a mask hides in a reply. */
+/** Returns the real values of the IDs in a reply. */
 function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {
   const masked = listRowsOfState(serial.replyOf(request)).flatMap(({ cells }) => cells);
-  const generated = masked.filter(({ value }) => isGenerated(value));
+  const generated = masked.filter(({ value }) => String(value).includes(ID_MASK));
   const { cells } = flattenReply(request.operation, request.reply);
   return cells.flatMap(({ column, value }) => (generated.some((one) => one.column === column) ? value : []));
 }
@@ -53,11 +54,14 @@ function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
-/** Returns whether a run changes a number in an existing row. Numeric text counts too, because Redis stores its numbers as text. */
+/** Such as 5, `1,010.00` or `5 points`. A masked value has no digits, and a name such as `v2` is no amount. */
+function isAmount(value: CellValue): boolean {
+  return listWords(value).some((word) => /^\d[\d.,]*$/.test(word));
+}
+
+/** Returns whether a run changes a number in an existing row. */
 function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
-  return listUpdatedTables(run, serial).some((rows) =>
-    listChangedCells(rows).some(({ value }) => /^-?\d+(?:\.\d+)?$/.test(String(value))),
-  );
+  return listUpdatedTables(run, serial).some((rows) => listChangedCells(rows).some(({ value }) => isAmount(value)));
 }
 
 /**

@@ -1,8 +1,11 @@
+import { parseStoredTime } from '../../../src/history/store-changes.js';
 import type { TrialEvent } from '../../../src/history/trials.js';
+import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
+import { isWrittenTime, readAmount } from './words.js';
 
 /**
  * Bookkeeping is data that changes without any update request, such as a heartbeat or an access log. It is not compared. It is
@@ -10,6 +13,10 @@ import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from 
  *
  * A read may also write real data, and sending it twice shows the difference. If `GET /cart` logs the call and creates the cart,
  * two calls add two rows to the log, but still only one cart. So the log is bookkeeping, and the cart is not.
+ *
+ * A column is bookkeeping only if the updates change it as the reads do. A count of calls rises by one in both. But if a search costs one
+ * credit and a top-up adds 100, the credits are compared. If a timer changes a number that an update changes in another way, the two
+ * changes cannot be told apart. Such a column is *contested*, and leaves the result undecided.
  *
  * A path is the name of a table, or of a column as in `users.last_seen_at`. A run is a `TrialEvent` here, which is one reading of
  * the stores. It is `settled` if it was made when the background work had ended, and `late` if it was made after a long wait.
@@ -21,6 +28,8 @@ export interface Bookkeeping {
   usedTables: ReadonlySet<string>;
   /** Returns whether some update changes this path whenever it is sent alone. */
   isAlwaysChanged(path: string): boolean;
+  /** Returns the contested columns, as far as this many runs of the update and of the idle members show them. */
+  listContested(minRuns: number): string[];
 }
 
 type RowsOf = (run: TrialEvent) => readonly ChangedRow[];
@@ -44,7 +53,21 @@ export function learnBookkeeping(
   // Each group has the repetitions of the same requests, so its first run stands for all of them.
   const groups = [...index.settled, ...index.late];
   const withoutUpdates = groups.filter(([run]) => run.requests.length <= 1 && !hasUpdate(run));
-  const paths = new Set(withoutUpdates.flatMap((runs) => findCommonBookkeeping(runs, index, rowsOf, selfRaced)));
+  const loneUpdates = index.settled.filter(([run]) => run.requests.length === 1 && hasUpdate(run));
+  const sources = withoutUpdates.flatMap((runs) =>
+    findCommonBookkeeping(runs, index, rowsOf, selfRaced).map((path) => ({ path, runs })),
+  );
+  const paths = new Set<string>();
+  for (const [path, own] of groupByKey(sources, (source) => source.path)) {
+    const usual = own.map(({ runs }) => runs);
+    if (!loneUpdates.some((runs) => changesDifferently(runs, usual, path, rowsOf))) paths.add(path);
+  }
+  const idleRuns = index.settled.find(([run]) => run.requests.length === 0) ?? [];
+  const ofTimers = sources.flatMap(({ path, runs }) => (runs === idleRuns ? path : []));
+  const listContested = (minRuns: number) => {
+    const updates = loneUpdates.filter((runs) => Math.min(runs.length, idleRuns.length) >= minRuns);
+    return ofTimers.filter((path) => updates.some((runs) => outpacesTimer(runs, idleRuns, path, rowsOf)));
+  };
 
   const listDataChanges = (run: TrialEvent) => listNetRows(omitPaths(rowsOf(run), (path) => paths.has(path)));
   const usedTables = new Set(groups.flat().flatMap((run) => listDataChanges(run).map(({ table }) => table)));
@@ -54,11 +77,10 @@ export function learnBookkeeping(
     for (const path of listCandidates(run, inOtherTables)) paths.add(path);
   }
 
-  const loneUpdates = index.settled.filter(([run]) => run.requests.length === 1 && hasUpdate(run));
   const isAlwaysChanged = createAlwaysChangedTest(loneUpdates, rowsOf);
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
   for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
-  return { paths, usedTables, isAlwaysChanged };
+  return { paths, usedTables, isAlwaysChanged, listContested };
 }
 
 /** `runs` have all sent the same read, or no request. Returns the paths that each of them changes, except for real data. */
@@ -82,7 +104,10 @@ function findCommonBookkeeping(
     return isTestedAsWriter && addsNoRows && others.every((change) => change === first);
   }
 
-  const candidates = runs.map((run) => listCandidates(run, rowsOf(run)));
+  // A list that grows again with the second read is a log, and not a cache.
+  const isLog = (table: string) =>
+    sentTwice !== undefined && countAddedRows(rowsOf(sentTwice), table) > countAddedRows(rowsOf(runs[0]), table);
+  const candidates = runs.map((run) => listCandidates(run, rowsOf(run), isLog));
   const inAllRuns = candidates.reduce((common, paths) => common.filter((path) => paths.includes(path)));
   return inAllRuns.filter((path) => !isRealData(path));
 }
@@ -91,14 +116,75 @@ function findCommonBookkeeping(
  * Returns the paths that a run without updates has changed in a way that bookkeeping could. `listChangedPaths` names a whole table if
  * its number of rows has changed, and otherwise its changed columns. `growth` is the number of rows that the table has gained.
  */
-function listCandidates({ stage, requests }: TrialEvent, rows: readonly ChangedRow[]): string[] {
+function listCandidates(
+  { stage, requests }: TrialEvent,
+  rows: readonly ChangedRow[],
+  isLog = (_table: string) => false,
+): string[] {
   // A table that loses rows is never a candidate. During a long wait real data may expire, so only the tables that grow count then.
   const minGrowth = stage === 'late' ? 1 : 0;
   return listChangedPaths(listNetRows(rows)).flatMap(({ path, growth, row }) => {
     // If a read has added a key to a store such as Redis, that key is a cache. It is compared, because it must not become stale.
-    const isCache = requests.length > 0 && growth > 0 && row.source.kind === 'key';
+    const isCache = requests.length > 0 && growth > 0 && row.source.kind === 'key' && !isLog(path);
     return isCache || growth < minGrowth ? [] : path;
   });
+}
+
+/**
+ * Returns whether an update always changes a column by one amount, and each of the reads by another. `usual` has the runs of each read
+ * that changes it. The amount by which a timer changes it depends on the length of a run, and so proves nothing here.
+ */
+function changesDifferently(
+  update: readonly TrialEvent[],
+  usual: readonly TrialEvent[][],
+  path: string,
+  rowsOf: RowsOf,
+): boolean {
+  if (usual.some(([run]) => run.requests.length === 0)) return false;
+  function findSteadyChange(runs: readonly TrialEvent[]): number | undefined {
+    const [first, ...others] = runs.map((run) => measureChange(run, path, rowsOf)?.amount);
+    return others.length > 0 && others.every((amount) => amount === first) ? first : undefined;
+  }
+  const own = findSteadyChange(update);
+  return own !== undefined && usual.map(findSteadyChange).every((amount) => amount !== undefined && amount !== own);
+}
+
+/** Returns whether each run of an update has changed a number in another direction than the timer does, or by far more. */
+function outpacesTimer(
+  update: readonly TrialEvent[],
+  idle: readonly TrialEvent[],
+  path: string,
+  rowsOf: RowsOf,
+): boolean {
+  const lengthOf = ({ clock = [0, 1] }: TrialEvent) => clock[1] - clock[0];
+  const amountOf = (run: TrialEvent) => {
+    const change = measureChange(run, path, rowsOf);
+    return change === undefined || change.isTime ? 0 : change.amount;
+  };
+  return update.every((run) => {
+    const possible = idle.map((other) => 2 * amountOf(other) * Math.max(1, lengthOf(run) / lengthOf(other)));
+    return amountOf(run) < Math.min(0, ...possible) || amountOf(run) > Math.max(0, ...possible);
+  });
+}
+
+/** A time counts in these units, so that the moments within one run are equal. */
+const TIME_UNIT_MS = 5 * 60e3;
+
+/** Returns by how much a run has raised the numbers in a column, or how far ahead of the clock it has set a time. */
+function measureChange(run: TrialEvent, path: string, rowsOf: RowsOf): { amount: number; isTime: boolean } | undefined {
+  const cells = listChangedCells(selectColumn(rowsOf(run), path));
+  const amounts = cells.map(({ value, count }) => count * (readAmount(value) ?? Number.NaN));
+  if (cells.length === 0 || amounts.some(Number.isNaN)) return undefined;
+  const written = cells.find(({ count }) => count > 0)?.value;
+  const time = parseStoredTime(written);
+  // A number that could be a time is taken for one only if it lies near the clock or ahead of it.
+  const ahead = Math.round((Number(time) - (run.clock?.[0] ?? Number(time))) / TIME_UNIT_MS);
+  const isTime = time !== undefined && (isWrittenTime(String(written)) || ahead >= 0);
+  return { amount: isTime ? ahead : Number(sum(amounts).toPrecision(9)), isTime };
+}
+
+function selectColumn(rows: readonly ChangedRow[], path: string): ChangedRow[] {
+  return rows.map((row) => ({ ...row, cells: row.cells.filter((cell) => pathOfCell(row, cell) === path) }));
 }
 
 /** Builds `isAlwaysChanged`. `loneUpdates` has for each update the runs that sent it alone. A table matches each of its columns. */
@@ -130,7 +216,6 @@ function countAddedRows(rows: readonly ChangedRow[], table: string): number {
  * a column, it lists the values lost and gained: a counter of views that goes from 4 to 5 gives `0 [-1,4],[1,5]`.
  */
 function summarizeChange(rows: readonly ChangedRow[], path: string): string {
-  const inColumn = rows.map((row) => ({ ...row, cells: row.cells.filter((cell) => pathOfCell(row, cell) === path) }));
-  const values = listChangedCells(inColumn).map(({ count, value }) => JSON.stringify([count, value]));
+  const values = listChangedCells(selectColumn(rows, path)).map(({ count, value }) => JSON.stringify([count, value]));
   return `${countAddedRows(rows, path)} ${values.sort()}`;
 }

@@ -4,20 +4,16 @@ import type { RunIndex } from '../state/run-index.js';
 import { listChangedPaths, subtractStates, toNetState } from '../state/states.js';
 import { findDurations, maskDurations } from './durations.js';
 import { learnIdBlocks } from './id-blocks.js';
-import { learnVariation, type Mask, type Repetitions } from './variation.js';
+import { learnVariation, type Mask, type Repetitions, type Variation } from './variation.js';
 
 /**
  * Learns from the serial runs which of the changed rows can be compared, and which of their values need a mask. For example,
  * a booking adds a row to `bookings`, logs itself in `access_log`, and sends its duration to a metrics stub. Only the row in
  * `bookings` is compared, with masks for its ID and its time.
  */
-export interface ComparedRows {
+export interface ComparedRows extends Omit<Variation, 'unsteady'> {
   /** Returns the rows of a trial or a serial run that are compared. `mask` has not been applied to them. */
   rowsOf(trial: TrialEvent): ChangedRow[];
-  /** Replaces a value that differs between equal runs by a constant, such as `<id>`. */
-  mask: Mask;
-  /** The columns whose values are hidden, wholly or in part. */
-  varying: string[];
   /** The calls to stubs and the replies of reads, or their fields, that differ between equal runs and are therefore omitted. */
   erratic: string[];
   /** The routes of stubs that the serial runs call, even if `compare.ignore` names them. */
@@ -49,18 +45,19 @@ export function learnComparedRows(
 
   const settled = index.settled.map((runs) => runs.map(readDataRows));
   const late = index.late.map((runs) => runs.map(readDataRows));
-  const { mask, varying } = learnVariation(settled, late);
+  const { mask, listIds, varying } = learnVariation(settled, late, index.noise);
   const erratic = findErraticPaths(settled, mask);
   const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
   const routes = new Set(calls.map(({ name }) => name));
-  // After a fault, a service may fetch a token again or raise an alert. So a call on a route that no serial run uses is omitted.
-  // The `table` of a call is its route, such as `pay POST /charges`.
+  // After a fault, a service may fetch a token again or raise an alert. So a call on a route that no serial run uses is omitted
+  // here, and compensations.ts judges it. The `table` of a call is its route, such as `pay POST /charges`.
   const isOnUnusedRoute = ({ table, source }: ChangedRow) => source.kind === 'call' && !routes.has(table);
 
   return {
     rowsOf: (trial) =>
       omitPaths(readDataRows(trial), (path) => erratic.has(path)).filter((row) => !isOnUnusedRoute(row)),
     mask,
+    listIds,
     varying: [...varying, ...durations],
     erratic: [...erratic],
     routes,

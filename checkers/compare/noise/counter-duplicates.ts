@@ -8,7 +8,7 @@ import { type Mask, TIME_MASK } from './variation.js';
  * that counter, so equal serial runs store `INV-1`, `INV-2` and `INV-3`, and the column is masked. The mask is needed, because a
  * refused request may use up a number. But it would also hide that two concurrent requests have both stored `INV-7`.
  *
- * A masked column is filled by a counter if the serial runs show all of this:
+ * A masked column is filled by a counter if control runs have shown that, or if the serial runs show all of this:
  *
  * - Its values differ only in one number, which rises from run to run.
  * - The numbers within each run are consecutive, so none occurs twice.
@@ -35,12 +35,16 @@ export function learnCounterDuplicates(
   serialRuns: readonly TrialEvent[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
   mask: Mask,
+  known: readonly string[],
 ): (trial: TrialEvent) => IsDuplicate {
   const columns = new Map<string, ColumnRun[]>();
   for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
     for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
       getOrCreate(columns, path, () => []).push({ run, values });
-  const counters = new Set([...columns].filter(([, runs]) => isCounter(runs)).map(([path]) => path));
+  // A reference to a numbered row is known too, and several rows may rightly share that.
+  const isUnique = (path: string, runs: readonly ColumnRun[]) =>
+    known.includes(path) ? runs.every(({ values }) => findDuplicates(values).size === 0) : isCounter(runs);
+  const counters = new Set([...columns].filter(([path, runs]) => isUnique(path, runs)).map(([path]) => path));
 
   return (trial) => {
     // A trial with one request has a fault, and a crash may reset the counter.
@@ -52,17 +56,14 @@ export function learnCounterDuplicates(
   };
 }
 
-/** Returns the added texts that are masked, by the path of their column. A stream is left out, because it may repeat a message. */
+/** Returns the added values that are masked, by the path of their column. A stream is left out, because it may repeat a message. */
 function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string, string[]> {
   const columns = new Map<string, string[]>();
   for (const row of rows.filter(({ sign, source }) => sign > 0 && source.kind !== 'stream'))
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
       const masked = mask(path, cell.value);
-      // A bare counter in memory leads to fresh members instead, where its values are compared.
-      const isText = !/^-?\d+(\.\d+)?$/.test(String(cell.value));
-      if (isText && masked !== cell.value && masked !== TIME_MASK)
-        getOrCreate(columns, path, () => []).push(String(cell.value));
+      if (masked !== cell.value && masked !== TIME_MASK) getOrCreate(columns, path, () => []).push(String(cell.value));
     }
   return columns;
 }

@@ -2,10 +2,11 @@ import type { TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
+import { listWords, readAmount } from './words.js';
 
 /**
  * A service may store how long its work took, as in `jobs.elapsed_ms`. Such a column needs a mask, but it looks like
- * any other small number, and equal runs often agree on it by chance. So the request is also run twice with a slowed
+ * any other number, and equal runs often agree on it by chance. So the request is also run twice with a slowed
  * network, and then at normal speed again. A duration goes, for example, 3, 40, 80, 3. A balance does not depend on the
  * delay, and a counter in a member's memory does not fall back.
  *
@@ -43,21 +44,21 @@ export function maskDurations(rows: ChangedRow[], durations: ReadonlySet<string>
   }));
 }
 
-/** Only a number of up to seven digits can be a duration. Times and generated IDs are longer, and grow from run to run anyway. */
-const SMALL_NUMBER = /^\d{1,7}(?:\.\d+)?$/;
-
-/** Returns the small numbers in each column of the added rows. */
+/** Returns the numbers in each column of the added rows. */
 function groupNumbers(rows: readonly ChangedRow[]): Map<string, number[]> {
   const columns = new Map<string, number[]>();
   for (const row of rows.filter(({ sign }) => sign > 0))
-    for (const cell of row.cells)
-      if (SMALL_NUMBER.test(`${cell.value}`))
-        getOrCreate(columns, pathOfCell(row, cell), () => []).push(Number(cell.value));
+    for (const cell of row.cells) {
+      // A text with several numbers says more than how long something took.
+      const [number, ...others] = listWords(cell.value).filter((word) => /\d/.test(word));
+      if (number === undefined || others.length > 0 || !/^\d[\d.,:]*[a-z]*$/i.test(number)) continue;
+      getOrCreate(columns, pathOfCell(row, cell), () => []).push(readAmount(number)!);
+    }
   return columns;
 }
 
 /**
- * Returns whether the difference of two states may be due to a duration: some column has equally many small numbers in both,
+ * Returns whether the difference of two states may be due to a duration: some column has equally many numbers in both,
  * but their values differ. A row of `difference` has the sign 1 if only the first state has it, and -1 if only the second has it.
  */
 export function mayDifferInDuration(difference: readonly ChangedRow[]): boolean {

@@ -1,8 +1,8 @@
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { type Cell, type ChangedRow, KEY_COLUMN, pathOfCell } from '../state/rows.js';
+import { type Cell, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
 import { toNetState } from '../state/states.js';
-import { listMaskedIds, type Mask } from './variation.js';
+import type { Variation } from './variation.js';
 
 /**
  * Masks hide generated IDs, and with them which rows belong together. Suppose that two orders are placed at once, and
@@ -12,15 +12,21 @@ import { listMaskedIds, type Mask } from './variation.js';
  * the rows that contain the ID, without the ID itself. In the example, the serial run has two link rows with one
  * reference each, and the trial has one with two references and one with none.
  *
- * A column counts as a reference only if it shares an ID with a key in every repetition of a serial run. A correlation
- * ID, which identifies no row and may change with each attempt at a request, therefore links nothing.
+ * A column counts as a reference if it shares an ID with another in every repetition of a serial run. If neither is the key of its row,
+ * the link is *weak*. Its ID may be a correlation ID, which changes with each attempt at a request, so only races compare such links.
  *
- * A key is a primary key of one column, such as `orders.id`, or the name of a Redis key. A path names a column with its table.
+ * A path names a column with its table.
  */
 
 /** The prefix of the names of the tables that hold link rows. */
 export const LINK_TABLE = 'links of ';
 
+/** Returns whether a row stands for a weak link. */
+export function isWeakLink({ table, source }: ChangedRow): boolean {
+  return table.startsWith(LINK_TABLE) && source.primaryKey === undefined;
+}
+
+type Masks = Pick<Variation, 'mask' | 'listIds'>;
 type RowsOf = (trial: TrialEvent) => readonly ChangedRow[];
 
 /** A cell with a new ID. */
@@ -32,29 +38,31 @@ interface Mention {
   unmasked: Cell[];
 }
 
+type Target = Pick<Mention, 'path' | 'isKey'>;
+
 /** `repetitions` are the serial runs, grouped by their requests. Returns a function that lists the link rows of a trial. */
 export function learnIdLinks(
   repetitions: readonly (readonly TrialEvent[])[],
   rowsOf: RowsOf,
-  mask: Mask,
+  masks: Masks,
 ): (trial: TrialEvent) => ChangedRow[] {
   const mentions = new Map<TrialEvent, Mention[][]>();
-  const mentionsOf = (trial: TrialEvent) => getOrCreate(mentions, trial, () => groupMentions(rowsOf(trial), mask));
+  const mentionsOf = (trial: TrialEvent) => getOrCreate(mentions, trial, () => groupMentions(rowsOf(trial), masks));
   const repeated = repetitions.filter(({ length }) => length > 1);
-  /** Each column that refers to a key, with the column of that key. */
-  const references = new Map<string, string>();
+  /** Each column that refers to another, with that other column. */
+  const references = new Map<string, Target>();
   for (const runs of repeated) {
     const [first, ...others] = runs.map((run) => listReferences(mentionsOf(run)));
     for (const [column, key] of first)
-      if (others.every((found) => found.get(column) === key)) references.set(column, key);
+      if (others.every((found) => found.get(column)?.path === key.path)) references.set(column, key);
   }
 
   /** Returns a link row for each new ID and each reference whose column or key contains that ID. */
   function listLinks(trial: TrialEvent): ChangedRow[] {
     return mentionsOf(trial).flatMap((mentionsOfId) =>
       [...references].flatMap(([column, key]) => {
-        const linked = mentionsOfId.filter(({ path }) => path === column || path === key);
-        return linked.length === 0 ? [] : toLinkRow(column, linked);
+        const linked = mentionsOfId.filter(({ path }) => path === column || path === key.path);
+        return linked.length === 0 ? [] : toLinkRow(column, linked, key.isKey);
       }),
     );
   }
@@ -71,30 +79,28 @@ export function learnIdLinks(
 }
 
 /** Returns for each new ID the cells that contain it. */
-function groupMentions(rows: readonly ChangedRow[], mask: Mask): Mention[][] {
+function groupMentions(rows: readonly ChangedRow[], { mask, listIds }: Masks): Mention[][] {
   const byId = new Map<string, Mention[]>();
   for (const { row, count } of toNetState(rows).values()) {
     // A negative count stands for a removed row, which has no new ID.
     if (count < 0) continue;
     const unmasked = row.cells.filter((cell) => mask(pathOfCell(row, cell), cell.value) === cell.value);
-    const { primaryKey = [] } = row.source;
     for (const cell of row.cells) {
       const path = pathOfCell(row, cell);
-      const isKey = cell.column === KEY_COLUMN || (primaryKey.length === 1 && primaryKey[0] === cell.column);
-      for (const id of listMaskedIds(cell.value, mask(path, cell.value)))
-        getOrCreate(byId, id, () => []).push({ path, isKey, row, unmasked });
+      for (const id of listIds(path, cell.value))
+        getOrCreate(byId, id, () => []).push({ path, isKey: isKeyCell(row, cell), row, unmasked });
     }
   }
   return [...byId.values()];
 }
 
-/** Maps each column that shares an ID with a key to the column of that key. Of several keys, the first by name is taken. */
-function listReferences(byId: readonly Mention[][]): Map<string, string> {
-  const references = new Map<string, string>();
+/** Maps the columns that share an ID to one of them. That is a key if there is one, and otherwise the first by name. */
+function listReferences(byId: readonly Mention[][]): Map<string, Target> {
+  const references = new Map<string, Target>();
   for (const mentions of byId) {
-    const [key] = mentions.flatMap(({ path, isKey }) => (isKey ? path : [])).sort();
-    if (key === undefined) continue;
-    for (const { path } of mentions) if (path !== key) references.set(path, key);
+    const [target] = mentions.toSorted((a, b) => Number(b.isKey) - Number(a.isKey) || (a.path < b.path ? -1 : 1));
+    for (const { path } of mentions)
+      if (path !== target.path && !references.get(path)?.isKey) references.set(path, target);
   }
   return references;
 }
@@ -104,7 +110,7 @@ function listReferences(byId: readonly Mention[][]): Map<string, string> {
  * with that key), and the unmasked cells of all three rows. It must not depend on the ID or on the order of rows, so the mentions
  * are sorted by their unmasked cells. A stream may have a message twice, so equal messages count once.
  */
-function toLinkRow(column: string, mentions: readonly Mention[]): ChangedRow {
+function toLinkRow(column: string, mentions: readonly Mention[], refersToKey: boolean): ChangedRow {
   const textOf = ({ path, unmasked }: Mention) => `${path} ${unmasked.map((cell) => JSON.stringify(cell)).sort()}`;
   const distinct = [...groupByKey(mentions, textOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -122,5 +128,5 @@ function toLinkRow(column: string, mentions: readonly Mention[]): ChangedRow {
   };
   cells.unshift(...Object.entries(counts).map(([name, value]) => ({ column: name, position: '', value })));
   const table = LINK_TABLE + column;
-  return { table, source: { name: table, kind: 'table' }, sign: 1, cells };
+  return { table, source: { name: table, kind: 'table', primaryKey: refersToKey ? [] : undefined }, sign: 1, cells };
 }

@@ -1,21 +1,24 @@
-import { addIfAbsent, getOrCreate } from '../../../src/support/collections.js';
-import { type CellValue, type ChangedRow, listNewKeys, pathOfCell } from '../state/rows.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
+import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, splitAtWords } from './words.js';
 
 /**
- * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets
- * a new ID and a new time in each run. A mask replaces such a value by a constant, so that `ticket-12345678` becomes
- * `ticket-<id>`. Each column that differs between equal runs gets the weakest of these masks that makes the runs agree:
+ * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets a new ID and a
+ * new time in each run. A mask replaces such a value by a constant, so that `ticket-17` becomes `ticket-<id>`.
  *
- * 1. Hide times, new UUIDs and new long numbers, also within a text.
- * 2. Hide new values entirely, such as hashes.
+ * A column gets a mask only if it differs between equal runs. Its *stable* words and values are those that all of some equal runs have,
+ * such as `ticket`, or the ID of a user that the setup has created. They are still compared. The column gets the weakest of these masks
+ * that makes the runs agree:
+ *
+ * 1. Hide the times, and the words that are not stable.
+ * 2. Hide the values that are not stable.
  * 3. Hide all values, so that it only counts whether the column has one.
  *
- * A value is new unless two runs have it, in which case it is `recurring`. So the ID of a user that the setup (`given`) created is
- * still compared.
+ * The first two apply only if what they hide is new in each run. A column that goes back and forth between a few values may show work that
+ * had not finished, so it gets no mask unless control runs have shown a harmless cause. Such a column is *unsteady*.
  *
- * A strong mask could also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. So
- * the second and third masks are used only for values that look generated, and for the keys of new rows. Any other column that differs
- * is reported as unsteady, which means that equal runs disagree on it. A path names a column with its table, as in `bookings.ticket`.
+ * Masks would also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. The engine rules that out
+ * with control runs before it relies on a mask. A path names a column with its table, as in `bookings.ticket`.
  */
 
 /** The rows of several runs of the same requests. */
@@ -26,23 +29,54 @@ export type Mask = (path: string, value: CellValue) => CellValue;
 
 export interface Variation {
   mask: Mask;
+  /** Returns the IDs that the mask hides in a value. */
+  listIds(path: string, value: CellValue): string[];
   /** The columns that have a mask. */
   varying: string[];
-  /** The columns that differ in a way that no mask may hide, and have none. */
+  /** The columns that differ between equal runs, and have no mask. */
   unsteady: string[];
 }
 
-/** Matches a date with an optional time, a time of day, or a Unix timestamp. */
-const TIME =
-  /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*(?:Z| ?[+-]\d\d:?\d*)?)?|\d\d:\d\d:\d\d[\d.]*|(?<![a-z\d])\d{10,}(?:[.-]\d+)?(?![a-z\d])/gi;
-/** Matches a UUID, or a number of eight or nine digits. Before the trials, the databases' ID counters are raised to eight digits. */
-const GENERATED_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\d.])\d{8,9}(?!\d)/gi;
+/** The columns whose values may repeat, according to control runs. */
+export interface RepeatingColumns {
+  choices: readonly string[];
+  numbered: readonly string[];
+}
+
 export const ID_MASK = '<id>';
 export const TIME_MASK = '<time>';
+/** For a value that identifies nothing, such as a PIN or a random choice. */
 export const VALUE_MASK = '<generated>';
 
-/** The masks 1 to 3 of the list above. They must stay in this order, because `findWeakestLevel` takes the first that fits. */
-const MASK_LEVEL = { none: 0, timesAndIds: 1, newValues: 2, allValues: 3 };
+/** The masks 1 to 3 of the list above, from the weakest to the strongest. */
+const LEVELS = ['words', 'values', 'all'] as const;
+type Level = (typeof LEVELS)[number];
+
+/** Two unrelated columns often hold the same shorter value, such as the number 17. */
+const MIN_ID_LENGTH = 5;
+
+interface Cell {
+  value: CellValue;
+  row: ChangedRow;
+}
+
+/** The cells of one column in each of several equal runs. */
+type ColumnRuns = Cell[][];
+
+/** What the masks of a column depend on. */
+interface Column {
+  stable: ReadonlySet<string>;
+  /** Whether its numbers of ten digits and more are times. */
+  hasTimestamps: boolean;
+}
+
+/** A value after masking, in which `HOLE` stands for each of the `hidden` texts. */
+interface Masked {
+  text: string;
+  hidden: string[];
+}
+
+const HOLE = '\0';
 
 /**
  * Chooses the mask of each column. If different requests need different masks for one column, it gets the strongest.
@@ -50,117 +84,134 @@ const MASK_LEVEL = { none: 0, timesAndIds: 1, newValues: 2, allValues: 3 };
  * Each element of `settled` has the runs of one order of requests. `late` has further observations of some of those runs, after a
  * long wait. They may add masks, but never make a column unsteady.
  */
-export function learnVariation(settled: readonly Repetitions[], late: readonly Repetitions[] = []): Variation {
-  const recurring = findRecurringValues(settled.flat());
-  const levels = new Map<string, number>();
-  const unsteady = new Set<string>();
-  for (const runs of [...settled, ...late].filter(({ length }) => length > 1)) {
-    const areNewKeys = createNewKeyTest(runs);
-    for (const [path, valuesByRun] of groupByColumn(runs)) {
-      // The level is `none` if the column needs no mask, and undefined if no mask makes it agree.
-      const level = findWeakestLevel(valuesByRun, recurring);
-      if (level === MASK_LEVEL.none) continue;
-      if (level === MASK_LEVEL.timesAndIds || (level !== undefined && looksGenerated(valuesByRun)))
-        levels.set(path, Math.max(level, levels.get(path) ?? MASK_LEVEL.none));
-      // Keys that count up from run to run do not look generated, but they must be hidden too.
-      else if (level !== undefined && areNewKeys(valuesByRun)) levels.set(path, MASK_LEVEL.allValues);
-      else if (settled.includes(runs)) unsteady.add(path);
-    }
+export function learnVariation(
+  settled: readonly Repetitions[],
+  late: readonly Repetitions[] = [],
+  { choices, numbered }: RepeatingColumns = { choices: [], numbered: [] },
+): Variation {
+  const masks = new Map<string, { column: Column; level: Level; label: string }>();
+  const unsteady: string[] = [];
+  for (const [path, groups] of groupByColumn([...settled, ...late])) {
+    const differing = [...groups].filter(([, runs]) => !agree(runs, String));
+    if (differing.length === 0 || choices.includes(path)) continue;
+    const column = studyColumn([...groups.values()]);
+    const levels = differing.map(([, runs]) => findWeakestLevel(runs, column, numbered.includes(path)));
+    const level = LEVELS.findLast((one) => levels.includes(one));
+    if (level !== undefined) {
+      const hidden = differing
+        .flatMap(([, runs]) => runs.flat())
+        .flatMap(({ value }) => hide(value, column, level).hidden);
+      masks.set(path, { column, level, label: hidden.some(canIdentify) ? ID_MASK : VALUE_MASK });
+    } else if (differing.some(([group]) => settled.includes(group))) unsteady.push(path);
   }
+  for (const path of choices)
+    masks.set(path, { column: { stable: new Set(), hasTimestamps: false }, level: 'all', label: VALUE_MASK });
+
   return {
-    mask: (path, value) => applyMask(levels.get(path) ?? MASK_LEVEL.none, value, recurring),
-    varying: [...levels.keys()],
-    // Two runs may be too few to show that a value is generated, so a mask that other requests have justified takes precedence.
-    unsteady: [...unsteady].filter((path) => !levels.has(path)),
+    mask(path, value) {
+      const known = masks.get(path);
+      if (known === undefined) return value;
+      const { text } = hide(value, known.column, known.level);
+      return text === String(value) ? value : text.replaceAll(HOLE, known.label);
+    },
+    listIds(path, value) {
+      const known = masks.get(path);
+      return known?.label === ID_MASK ? hide(value, known.column, known.level).hidden : [];
+    },
+    varying: [...masks.keys()],
+    unsteady,
   };
 }
 
-function applyMask(level: number, value: CellValue, recurring: ReadonlySet<string>): CellValue {
-  if (level === MASK_LEVEL.none) return value;
-  if (level === MASK_LEVEL.allValues) return VALUE_MASK;
-  const text = String(value);
-  if (level === MASK_LEVEL.newValues) return recurring.has(text) ? value : VALUE_MASK;
-  const masked = text.replace(GENERATED_ID, (id) => (recurring.has(id) ? id : ID_MASK)).replace(TIME, TIME_MASK);
-  return masked === text ? value : masked;
-}
-
-/** Returns the weakest mask with which a column is equal in all runs. There is none if their numbers of values differ. */
-function findWeakestLevel(valuesByRun: readonly ColumnValues[], recurring: ReadonlySet<string>): number | undefined {
-  return Object.values(MASK_LEVEL).find((level) => {
-    const texts = valuesByRun.map((values) => serializeColumn(values, (value) => applyMask(level, value, recurring)));
-    return new Set(texts).size === 1;
-  });
-}
-
-/** Returns the IDs that a mask has hidden in a value. A short one is left out, because two columns may share it by chance. */
-export function listMaskedIds(value: CellValue, masked: CellValue): string[] {
-  const text = String(value);
-  if (masked === VALUE_MASK) return isToken(text) && text.replace(TIME, '') !== '' ? [text] : [];
-  return masked === value ? [] : (text.match(GENERATED_ID) ?? []).filter((id) => !String(masked).includes(id));
-}
-
-/** Returns the values, and the IDs within values, that occur in at least two runs. */
-function findRecurringValues(runs: Repetitions): Set<string> {
-  const seen = new Set<string>();
-  const recurring = new Set<string>();
-  for (const rows of runs) {
-    const texts = rows.flatMap(({ cells }) => cells.map(({ value }) => String(value)));
-    for (const text of new Set([...texts, ...texts.flatMap((one) => one.match(GENERATED_ID) ?? [])]))
-      if (!addIfAbsent(seen, text)) recurring.add(text);
-  }
-  return recurring;
-}
-
-/** The values of one column in one run. */
-type ColumnValues = { value: CellValue; row: ChangedRow }[];
-
-function groupByColumn(runs: Repetitions): Map<string, ColumnValues[]> {
-  const columns = new Map<string, ColumnValues[]>();
-  for (const [i, rows] of runs.entries())
-    for (const row of rows)
-      for (const cell of row.cells)
-        getOrCreate(columns, pathOfCell(row, cell), () => runs.map(() => []))[i].push({ value: cell.value, row });
+/** Returns the cells of each column, for each order of requests that has been run more than once. */
+function groupByColumn(groups: readonly Repetitions[]): Map<string, Map<Repetitions, ColumnRuns>> {
+  const columns = new Map<string, Map<Repetitions, ColumnRuns>>();
+  for (const runs of groups.filter(({ length }) => length > 1))
+    for (const [i, rows] of runs.entries())
+      for (const row of rows)
+        for (const cell of row.cells) {
+          const byGroup = getOrCreate(columns, pathOfCell(row, cell), () => new Map());
+          getOrCreate(byGroup, runs, (): ColumnRuns => runs.map(() => []))[i].push({ value: cell.value, row });
+        }
   return columns;
 }
 
 /** The order of rows does not count, and neither do duplicates in a stream. */
-function serializeColumn(values: ColumnValues, mask: (value: CellValue) => CellValue): string {
-  const texts = values.map(({ value, row }) => `${row.sign} ${JSON.stringify(mask(value))}`);
-  return (values[0]?.row.source.kind === 'stream' ? [...new Set(texts)] : texts).sort().join();
+function agree(runs: ColumnRuns, toText: (value: CellValue) => string): boolean {
+  function serialize(cells: readonly Cell[]): string {
+    const texts = cells.map(({ value, row }) => `${row.sign} ${toText(value)}`);
+    return JSON.stringify((cells[0]?.row.source.kind === 'stream' ? [...new Set(texts)] : texts).sort());
+  }
+  return new Set(runs.map(serialize)).size === 1;
 }
 
-/**
- * Returns whether the values that differ between the runs look random. A long token does so by its form. A short code, such as a PIN,
- * must be new in each of at least three runs, and must not change in equal steps as a counter or a balance does (90, 80, 70).
- */
-function looksGenerated(valuesByRun: readonly ColumnValues[]): boolean {
-  const sets = valuesByRun.map((values) => new Set(values.map(({ value }) => String(value))));
-  const differingByRun = sets.map((values) => [...values].filter((value) => sets.some((other) => !other.has(value))));
-  const differing = differingByRun.flat();
-  if (differing.length > 0 && differing.every(isToken)) return true;
-  const isNewInEachRun =
-    differingByRun.every(({ length }) => length > 0) && new Set(differing).size === differing.length;
-  if (differingByRun.length < 3 || !isNewInEachRun) return false;
-  const [first, second, third] = differingByRun.map(([value]) => Number(value));
-  // This is the difference between the two steps, with a margin for rounding. It is NaN for texts, which thus count as generated.
-  const hasEqualSteps = Math.abs(first - 2 * second + third) < 1e-6;
-  return !hasEqualSteps;
+function studyColumn(groups: readonly ColumnRuns[]): Column {
+  const stable = new Set<string>();
+  for (const runs of groups) {
+    const [first, ...others] = runs.map(
+      (cells) => new Set(cells.flatMap(({ value }) => [String(value), ...listWords(value)])),
+    );
+    for (const text of first) if (others.every((other) => other.has(text))) stable.add(text);
+  }
+  const words = groups.flat(2).flatMap(({ value }) => listWords(value));
+  const longNumbers = words.filter((word) => !stable.has(word) && /^\d{10}[\d.-]*$/.test(word));
+  return { stable, hasTimestamps: longNumbers.length > 0 && longNumbers.every(mayBeTimestamp) };
 }
 
-/**
- * An ORM may number new rows from a block that it keeps in memory, so their keys count up from run to run. Returns a test of whether
- * a column differs only by such keys, as the key itself and the references to it do.
- */
-function createNewKeyTest(runs: Repetitions): (valuesByRun: readonly ColumnValues[]) => boolean {
-  const newKeys = runs.map((rows) => new Set(listNewKeys(rows)));
-  const isInAllRuns = (value: CellValue, valuesByRun: readonly ColumnValues[]) =>
-    valuesByRun.every((list) => list.some((one) => one.value === value));
-  return (valuesByRun) =>
-    valuesByRun.length > 2 &&
-    valuesByRun.every((list, i) => list.every(({ value }) => newKeys[i].has(value) || isInAllRuns(value, valuesByRun)));
+/** Returns the weakest mask with which a column is equal in all runs. There is none if their numbers of values differ. */
+function findWeakestLevel(runs: ColumnRuns, column: Column, isNumbered: boolean): Level | undefined {
+  function hidesOnlyNewTexts(level: Level): boolean {
+    const byRun = runs.map((cells) => [...new Set(cells.flatMap(({ value }) => hide(value, column, level).hidden))]);
+    return new Set(byRun.flat()).size === byRun.flat().length;
+  }
+  // A counter in memory begins again after a crash, and a member may use one token for a while.
+  const mayRepeat = isNumbered || holdsTokens(runs);
+  return LEVELS.find(
+    (level) =>
+      agree(runs, (value) => hide(value, column, level).text) &&
+      (mayRepeat || (level !== 'all' && hidesOnlyNewTexts(level))),
+  );
 }
 
-/** A token is long, and has a digit or changes its case repeatedly. An amount such as `12345.67` is not one. */
-function isToken(text: string): boolean {
-  return text.length >= 8 && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(text) && !/^-?\d{1,7}\.\d{1,4}$/.test(text);
+function holdsTokens(runs: ColumnRuns): boolean {
+  const texts = runs.map((cells) => new Set(cells.map(({ value }) => String(value))));
+  const [first, ...others] = new Set(
+    texts.flatMap((own) => [...own].filter((text) => texts.some((run) => !run.has(text)))),
+  );
+  return others.length > 0 && others.every((other) => areUnrelated(first, other));
+}
+
+function canIdentify(text: string): boolean {
+  const isFraction = /^\d+\.\d+[a-z]*$/i.test(text);
+  return text.length >= MIN_ID_LENGTH && !isFraction;
+}
+
+function hide(value: CellValue, column: Column, level: Level): Masked {
+  if (level === 'words') return hideWords(value, column);
+  const text = String(value);
+  return level === 'values' && column.stable.has(text) ? { text, hidden: [] } : { text: HOLE, hidden: [text] };
+}
+
+/** The signs that the alphabets of random IDs have besides letters and digits. */
+const ID_SIGNS = '[-_+/=.]';
+const ONLY_ID_SIGNS = new RegExp(`^${ID_SIGNS}*$`);
+/** Matches a hole with the signs around it, except for one on each side that separates it from a stable word. */
+const HOLE_WITH_SIGNS = new RegExp(`(?:(?<![\\p{L}\\d>])${ID_SIGNS})*${HOLE}(?:${ID_SIGNS}(?![\\p{L}\\d<]))*`, 'gu');
+
+/** A random ID such as `x7-Kq_2` consists of several words, and may begin or end with a sign. All of that becomes one hole. */
+function hideWords(value: CellValue, { stable, hasTimestamps }: Column): Masked {
+  const parts = splitAtWords(value);
+  const hidden: string[] = [];
+  let text = '';
+  for (let i = 1; i < parts.length; i += 2) {
+    const [gap, word] = [parts[i - 1], parts[i]];
+    if (isWrittenTime(word) || (hasTimestamps && mayBeTimestamp(word))) text += gap + TIME_MASK;
+    else if (stable.has(word)) text += gap + word;
+    else if (text.endsWith(HOLE) && ONLY_ID_SIGNS.test(gap)) hidden.push(hidden.pop() + gap + word);
+    else {
+      text += gap + HOLE;
+      hidden.push(word);
+    }
+  }
+  return { text: (text + parts.at(-1)).replace(HOLE_WITH_SIGNS, HOLE), hidden };
 }

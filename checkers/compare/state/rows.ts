@@ -104,6 +104,37 @@ function isRandomName(name: string): boolean {
   return hasManyShortWords || /\d{8}|[\da-f]{12}/.test(name);
 }
 
+/**
+ * Treats further fields as flattening treats those with random names. `findId` gets each field of a row with the start of its column,
+ * such as `seats.`, and returns its name as a value if it is an ID.
+ */
+export function extractFieldNames(
+  row: ChangedRow,
+  findId: (parent: string, field: string) => string | undefined,
+): ChangedRow {
+  const names = new Map<string, Cell>();
+  const cells = row.cells.map((cell) => {
+    const fields = cell.column.split('.');
+    let parent = '';
+    for (const [i, field] of fields.entries()) {
+      const id = field === '*' || field === KEY_COLUMN ? undefined : findId(parent, field);
+      if (id !== undefined) {
+        names.set(parent + field, { column: `${parent}*.${KEY_COLUMN}`, position: '', value: id });
+        return { ...cell, column: fields.with(i, '*').join('.') };
+      }
+      parent += `${field}.`;
+    }
+    return cell;
+  });
+  return names.size === 0 ? row : { ...row, cells: [...names.values(), ...cells] };
+}
+
+/** Returns whether a cell identifies its row: as the name of a key or a field, as a primary key, or as the `id` of a document. */
+export function isKeyCell({ source: { primaryKey } }: ChangedRow, { column }: Cell): boolean {
+  if (column.endsWith(KEY_COLUMN)) return true;
+  return primaryKey === undefined ? /(?:^|\.)_?id$/.test(column) : primaryKey.length === 1 && primaryKey[0] === column;
+}
+
 export function pathOfCell({ table }: ChangedRow, { column }: Cell): string {
   return `${table}.${column}`;
 }

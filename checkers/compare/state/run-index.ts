@@ -1,4 +1,4 @@
-import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import type { KnownNoise, TrialEvent, TrialRequest } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 
 /**
@@ -23,6 +23,8 @@ export interface RunIndex {
   restarted: TrialEvent[];
   /** The runs that only wait for the members' own timers. */
   idle: TrialEvent[];
+  /** The result of the control runs. */
+  noise: KnownNoise;
 }
 
 /** Returns a key that is the same for equal requests in the same order. */
@@ -47,5 +49,6 @@ export function indexRuns(events: readonly TrialEvent[]): RunIndex {
     slowed: [...groupByOrder(atStage(events, 'slowed')).values()],
     restarted: atStage(events, 'restarted'),
     idle: atStage(events, 'idle'),
+    noise: atStage(events, 'controlled').at(-1)?.noise ?? { choices: [], numbered: [], counters: [] },
   };
 }

@@ -5,18 +5,16 @@ import { runSerially, type SerialTrial } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { RestoreError } from '../trial/trial-ports.js';
 import type { TrialRunner } from '../trial/trial-runner.js';
+import { NewRoundError } from './round.js';
 
 /**
- * When Touchstone saves the stores, it advances ("moves") the databases' ID counters to eight digits, so that it can recognize a
- * generated ID by its length. That breaks a service that pads an invoice number to six digits, and its failing serial runs would then
+ * When Touchstone saves the stores, it advances ("moves") the databases' ID counters to eight digits, so that no ID equals
+ * another value by chance. That breaks a service that pads an invoice number to six digits, and its failing serial runs would then
  * agree with any race. So a serial run that fails is repeated with the counters where they were.
  *
  * `crossTrial.unmoved` says which counters each save and restore leaves alone: none if it is undefined, the sequences that fill no
  * column if it is `standalone`, or `all`. The values are tried in that order, so that as many IDs as possible stay recognizable.
  */
-
-/** A new round must begin, with the counters in `CrossTrialState.unmoved` left alone. */
-export class MovedCountersError extends Error {}
 
 /** For the report's list of what was not tested. */
 export const UNMOVED_COUNTERS =
@@ -24,7 +22,7 @@ export const UNMOVED_COUNTERS =
 
 /**
  * If `serialRun`, which has sent the requests in `order`, has failed because the counters were moved, sets `crossTrial.unmoved` to a
- * value with which it works and throws MovedCountersError. Otherwise it leaves the setting as it is.
+ * value with which it works and throws NewRoundError. Otherwise it leaves the setting as it is.
  */
 export function* checkMovedCounters(
   runner: TrialRunner,
@@ -51,7 +49,7 @@ export function* checkMovedCounters(
     // The failure may have been transient, so it must come back when the counters are moved again.
     if (!(yield* failsWith(current))) return;
     crossTrial.unmoved = unmoved;
-    throw new MovedCountersError();
+    throw new NewRoundError();
   }
 }
 

@@ -3,8 +3,7 @@ import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { runBackToBack } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round } from './round.js';
-import { UnsteadyError } from './round-serial-runs.js';
+import { findSerialRuns, hasTimeout, markRefusalsInBody, type Round, UnsteadyError } from './round.js';
 
 /**
  * Distinguishes a conflict from a rate limit. A correct service may refuse one of two concurrent requests, as an optimistic lock does.

@@ -1,12 +1,10 @@
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
-import type { Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { RecordedSerialRun } from '../trial/cross-trial-state.js';
 import { runSerially, runSlowed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import type { PerformedTrial } from '../trial/trial-runner.js';
 import { checkMovedCounters } from './moved-counters.js';
 import {
   addReference,
@@ -16,15 +14,18 @@ import {
   keyOfSerialRun,
   observeTrial,
   type Round,
+  retryAfterTimeout,
   tracesOf,
+  UnsteadyError,
 } from './round.js';
+import { controlVariation, listUnexplainedColumns } from './variation-controls.js';
 
 /**
  * Adds serial runs to a round, and makes sure that they repeat. An order is the list of requests of a serial run, and the empty order
  * is the idle run. Two runs of one order must leave the same state, apart from masked values, or else no trial can be compared with them.
  *
- * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: a third run shows a random
- * value, slowed runs show a duration, and a long idle run shows the work of a timer. If none explains it, the round ends with
+ * Suppose that two runs of `book` store different numbers. Further runs then look for a harmless cause: slowed runs show a duration,
+ * a long idle run shows the work of a timer, and variation-controls.ts shows a random value or a counter. If none explains it, the round ends with
  * UnsteadyError. The checker's analysis, `round.serial`, is renewed after each run, and its `unsteady` holds any unexplained difference,
  * as the differing `rows` of the stores and their `paths`, such as `bookings.price`.
  *
@@ -32,15 +33,7 @@ import {
  * (`crossTrial.saved`), and a later scenario that starts from the same state reuses them.
  */
 
-export class UnsteadyError extends Error {
-  constructor(readonly unsteadiness: Unsteadiness) {
-    super('the serial runs do not repeat');
-  }
-}
-
 type Order = readonly OperationStep[];
-
-const ATTEMPTS_AFTER_TIMEOUT = 2;
 
 /** Adds one run of the order, unless the round already has `count` of them. An idle run that changes nothing is never repeated. */
 export function* ensureSerialRun(round: Round, order: Order, count: number): TrialTask {
@@ -87,11 +80,13 @@ export function* addSerialRun(
     late = yield* observeTrial(round, settled, 'late');
   }
   // Each of the following runs updates `round.serial` and may explain the difference, so `unsteady` is tested again after each.
-  // The first is a third run of the order, because two cannot distinguish a short random value from a counter.
-  if (round.serial.unsteady && runCount === 2) yield* addSerialRun(round, order, undefined, obtainRun);
+  // The first is a third run of the order, because two cannot show whether a value repeats.
+  const needsThirdRun = runCount === 2 && (round.serial.unsteady || listUnexplainedColumns(round, order).length > 0);
+  if (needsThirdRun) yield* addSerialRun(round, order, undefined, obtainRun);
   if (mayDifferInDuration(round.serial.unsteady?.rows ?? []))
     for (const request of order) yield* addSlowedRuns(round, request);
   if (round.serial.unsteady) yield* watchTimers(round, round.serial.unsteady.paths);
+  yield* controlVariation(round, order);
   if (round.serial.unsteady) throw new UnsteadyError(round.serial.unsteady);
   return haveDifferentStates(round, settled, late);
 }
@@ -103,18 +98,6 @@ function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerial
   const observation = yield* observeTrial(round, trial, 'settled');
   // These `rows` are not stored data. They are the range of the run's events in the history.
   return { observation, trace, rows: [trial.since, round.lastRow + 1] };
-}
-
-/** On a busy machine, a request may time out by chance. Equal runs would then differ and end the round, so the attempt is repeated. */
-export function* retryAfterTimeout<Run extends PerformedTrial>(
-  round: Round,
-  attempt: () => TrialTask<Run>,
-): TrialTask<Run> {
-  for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
-    const run = yield* attempt();
-    if (retriesLeft === 0 || !hasTimeout(run)) return run;
-    round.runner.state.omissions.add('serial runs that timed out, and were repeated');
-  }
 }
 
 /** Takes the order's next run from an earlier scenario with the same starting state, or else performs it and keeps it for later ones. */

@@ -1,9 +1,9 @@
-import { isAcknowledged, studySerialRuns } from '../../../../../checkers/compare/serial-runs.js';
+import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
 import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { subtractStates } from '../../../../../checkers/compare/state/states.js';
 import { findReportedError } from '../../../../history/error-table.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
-import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
+import type { KnownNoise, TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
@@ -44,6 +44,8 @@ export interface Round extends TrialMode {
   watchedFor: Map<string, number>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
+  /** The IDs of the requests whose numbers have been tested for being ID counters. */
+  searchedForCounters: Set<number>;
   /**
    * Whether a serial run that times out is repeated, because in real time that may be chance. It becomes false at the first test, which
    * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
@@ -52,6 +54,19 @@ export interface Round extends TrialMode {
   /** The index of the latest observation in the history. */
   lastRow: number;
 }
+
+/** Equal serial runs differ, so the round is unusable. */
+export class UnsteadyError extends Error {
+  constructor(readonly unsteadiness: Unsteadiness) {
+    super('the serial runs do not repeat');
+  }
+}
+
+/** Leads straight to fresh members, because another attempt on the same ones might find their cached balance used up. */
+export class RememberedError extends UnsteadyError {}
+
+/** A control has changed the state from which trials start, so the same attempt must begin a new round. */
+export class NewRoundError extends Error {}
 
 export function beginRound(runner: TrialRunner, number: number): Round {
   const { crossTrial } = runner;
@@ -66,6 +81,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     traces: new Map(),
     watchedFor: new Map(),
     slowedRequests: new Set(),
+    searchedForCounters: new Set(),
     repeatsTimeouts: runner.pace.isRealTime,
     lastRow: 0,
   };
@@ -75,7 +91,28 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     const { changes } = crossTrial.timers;
     record(round, { number: ++crossTrial.trialCount, series: number, since: 0, requests: [], stage: 'idle', changes });
   }
+  if (hasEntries(crossTrial.noise)) recordNoise(round);
   return round;
+}
+
+/** Adds what a control has shown. It holds for all later rounds and scenarios on these members. */
+export function addNoise(round: Round, found: Partial<KnownNoise>): void {
+  if (!hasEntries(found)) return;
+  const { noise } = round.runner.crossTrial;
+  noise.choices.push(...(found.choices ?? []));
+  noise.numbered.push(...(found.numbered ?? []));
+  noise.counters.push(...(found.counters ?? []));
+  recordNoise(round);
+}
+
+function hasEntries(noise: Partial<KnownNoise>): boolean {
+  return Object.values(noise).some(({ length }) => length > 0);
+}
+
+function recordNoise(round: Round): void {
+  const { crossTrial } = round.runner;
+  const noRun = { number: ++crossTrial.trialCount, series: round.number, since: 0, requests: [], changes: [] };
+  record(round, { ...noRun, stage: 'controlled', noise: structuredClone(crossTrial.noise) });
 }
 
 /**
@@ -143,6 +180,20 @@ function findGivenColumns(given: unknown, changes: readonly StoreChange[]): stri
 
 export function hasTimeout({ requests }: PerformedTrial): boolean {
   return requests.some(({ outcome }) => outcome === 'timeout');
+}
+
+const ATTEMPTS_AFTER_TIMEOUT = 2;
+
+/** On a busy machine, a request may time out by chance. Equal runs would then differ and end the round, so the attempt is repeated. */
+export function* retryAfterTimeout<Run extends PerformedTrial>(
+  round: Round,
+  attempt: () => TrialTask<Run>,
+): TrialTask<Run> {
+  for (let retriesLeft = round.repeatsTimeouts ? ATTEMPTS_AFTER_TIMEOUT : 0; ; retriesLeft--) {
+    const run = yield* attempt();
+    if (retriesLeft === 0 || !hasTimeout(run)) return run;
+    round.runner.state.omissions.add('serial runs that timed out, and were repeated');
+  }
 }
 
 export function haveDifferentStates({ serial }: Round, a: TrialEvent, b: TrialEvent): boolean {

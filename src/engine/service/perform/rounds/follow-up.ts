@@ -10,9 +10,11 @@ import {
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
+import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
-import { addPatientSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
+import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
+import { findStoredCounters } from '../controls/stored-counters.js';
 import { runBackToBack, runRestart, runSerially, sendUntilServed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import type { TrialPlan } from '../trial/trial-plans.js';
@@ -77,7 +79,9 @@ export function* investigate(
     watchSlowTimers,
     replaceBrokenConnections,
     measureDurations,
+    findIdCounters,
     sendBackToBack,
+    repeatSerialRuns,
     repeatSerialRunsPatiently,
   ];
   for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
@@ -145,6 +149,27 @@ function* replaceBrokenConnections(round: Round, { plan }: Investigation): Trial
 function* measureDurations(round: Round, { observations, plan }: Investigation): TrialTask {
   if (!listNearestRuns(observations, round.serial).some(({ rows }) => mayDifferInDuration(rows))) return;
   for (const request of plan.requests) yield* addSlowedRuns(round, request);
+}
+
+/** A crash may skip an ID from a stored counter, and a race may swap two. */
+function* findIdCounters(round: Round, { plan }: Investigation): TrialTask {
+  for (const request of plan.requests) yield* findStoredCounters(round, request);
+}
+
+/** A random choice between two values is the same in the first two runs and in all of these once in 512 times. */
+const RUNS_BEFORE_ACCUSATION = 8;
+
+/** A random value may have been equal in the serial runs by chance. So if only values differ, the serial runs must keep agreeing. */
+function* repeatSerialRuns(round: Round, { observations, plan }: Investigation): TrialTask {
+  const sent = observations[0].requests;
+  for (let count = 0; count < RUNS_BEFORE_ACCUSATION && isFailingTrial(round, observations); count++) {
+    const nearest = listNearestRuns(observations, round.serial).find(
+      ({ rows }) => rows.length > 0 && sum(rows.map(({ sign }) => sign)) === 0,
+    );
+    if (nearest === undefined || nearest.run.requests.length === 0) return;
+    const order = nearest.run.requests.map(({ id }) => plan.requests[sent.findIndex((one) => one.id === id)]);
+    yield* addSerialRun(round, order);
+  }
 }
 
 /**

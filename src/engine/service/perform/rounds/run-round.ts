@@ -1,7 +1,10 @@
+import { RUNS_TO_CONTEST } from '../../../../../checkers/compare/obligations.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { listRowsOfState } from '../../../../../checkers/compare/state/states.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrialEvent } from '../../../../history/trials.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
@@ -9,7 +12,6 @@ import { faultModelOf } from '../../../scenario/conditions.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { omitTimerWork, PROMPT_WORK_NS } from '../../model/timer-work.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
-import { checkMaskedNumbers } from '../controls/remembered-numbers.js';
 import { findSerialRuns, type Round, tracesOf } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { runSerially } from '../trial/reference-trials.js';
@@ -25,8 +27,8 @@ import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-
  * if the scenario lists any under `breaks`. At the end each update runs alone again, which shows that the service still works.
  *
  * The scenario's `trials` look like `{races: [[book, cancel]], breaks: [book], reads: [list]}`. Each request in them is an `OperationStep`,
- * such as `{operation: 'book', arguments: {seat: 3}, at: 'n1'}`. Despite the name of that type, a step here is a statement or message that
- * a request causes. `updates` means the requests in `races` and `breaks`, even if one of them only reads. The `reads` only run alone.
+ * such as `{operation: 'book', arguments: {seat: 3}, at: 'n1'}`. The requests in `races` and `breaks` are the tested
+ * ones, and the `reads` only run alone. A step is a statement or message that a request causes.
  *
  * An order is the list of requests of a serial run. `addSerialRun` runs an order, and `ensureSerialRun` does so only if the round has
  * fewer runs of it than the given count. The round keeps the results, which `findSerialRuns` and `tracesOf` look up.
@@ -42,16 +44,18 @@ export interface RoundListener {
 export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
   const { ports, pace } = round.runner;
   const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
-  const updates = [...races.flat(), ...faulted];
-  yield* runEachAlone(round, reads, updates);
-  for (const request of updates) yield* checkMaskedNumbers(round, request);
+  const tested = [...races.flat(), ...faulted];
+  yield* runEachAlone(round, reads, tested);
+  // Further runs show whether a number really changes with both a timer and a request, or merely drifts.
+  for (let count = 2; count < RUNS_TO_CONTEST && round.serial.listContested(count).length > 0; count++)
+    for (const order of [[], ...tested.map((request) => [request])]) yield* ensureSerialRun(round, order, count + 1);
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
   // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
   const hasLateStep = (request: OperationStep) =>
     study(round, request).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
-  if (round.wait >= pace.timerProne && updates.some(hasLateStep)) yield* watchTimers(round);
-  if (pace.isHurried) onMeasured(1e6 * Math.max(...updates.map((request) => study(round, request).backgroundMs)));
+  if (round.wait >= pace.timerProne && tested.some(hasLateStep)) yield* watchTimers(round);
+  if (pace.isHurried) onMeasured(1e6 * Math.max(...tested.map((request) => study(round, request).backgroundMs)));
 
   const tests = createTestRunner(round, onTest);
   for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
@@ -59,16 +63,16 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   noteUntestedPairs(round, races);
 
   // This throws UnsteadyError if the trials have changed what a request does when it runs alone.
-  const effective = updates.filter((request) => hasEffect(round, request));
+  const effective = tested.filter((request) => hasEffect(round, request));
   const onePerOperation = new Map(effective.map((request) => [request.operation, request]));
   for (const request of onePerOperation.values()) yield* addSerialRun(round, [request]);
   return effective.length > 0;
 }
 
 /** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
-function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: readonly OperationStep[]): TrialTask {
+function* runEachAlone(round: Round, reads: readonly OperationStep[], tested: readonly OperationStep[]): TrialTask {
   const { header } = round.runner.ports.run;
-  const requests = [...reads, ...updates];
+  const requests = [...reads, ...tested];
   const orders = [[], ...requests.map((request) => [request])];
   yield* ensureTwoSerialRuns(round, orders);
 
@@ -80,7 +84,7 @@ function* runEachAlone(round: Round, reads: readonly OperationStep[], updates: r
     if (writes) yield* ensureSerialRun(round, [read, read], 1);
     // An update may have emptied a cache in memory before each run so far. Two more runs rule out the steps that only fill it,
     // which a trial could not rely on reaching.
-    const isTested = updates.includes(read);
+    const isTested = tested.includes(read);
     if (isTested && !round.usesFreshMembers) for (const count of [3, 4]) yield* ensureSerialRun(round, [read], count);
   }
 }
@@ -112,10 +116,32 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   const [a, b] = pair;
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
   if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
-  for (const order of [pair, pair.toReversed()]) yield* ensureSerialRun(round, order, 1);
+  for (const order of [pair, pair.toReversed()]) {
+    yield* ensureSerialRun(round, order, 1);
+    if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
+  }
   const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
   yield* tests.runTests({ list: 'races', index }, planned);
   yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
+}
+
+/**
+ * A mask hides whatever no two runs have. That would include the 80 in `order 17, balance 80` if the pair ran only once. Returns true
+ * if such a masked value has another shape than in the runs of single requests, or shares its column with values that are compared.
+ */
+function mayMaskConstant(round: Round, pair: readonly OperationStep[], run: TrialEvent): boolean {
+  const { rowsOf, mask } = round.serial;
+  const listCells = (one: TrialEvent) =>
+    rowsOf(one)
+      .filter(({ sign }) => sign > 0)
+      .flatMap((row) => row.cells.map((cell) => ({ path: pathOfCell(row, cell), value: cell.value })))
+      .map(({ path, value }) => ({ path, shape: mask(path, value), isMasked: mask(path, value) !== value }));
+  const alone = pair.flatMap((request) => listCells(findSerialRuns(round, [request])[0]));
+  const mixedColumns = new Set(alone.flatMap(({ path, isMasked }) => (isMasked ? [] : path)));
+  const shapes = new Set(alone.map(({ path, shape }) => `${path} ${shape}`));
+  return listCells(run).some(
+    ({ path, shape, isMasked }) => isMasked && (mixedColumns.has(path) || !shapes.has(`${path} ${shape}`)),
+  );
 }
 
 /**

@@ -5,10 +5,9 @@ import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { chooseTrialPace, type TrialPace } from '../../waits.js';
-import { MovedCountersError, UNMOVED_COUNTERS } from '../controls/moved-counters.js';
-import { RememberedError } from '../controls/remembered-numbers.js';
-import { beginRound } from '../controls/round.js';
-import { addSerialRun, ensureTwoSerialRuns, UnsteadyError } from '../controls/round-serial-runs.js';
+import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
+import { beginRound, NewRoundError, RememberedError, UnsteadyError } from '../controls/round.js';
+import { addSerialRun, ensureTwoSerialRuns } from '../controls/round-serial-runs.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
 import { awaitCallback, startTask, type TrialTask } from '../trial/task.js';
 import { RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
@@ -183,8 +182,7 @@ function* prepareAttempt(
 }
 
 /**
- * Runs a round, and returns whether any request has changed the state. Saving the stores advances their ID counters, which makes some
- * services fail (MovedCountersError). The round then begins again with those counters left alone.
+ * Runs a round, and returns whether any request has changed the state. It begins again if a control asks for that.
  */
 function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean> {
   const { pace, crossTrial } = runner;
@@ -208,7 +206,7 @@ function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean
     try {
       return yield* runRound(beginRound(runner, ++progress.roundNumber), { onMeasured, onTest });
     } catch (error) {
-      if (!(error instanceof MovedCountersError)) throw error;
+      if (!(error instanceof NewRoundError)) throw error;
       crossTrial.saved?.serialRuns.clear();
     }
   }
@@ -231,7 +229,7 @@ function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
     }
     return true;
   } catch (error) {
-    const expected = [TrialError, UnsteadyError, RestoreError, MovedCountersError];
+    const expected = [TrialError, UnsteadyError, RestoreError, NewRoundError];
     if (expected.some((kind) => error instanceof kind)) return false;
     throw error;
   }

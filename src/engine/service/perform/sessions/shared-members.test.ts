@@ -179,6 +179,7 @@ test('a member that remembers gets a notice with the data and the waiver', () =>
   const { compare, notices } = shareFakeService(service, PAY_TWICE);
   expect(compare(PAY_TWICE).verdict.verdict).toBe('pass');
   expect(notices).toEqual([
+    expect.stringMatching(/start twice more.*total.value/),
     expect.stringMatching(/fresh members.* in total.value.*compare: \{ignore: \[total.value\]\}/),
   ]);
 });

@@ -38,13 +38,15 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
    */
   const forgetAllResults = context.results!.save();
   /** The latest requests of `given`, and when they ended, in ns. Undefined until they have succeeded once. */
-  let given: (Preparation & { time: number }) | undefined;
+  let given: (Preparation & { time: number; freshStarts: number }) | undefined;
   /** The scenario steps that have prepared the state from which trials start (`crossTrial.saved`). Equal steps have the same `key`. */
   let steps: (Preparation & { key: string }) | undefined;
   let maxAgeOfGiven = waits.renewal;
 
   const ageOfGiven = () => context.now() - given!.time;
-  const isGivenOld = () => ageOfGiven() > maxAgeOfGiven;
+  /** A fresh start sets the first mark again, but not the second. */
+  const isMarkLost = () => given!.freshStarts !== crossTrial.freshStarts;
+  const isGivenOld = () => isMarkLost() || ageOfGiven() > maxAgeOfGiven;
 
   function endPreparation(firstRow: number): Preparation {
     return { rows: [firstRow, context.eventCount()], forgetLaterResults: context.results!.save() };
@@ -58,7 +60,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     steps = undefined;
     crossTrial.saved = undefined;
     const isFirst = given === undefined;
-    const sendsGiven = isFirst || (mustRenewGiven ?? isGivenOld());
+    const sendsGiven = isFirst || isMarkLost() || (mustRenewGiven ?? isGivenOld());
     const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
     // New members are still in their initial state, so the first call sets the first mark instead of rewinding.
     yield* callStateHook(
@@ -78,7 +80,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
     if (why !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state' }, UnusableMembersError);
-    given = { ...endPreparation(firstRow), time: context.now() };
+    given = { ...endPreparation(firstRow), time: context.now(), freshStarts: crossTrial.freshStarts };
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
-import type { TrialEvent } from '../../../../history/trials.js';
+import type { KnownNoise, TrialEvent } from '../../../../history/trials.js';
 import type { UnmovedCounters } from '../../../../runtime/members/api/adapter-protocol.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { MemberRunPorts } from '../../../run/drivers/driver.js';
@@ -32,8 +32,14 @@ export interface CrossTrialState {
    * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
    */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
-  /** By the ID of a request, the masked columns whose numbers do not come from a member's memory. See remembered-numbers.ts. */
-  generatedColumns: Map<number, Set<string>>;
+  /** What the checker must know of the control runs. */
+  noise: KnownNoise;
+  /** Each masked column, with the operations whose values in it are known not to come from a member's memory. */
+  generatedColumns: Map<string, Set<string>>;
+  /** The columns that have differed between two fresh starts. */
+  freshlyTested: Set<string>;
+  /** How often the trials have started all members anew. */
+  freshStarts: number;
   /** Where each table or key that has changed so far was read, by its name. */
   sources: Map<string, DataSource>;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
@@ -67,7 +73,10 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     faultCount: run.scenario.faults.length,
     idOf: ({ operation, arguments: args }) => getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1),
     traffic: watchTrialTraffic(members.wire),
+    noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),
+    freshlyTested: new Set(),
+    freshStarts: 0,
     sources: new Map(),
     usedSerialRuns: [],
   };

@@ -27,6 +27,8 @@ import { markBeforePreparation } from './unserved-requests.js';
 export interface ServiceState {
   /** With `usesFreshMembers`, all members start anew with empty disks, and the final read is part of the state. */
   reset(usesFreshMembers: boolean): TrialTask;
+  /** Starts all members anew, and saves the state for the resets that follow. */
+  startAfresh(): TrialTask;
   /** Call after the state has been prepared again on shared members (`prepareAnew`). The next reset then saves the state as it is. */
   forget(): void;
   /** Returns the changes in the stores, the calls to stubs, and the replies of reads. */
@@ -72,12 +74,23 @@ export function createServiceState(
     // At the first reset, the members are already in the prepared state, so they need no restart.
     const isJustPrepared = requests === undefined && crossTrial.saved === undefined;
     if (!isJustPrepared) yield* prepareFreshMembers(ports, crossTrial);
+    const hasReadsAfter = (scenario.trials!.readsAfter ?? []).length > 0;
+    yield* save(usesFreshMembers && !hasReadsAfter);
+  }
+
+  function* startAfresh(): TrialTask {
+    yield* prepareFreshMembers(ports, crossTrial);
+    yield* save(false);
+  }
+
+  function* save(sendsFinalReads: boolean): TrialTask {
     yield* settle();
     requests = fillTrialRequests(ports);
-    const hasReadsAfter = (scenario.trials!.readsAfter ?? []).length > 0;
-    finalReads = usesFreshMembers && !hasReadsAfter ? planFinalReads(ports, [...requests.values()]) : [];
+    finalReads = sendsFinalReads ? planFinalReads(ports, [...requests.values()]) : [];
     initialRows = yield* sendFinalReads(ports, finalReads);
-    const saved = yield* callStateHook(ports, { hook: 'save-state', unmoved: crossTrial.unmoved });
+    // The IDs from sequences must differ between two starts, or they would look like something that a member computes.
+    const idOffset = (1000 * crossTrial.freshStarts) % 100_000;
+    const saved = yield* callStateHook(ports, { hook: 'save-state', unmoved: crossTrial.unmoved, idOffset });
     crossTrial.saved = { ...(saved as Pick<SavedState, 'omissions'>), serialRuns: new Map() };
     adopt(crossTrial.saved);
   }
@@ -99,14 +112,15 @@ export function createServiceState(
     requests = undefined;
   }
 
-  return { omissions, requestOf, reset, forget, read };
+  return { omissions, requestOf, reset, startAfresh, forget, read };
 }
 
 /** Restarts all members with empty disks, and sends the setup requests (`given`) and the scenario's steps again. */
 function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): TrialTask {
   yield* awaitCallback(ports.members.restartAll);
+  crossTrial.freshStarts++;
   if (crossTrial.warmUpTime !== undefined) yield* sleep(ports, crossTrial.warmUpTime);
-  yield* awaitCallback((then) => markBeforePreparation(ports, then));
+  yield* awaitCallback((then) => markBeforePreparation(ports, then, true));
   const failure = yield* sendGiven(ports);
   if (failure !== undefined) throw new TrialError(failure);
   yield* awaitCallback((then) => createScenarioDriver(ports.run.scenario).start(ports.context, then));

@@ -123,7 +123,7 @@ export function createTrialRunner(
  * number has eight digits, so that no stored value equals it by chance. The prefix must not name the client, because
  * equal requests of two clients share their serial runs.
  */
-function createIdempotencyKey({ context }: TrialPorts, client: string, trialNumber: number): string {
+export function createIdempotencyKey({ context }: TrialPorts, client: string, trialNumber: number): string {
   const clients = [...context.clients.keys()];
   return `tx-${1e7 + trialNumber * clients.length + clients.indexOf(client)}`;
 }

@@ -47,10 +47,10 @@ export function* repeatUntilServed<Result>(
   }
 }
 
-/** Sets mark 0, if trials follow a preparation. A store that cannot be saved is reported when the trials begin. */
-export function markBeforePreparation(ports: MemberRunPorts, then: () => void): void {
+/** Sets mark 0, if trials follow a preparation, or if `isForLaterScenarios`. A store that cannot be saved is reported when the trials begin. */
+export function markBeforePreparation(ports: MemberRunPorts, then: () => void, isForLaterScenarios = false): void {
   const { given, steps = [] } = ports.run.scenario;
-  if (!canRestore(ports) || (given === undefined && steps.length === 0)) then();
+  if (!canRestore(ports) || (given === undefined && steps.length === 0 && !isForLaterScenarios)) then();
   else callStores(ports, { hook: 'mark-state' }, () => then());
 }
 

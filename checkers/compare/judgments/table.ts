@@ -1,0 +1,117 @@
+/**
+ * The judgments of the comparison. Noise is a difference that runs without a race or a fault show too, and control runs find it. A
+ * judgment is a decision that no experiment can make, such as that a refund cancels a surplus charge. Each spares some correct service,
+ * and each may hide a bug. This is the whole list, and the reference is generated from it.
+ */
+
+export interface Judgment {
+  /** What is accepted, as a sentence. */
+  rule: string;
+  /** The correct service that needs it. */
+  spares: string;
+  /** The bug that it may hide. */
+  hides: string;
+  /** What a report says if the judgment was needed. It follows the names of the operations. */
+  note?: string;
+}
+
+export const JUDGMENTS = {
+  compensated: {
+    rule: 'A call on a route that no serial run uses takes back one surplus call on each route of its stub. It must name that call, and have the same amounts. If it names a call that is not surplus, that is a finding',
+    spares: 'The loser of a race refunds its charge',
+    hides: 'An alert about the charge, sent to the same stub',
+    note: 'a call on the named route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',
+  },
+  'unexpected-call': {
+    rule: 'Any other call on such a route is ignored',
+    spares: 'A new token is fetched after a crash',
+    hides: 'A refund that does not name its charge',
+    note: 'the named route was called, which no serial run does. The call was not compared',
+  },
+  'idempotent-call': {
+    rule: 'Calls with one `Idempotency-Key`, as a header or a field, count once. So does a repeated PUT or DELETE',
+    spares: 'A retried charge',
+    hides: 'A provider that ignores the key',
+  },
+  'id-gap': {
+    rule: 'An ID counter in a store may skip numbers',
+    spares: 'A crash between `INCR` and the insertion',
+    hides: 'A gap in keys that must have none',
+    note: 'the named number gives new rows their IDs, so it may skip some and was not compared',
+  },
+  'id-block': {
+    rule: 'A number that only some requests raise, by ten or more and near the new keys, is not compared',
+    spares: 'An ORM reserves IDs in blocks',
+    hides: 'A small table whose only change is wrong',
+  },
+  'number-gap': {
+    rule: 'A counter in memory that numbers new rows may skip numbers, but a race must not store one twice',
+    spares: 'The loser of a race uses up `INV-2`',
+    hides: 'A gap in invoice numbers',
+  },
+  'correlation-id': {
+    rule: 'After a fault, rows need not share an ID that is the key of none of them',
+    spares: 'Each attempt has its own request ID',
+    hides: 'A wrong reference between two lists',
+  },
+  'missing-cache-entry': {
+    rule: 'A key that only reads add may be missing',
+    spares: 'An update evicts an entry that a read has just added',
+    hides: 'A read loses data that it should store',
+  },
+  'skip-locked': {
+    rule: 'A statement with `SKIP LOCKED` may choose another row',
+    spares: 'Two buyers take any free seat',
+    hides: 'A queue that must keep its order',
+  },
+  'stream-duplicate': {
+    rule: 'Equal messages in a stream count once',
+    spares: 'An outbox publishes again after a crash',
+    hides: 'A duplicate whose consumer does not run',
+  },
+  'needs-retry': {
+    rule: 'A request may stay half done if sending it again completes it',
+    spares: 'Idempotent steps without a transaction',
+    hides: 'A client that never retries',
+    note: 'a fault left a request half done, and only sending it again completed it',
+  },
+  'attempt-trace': {
+    rule: 'A failed request may leave the current time in an existing row, or raise a counter that expires, if a further attempt does all of its work',
+    spares: 'A last-seen time, or a rate limiter',
+    hides: 'Paid credits in a key that expires',
+    note: 'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
+  },
+  'lost-trace': {
+    rule: 'A request may succeed although such a write was lost',
+    spares: 'A rate limiter that fails open',
+    hides: 'A lost `shipped_at`',
+    note: 'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
+  },
+  'second-success': {
+    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`',
+    spares: 'Two cancellations',
+    hides: 'Two winners of a prize that is only a flag',
+  },
+  'back-to-back': {
+    rule: 'Both may also succeed if they do so one right after the other',
+    spares: 'A job can be cancelled until a worker takes it',
+    hides: 'A check that runs only in the background',
+  },
+  'refusal-in-body': {
+    rule: 'A reply below 400 is a refusal if it has `errors`, `error` or `ok: false`, and the request has none of them when it runs alone',
+    spares: 'GraphQL and JSON-RPC',
+    hides: 'A success with a warning, whose write is lost',
+  },
+  'expired-lock': {
+    rule: 'If a hold has outlasted a lock, only the state and two successes count',
+    spares: 'The holder of an expired lock gives up',
+    hides: 'A server error at that moment',
+  },
+  'leased-job': {
+    rule: 'A trial is undecided while Celery holds its job for redelivery',
+    spares: 'A visibility timeout of an hour',
+    hides: 'Nothing, because the run does not pass',
+  },
+} as const satisfies Record<string, Judgment>;
+
+export type JudgmentName = keyof typeof JUDGMENTS;

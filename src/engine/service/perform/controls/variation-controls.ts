@@ -1,0 +1,202 @@
+import { listWords } from '../../../../../checkers/compare/noise/words.js';
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
+import type { TrialEvent } from '../../../../history/trials.js';
+import { getOrCreate } from '../../../../support/collections.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import { runSerially } from '../trial/reference-trials.js';
+import type { TrialTask } from '../trial/task.js';
+import { createIdempotencyKey } from '../trial/trial-runner.js';
+import { addNoise, findSerialRuns, NewRoundError, RememberedError, type Round, retryAfterTimeout } from './round.js';
+import {
+  countsUp,
+  hasKnownSource,
+  listDifferingValues,
+  listSeries,
+  listValues,
+  looksRandom,
+  type Sample,
+} from './word-series.js';
+
+/**
+ * Finds out why a column differs between equal serial runs, before a mask may hide it. A random code may be hidden. A balance that a member
+ * keeps in memory may not: a restore does not reset it, so it goes 1010, 1020, 1030, and its mask would hide a lost update.
+ *
+ * Most such columns hold times, tokens or the IDs of new rows, and need nothing more. For the others, the requests are repeated, and these
+ * controls decide, from the cheapest to the costliest:
+ *
+ * 1. If the values go up and down, and still differ after a long wait, they are random. Otherwise they may show unfinished work.
+ * 2. If each request gives a new row the next number, they come from a counter. That may have gaps, but no duplicates.
+ * 3. If two fresh starts give the same values, they come from memory, and each trial needs fresh members. If not, they are generated.
+ *
+ * The history gets only the conclusions, and not the repeated runs.
+ */
+
+type Order = readonly OperationStep[];
+
+/** A choice between two values needs about nine runs to look random. */
+const MAX_REPETITIONS = 14;
+/** A choice between two values has the same result in all of these runs once in 128 times. */
+const MAX_PATIENT_RUNS = 8;
+const RUNS_PER_FRESH_START = 3;
+
+/** Returns the columns that differ between the runs of this order for a reason that is not yet known. */
+export function listUnexplainedColumns(round: Round, order: Order): string[] {
+  const { serial, runner } = round;
+  const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
+  if (runs.length < 2) return [];
+  const samples = runs.map((run) => toSample(round, order, run));
+  const { choices, numbered, counters } = serial.noise;
+  const holders = counters.flatMap((counter) => counter.holders.map(({ path }) => path));
+  const explained = new Set([...choices, ...numbered, ...holders]);
+  const unsteady = serial.unsteady?.rows?.flatMap((row) => row.cells.map((cell) => pathOfCell(row, cell))) ?? [];
+  const isControlled = (path: string) =>
+    order.some(({ operation }) => runner.crossTrial.generatedColumns.get(path)?.has(operation));
+  return [...new Set([...serial.varying, ...unsteady])].filter((path) => {
+    if (explained.has(path) || (isControlled(path) && serial.varying.includes(path))) return false;
+    const series = listSeries(samples, path);
+    return serial.varying.includes(path) ? !series.every(hasKnownSource) : series.length > 0;
+  });
+}
+
+/**
+ * Runs the controls for the unexplained columns of an order. A column that stays unexplained has no mask afterwards, which ends the round.
+ * Throws RememberedError if one comes from memory, and NewRoundError after fresh starts.
+ */
+export function* controlVariation(round: Round, order: Order): TrialTask {
+  const isMasked = (path: string) => round.serial.varying.includes(path);
+  const paths = listUnexplainedColumns(round, order);
+  if (round.usesFreshMembers) {
+    // Fresh members remember nothing.
+    const unmasked = paths.filter((path) => !isMasked(path));
+    return addNoise(round, { choices: yield* listVaryingAfterWait(round, order, unmasked) });
+  }
+  if (paths.length === 0) return;
+
+  const { generatedColumns } = round.runner.crossTrial;
+  const samples = yield* repeatUntilRandom(round, order, paths);
+  const random = paths.filter((path) => isRandom(samples, path));
+  const isFirstSeen = (path: string) => !generatedColumns.has(path);
+  const confirmed = [
+    ...random.filter((path) => !isFirstSeen(path)),
+    ...(yield* listVaryingAfterWait(round, order, random.filter(isFirstSeen))),
+  ];
+  const choices = confirmed.filter((path) => !isMasked(path) || hasRepeatedValue(samples, path));
+  const numbered = yield* listNumberedColumns(round, order, samples, paths);
+  addNoise(round, { choices, numbered });
+
+  const ordered = paths.filter((path) => isMasked(path) && !confirmed.includes(path) && !numbered.includes(path));
+  const untested = ordered.filter((path) => !round.runner.crossTrial.freshlyTested.has(path));
+  if (untested.length > 0) yield* ruleOutMemory(round, order, untested);
+  for (const path of [...confirmed, ...ordered])
+    for (const { operation } of order) getOrCreate(generatedColumns, path, () => new Set()).add(operation);
+  // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.
+  if (untested.length > 0) throw new NewRoundError();
+}
+
+function isRandom(samples: readonly Sample[], path: string): boolean {
+  const series = listSeries(samples, path);
+  return series.some(looksRandom) && series.every((one) => hasKnownSource(one) || looksRandom(one));
+}
+
+function hasRepeatedValue(samples: readonly Sample[], path: string): boolean {
+  const values = listDifferingValues(samples, path).flatMap((own) => [...new Set(own)]);
+  return new Set(values).size < values.length;
+}
+
+/** Repeats an order with nothing in between. One pause keeps the readings of a clock from rising in equal steps. */
+function* repeatUntilRandom(round: Round, order: Order, paths: readonly string[]): TrialTask<Sample[]> {
+  const { context } = round.runner.ports;
+  const start = context.now();
+  const samples: Sample[] = [];
+  do {
+    if (samples.length === 2) yield* round.runner.settle(context.now() - start);
+    samples.push(yield* takeSample(round, order));
+  } while (samples.length < MAX_REPETITIONS && !paths.every((path) => isRandom(samples, path)));
+  return samples;
+}
+
+/** Returns those of the columns that differ between equal runs even if the service gets a long time to finish its work. */
+function* listVaryingAfterWait(round: Round, order: Order, paths: readonly string[]): TrialTask<string[]> {
+  const { slowWait } = round.runner.pace;
+  if (paths.length === 0 || round.wait >= slowWait) return [...paths];
+  const samples: Sample[] = [];
+  const varies = (path: string) => listSeries(samples, path).length > 0;
+  do samples.push(yield* takeSample(round, order, slowWait));
+  while (samples.length < MAX_PATIENT_RUNS && !paths.every(varies));
+  return paths.filter(varies);
+}
+
+/** Returns the columns that a counter fills. A count of likes rises by one too, but the next request overwrites it. */
+function* listNumberedColumns(
+  round: Round,
+  order: Order,
+  samples: readonly Sample[],
+  paths: readonly string[],
+): TrialTask<string[]> {
+  const candidates = paths.filter((path) => {
+    const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
+    const step = listDifferingValues(samples, path)[0].length;
+    const isOverwritten = listValues(samples[0], path, -1).length > 0;
+    return !isOverwritten && series.length > 0 && series.every((one) => countsUp(one, step));
+  });
+  if (candidates.length === 0) return [];
+  const { run, sample } = yield* performSample(round, [...order, ...order]);
+  const isRepeatable = run.requests.every(isAcknowledged);
+  return candidates.filter(
+    (path) => !isRepeatable || listValues(sample, path).length > listValues(samples[0], path).length,
+  );
+}
+
+/** Starts the members twice. Random numbers, the clock and the databases' sequences differ between two starts, but memory does not. */
+function* ruleOutMemory(round: Round, order: Order, paths: readonly string[]): TrialTask {
+  const { runner } = round;
+  runner.ports.run.notify(`Note: the members start twice more, to see whether they remember ${paths.join(', ')}.`);
+  const samples: Sample[] = [];
+  for (const pause of [0, runner.pace.firstRecheck]) {
+    yield* runner.state.startAfresh();
+    // The pause makes a member's uptime differ too.
+    yield* runner.settle(pause);
+    for (let count = 0; count < RUNS_PER_FRESH_START; count++) samples.push(yield* takeSample(round, order));
+  }
+  const remembered = paths.filter((path) => {
+    const series = listSeries(samples, path).map((one) => one.map(({ word }) => word));
+    const repeats = (words: string[]) => `${words.slice(0, words.length / 2)}` === `${words.slice(words.length / 2)}`;
+    return series.length === 0 || series.some(repeats);
+  });
+  if (remembered.length > 0) throw new RememberedError({ paths: remembered });
+  for (const path of paths) runner.crossTrial.freshlyTested.add(path);
+}
+
+/** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */
+function* takeSample(round: Round, order: Order, furtherWait?: number): TrialTask<Sample> {
+  const usual = findSerialRuns(round, order)[0].requests;
+  const { run, sample } = yield* performSample(round, order, furtherWait);
+  const failed = run.requests.findIndex((request, i) => isAcknowledged(usual[i]) && !isAcknowledged(request));
+  if (failed >= 0) throw new RememberedError({ paths: [], requests: [usual[failed], run.requests[failed]] });
+  return sample;
+}
+
+function* performSample(
+  round: Round,
+  order: Order,
+  furtherWait?: number,
+): TrialTask<{ run: TrialEvent; sample: Sample }> {
+  const { runner } = round;
+  const trial = yield* retryAfterTimeout(round, () => runSerially(runner, order));
+  if (furtherWait !== undefined) yield* runner.settle(furtherWait);
+  const changes = yield* runner.state.read();
+  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
+  const run: TrialEvent = { ...trial, series: round.number, stage: 'settled', changes, clock };
+  return { run, sample: toSample(round, order, run) };
+}
+
+function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sample {
+  const recorded = flattenChanges(run.changes);
+  const stubReplies = recorded.flatMap(({ source, cells }) =>
+    source.kind === 'call' ? cells.filter(isReplyCell) : [],
+  );
+  const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
+  const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
+  return { rows: serial.rowsOf(run), clock: run.clock!, knownIds: new Set(ids.flatMap(listWords)) };
+}

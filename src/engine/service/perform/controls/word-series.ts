@@ -1,0 +1,106 @@
+import { isStoredRow } from '../../../../../checkers/compare/noise/compared-rows.js';
+import { readNumberInWord } from '../../../../../checkers/compare/noise/id-counters.js';
+import { areUnrelated, isWrittenTime, listWords, parseTimeWord } from '../../../../../checkers/compare/noise/words.js';
+import { type ChangedRow, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
+
+/**
+ * Follows the words of a column through several equal runs. If three runs store `paid 1,010 at 10:00:01`, `paid 1,020 at 10:00:02` and
+ * `paid 1,030 at 10:00:03`, the column has two *series*: one of amounts, and one of times. The tests here say what a series can be.
+ */
+
+/** What one run has stored. */
+export interface Sample {
+  rows: readonly ChangedRow[];
+  /** When the run began and ended, in ms on the members' clock. */
+  clock: readonly [start: number, end: number];
+  /** The IDs whose source is known: the keys of new rows, the replies of stubs, and the idempotency keys of the requests. */
+  knownIds: ReadonlySet<string>;
+}
+
+/** One word, as each of the samples has it. */
+export type Series = { word: string; sample: Sample }[];
+
+/** Returns the values that a run has written to a column of a store, or with the sign -1, those that it has overwritten. */
+export function listValues({ rows }: Sample, path: string, sign = 1): string[] {
+  return rows
+    .filter((row) => row.sign === sign && isStoredRow(row))
+    .flatMap((row) => row.cells.flatMap((cell) => (pathOfCell(row, cell) === path ? String(cell.value) : [])));
+}
+
+/** A run that has written the old value again shows no change. So it gets the values that another run has overwritten. */
+function listFinalValues(samples: readonly Sample[], path: string): string[][] {
+  const old = samples.map((sample) => listValues(sample, path, -1));
+  const initial = old.find(({ length }) => length > 0) ?? [];
+  return samples.map((sample, i) => [...listValues(sample, path), ...(old[i].length > 0 ? [] : initial)]);
+}
+
+/** Sorts numbers by size, whatever separators they have. */
+function compareWords(a: string, b: string): number {
+  return a.length - b.length || Number(a > b) - Number(a < b);
+}
+
+/** Returns each sample's values in a column, except those that all of them have. New rows come in any order, so the values are sorted. */
+export function listDifferingValues(samples: readonly Sample[], path: string): string[][] {
+  const counts = listFinalValues(samples, path).map((values) => {
+    const count = new Map<string, number>();
+    for (const value of values) count.set(value, (count.get(value) ?? 0) + 1);
+    return count;
+  });
+  const countInAll = (value: string) => Math.min(...counts.map((count) => count.get(value) ?? 0));
+  return counts.map((count) =>
+    [...count].flatMap(([value, own]) => Array<string>(own - countInAll(value)).fill(value)).sort(compareWords),
+  );
+}
+
+/** Returns the series of a column that are not constant. A sample with more or fewer values than the first is left out. */
+export function listSeries(samples: readonly Sample[], path: string): Series[] {
+  const counts = listFinalValues(samples, path).map(({ length }) => length);
+  const alike = samples.filter((_, i) => counts[i] === counts[0]);
+  const values = listDifferingValues(alike, path);
+  const all = values[0].flatMap((_, position) => {
+    const texts = values.map((own) => own[position]);
+    const words = texts.map(listWords);
+    const haveOneShape = words.every(({ length }) => length === words[0].length);
+    const columns = haveOneShape ? words[0].map((_word, i) => words.map((own) => own[i])) : [texts];
+    return columns.map((column) => column.map((word, i) => ({ word, sample: alike[i] })));
+  });
+  return all.filter((series) => series.some(({ word }) => word !== series[0].word));
+}
+
+/** Returns whether a series needs no control: it has IDs from a known source, readings of the clock, or hashes. */
+export function hasKnownSource(series: Series): boolean {
+  const isKnownId = ({ word, sample }: Series[number]) =>
+    [word, readNumberInWord(word)].some((id) => sample.knownIds.has(String(id)));
+  const [first, ...others] = series;
+  const areTokens = others.every(({ word }) => word === first.word || areUnrelated(first.word, word));
+  return series.every(isKnownId) || areTokens || followsClock(series);
+}
+
+/** A stored time may be rounded to a second, or to a day if it has no time of day. */
+function followsClock([first, ...others]: Series): boolean {
+  const rounding = /^\d{4}-\d\d-\d\d$/.test(first.word) ? 86_400e3 : 1000;
+  return others.every(({ word, sample }) => {
+    const shift = Number(parseTimeWord(word)) - Number(parseTimeWord(first.word));
+    if (Number.isNaN(shift)) return isWrittenTime(word);
+    return shift >= 0 && shift <= sample.clock[1] - first.sample.clock[0] + rounding;
+  });
+}
+
+/** A balance changes direction once if it passes zero, and its lowest digits may wrap around. */
+const MIN_TURNS = 3;
+
+/** Returns whether a series goes up and down without a cycle. What a member computes from its previous value does not. */
+export function looksRandom(series: Series): boolean {
+  const words = series.map(({ word }) => word);
+  const steps = words.slice(1).flatMap((word, i) => Math.sign(compareWords(word, words[i])) || []);
+  const turns = steps.filter((step, i) => i > 0 && step !== steps[i - 1]).length;
+  const repeats = new Set(words).size < words.length;
+  const followsFromPrevious = words.slice(1).every((word, i) => word === words[words.indexOf(words[i]) + 1]);
+  return turns >= MIN_TURNS && !(repeats && followsFromPrevious);
+}
+
+/** Returns whether each word of a series is higher by `step` than the one before. */
+export function countsUp(series: Series, step: number): boolean {
+  const numbers = series.map(({ word }) => Number(word.match(/\d+/g)?.at(-1)));
+  return numbers.every((number, i) => number === numbers[0] + i * step);
+}
