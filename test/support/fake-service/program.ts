@@ -1,3 +1,5 @@
+import type { StoredRow } from '../../../src/history/store-changes.js';
+
 /**
  * The programs of a fake service: one member that keeps numbers in a key-value store. A program is a generator that yields each
  * thing that it waits for, so that it runs in virtual time. For example, this one can lose an update:
@@ -11,9 +13,15 @@ export type FakeTask<Result = void> = Generator<FakeStep, Result, number>;
 export type FakeStep = StoreCommand | StubCall | { sleepMs: number };
 
 export interface StoreCommand {
-  command: 'GET' | 'SET' | 'SETNX' | 'INCRBY' | 'DEL' | 'BEGIN' | 'COMMIT';
+  /**
+   * - `RPUSH` appends `row` to a list, and `UPSERT` puts it into a table whose primary key is `id`. `GET` returns the last row of either.
+   * - `KEYS` returns the first key that begins with `key`, and `RENAME` replaces all such keys with the key `newKey`.
+   */
+  command: 'GET' | 'SET' | 'SETNX' | 'INCRBY' | 'DEL' | 'BEGIN' | 'COMMIT' | 'RPUSH' | 'UPSERT' | 'KEYS' | 'RENAME';
   key: string;
   value: number;
+  row?: StoredRow;
+  newKey?: string;
   ttlMs?: number | undefined;
   /** Set for a write that takes effect only with the COMMIT that lists it in `commits`. */
   isPending?: boolean;
@@ -65,6 +73,8 @@ export interface FakeService {
   given?: unknown[];
   /** What the store's traffic looks like. By default it is Redis. */
   protocol?: 'postgresql' | 'mysql';
+  /** Returns the name under which the traffic shows a key. By default, a `*` replaces its trailing digits. */
+  nameKey?(key: string): string;
   /** The error with which each restore of its store fails. */
   restoreError?: string;
   /** Is asked after each wait. Returns the name of any work that the wait was too short for. */

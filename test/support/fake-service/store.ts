@@ -1,12 +1,21 @@
-import type { StoreChange } from '../../../src/history/store-changes.js';
+import type { StoreChange, StoredRow } from '../../../src/history/store-changes.js';
 import type { UnmovedCounters } from '../../../src/runtime/members/api/adapter-protocol.js';
+import { diffStoredRows } from '../../../src/runtime/members/stores/store.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import type { StoreCommand } from './program.js';
 
 /** The key-value store of a fake service, with the hooks by which trials save, read and restore it. */
 
-/** Times are in ns. In a copy, they count from the moment at which it was made. */
-type Entries = Map<string, { value: number; expiresAt: number }>;
+interface Entry {
+  value: number;
+  /** In ns. In a copy, it counts from the moment at which the copy was made. */
+  expiresAt: number;
+  /** A list or a table has rows instead of a value. */
+  rows?: StoredRow[];
+  isTable?: boolean;
+}
+
+type Entries = Map<string, Entry>;
 
 export type StateHookCall = { mark?: number; unmoved?: UnmovedCounters; idOffset?: number; change?: StoreChange };
 
@@ -20,16 +29,29 @@ export function createFakeStore(now: () => number) {
   let idOffset = 0;
 
   const shift = (all: Entries, ns: number): Entries =>
-    new Map([...all].map(([key, { value, expiresAt }]) => [key, { value, expiresAt: expiresAt + ns }]));
+    new Map([...all].map(([key, entry]) => [key, { ...entry, expiresAt: entry.expiresAt + ns }]));
   const copy = (): Entries => new Map([...shift(entries, -now())].filter(([, { expiresAt }]) => expiresAt > 0));
 
-  function apply({ command, key, value, ttlMs = Infinity }: StoreCommand): number {
+  const listKeys = (prefix: string) => [...entries.keys()].filter((key) => key.startsWith(prefix));
+
+  function apply({ command, key, value, row, newKey, ttlMs = Infinity }: StoreCommand): unknown {
     if ((entries.get(key)?.expiresAt ?? 0) <= now()) entries.delete(key);
     const old = entries.get(key);
     const expiresAt = now() + 1e6 * ttlMs;
     if (command === 'DEL') entries.delete(key);
     if (command === 'SET' || (command === 'SETNX' && !old)) entries.set(key, { value, expiresAt });
     if (command === 'INCRBY') entries.set(key, { expiresAt, ...old, value: (old?.value ?? 0) + value });
+    if (command === 'RPUSH' || command === 'UPSERT') {
+      const isTable = command === 'UPSERT';
+      const others = (old?.rows ?? []).filter(({ id }) => !isTable || id !== row!.id);
+      entries.set(key, { value, expiresAt, rows: [...others, row!], isTable });
+    }
+    if (command === 'RENAME') {
+      for (const name of listKeys(key)) entries.delete(name);
+      entries.set(newKey!, { value, expiresAt });
+    }
+    if (command === 'KEYS') return listKeys(key)[0] ?? 0;
+    if (command === 'GET' && old?.rows) return old.rows.at(-1);
     return command === 'SETNX' ? Number(!old) : (entries.get(key)?.value ?? 0);
   }
 
@@ -39,8 +61,14 @@ export function createFakeStore(now: () => number) {
       const entry = all.get(name);
       return entry ? [{ value: entry.value, ...(entry.expiresAt < Infinity && { expires: true }) }] : [];
     }
+    function diffEntry(name: string): StoreChange[] {
+      const { rows, isTable } = (current.get(name) ?? saved.get(name))!;
+      if (!rows) return [{ name, kind: 'key', added: rowsOf(current, name), removed: rowsOf(saved, name) }];
+      const part = isTable ? { name, kind: 'table' as const, primaryKey: ['id'] } : { name, kind: 'key' as const };
+      return diffStoredRows(part, saved.get(name)?.rows ?? [], current.get(name)?.rows ?? []);
+    }
     return [...new Set([...current.keys(), ...saved.keys()])]
-      .map((name) => ({ name, kind: 'key' as const, added: rowsOf(current, name), removed: rowsOf(saved, name) }))
+      .flatMap(diffEntry)
       .filter(({ added, removed }) => JSON.stringify(added) !== JSON.stringify(removed));
   }
 
@@ -54,7 +82,7 @@ export function createFakeStore(now: () => number) {
     execute: (command: StoreCommand) =>
       getOrCreate(results, command, () => {
         command.commits?.forEach(apply);
-        return command.isPending ? 0 : apply(command);
+        return command.isPending ? 0 : (apply(command) as number);
       }),
     clear() {
       entries.clear();

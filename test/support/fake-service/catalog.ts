@@ -1,0 +1,193 @@
+import { add, type FakeMember, type FakeOperation, type FakeService, type FakeTask, get, post, set, setIfAbsent, sleep } from './program.js';
+import { compareFakeService, createFakeScenario } from './run-fake.js';
+import type { Random, Style } from './style.js';
+import { createStyledData, INITIAL_AMOUNT, type StyledData, write, writeInTransaction } from './styled-data.js';
+
+/** Bugs and their corrected versions. Each is written once, and must get the same verdict in every style. */
+
+export interface CatalogService {
+  name: string;
+  verdict: 'pass' | 'fail';
+  /** Two operations race, and a single one gets faults. */
+  operations: FakeOperation[];
+  create(data: StyledData): FakeService;
+}
+
+interface Pair {
+  bug: string;
+  fix: string;
+  operations: FakeOperation[];
+  create(data: StyledData, isCorrect: boolean): FakeService;
+}
+
+const PAIRS: Pair[] = [
+  {
+    bug: 'lost update in the store',
+    fix: 'locked update in the store',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      pay: (member) => lockIf(isCorrect, member, changeAmount(data, 'balance', 10)),
+    }),
+  },
+  {
+    bug: 'lost update in memory',
+    fix: 'locked update in memory',
+    operations: ['pay', 'cancel'],
+    create(data, isCorrect) {
+      function* changeBalance({ memory }: FakeMember, amount: number): FakeTask {
+        const balance = (memory.balance ?? INITIAL_AMOUNT) + amount;
+        yield* write(data.setAmount('balance', balance));
+        memory.balance = balance;
+      }
+      return {
+        pay: (member) => lockIf(isCorrect, member, changeBalance(member, 10)),
+        cancel: (member) => lockIf(isCorrect, member, changeBalance(member, -3)),
+      };
+    },
+  },
+  {
+    bug: 'lost top-up',
+    fix: 'locked top-up',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        // A metered read spends these credits.
+        yield* lockIf(isCorrect, member, changeAmount(data, 'credits', 100));
+        yield* add('purchases', 1);
+      },
+    }),
+  },
+  {
+    bug: 'check, then insert',
+    fix: 'claim whose loser uses up an ID',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        if (yield* get('booked')) return 409;
+        const id = yield* data.createId(member, 'bookings');
+        const hasClaimed = yield* setIfAbsent('booked', 1);
+        if (isCorrect && !hasClaimed) return 409;
+        yield* write(data.insertAmount('bookings', id, 25));
+        return 201;
+      },
+    }),
+  },
+  {
+    bug: 'crash between two writes',
+    fix: 'two writes in a transaction',
+    operations: ['pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        const balance = data.setAmount('balance', (yield* data.readAmount('balance')) - 25);
+        const receipt = data.insertAmount('receipts', yield* data.createId(member, 'receipts'), 25);
+        if (isCorrect) return yield* writeInTransaction(balance, receipt);
+        yield* write(balance);
+        yield* write(receipt);
+      },
+    }),
+  },
+  {
+    bug: "line under the other request's order",
+    fix: 'line under its own order',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        const memory: Record<string, number | string> = member.memory;
+        const order = yield* data.createId(member, 'orders');
+        memory.latestOrder = order;
+        yield* write(data.insertAmount('orders', order, 25));
+        const line = yield* data.createId(member, 'lines');
+        yield* write(data.insertReference('lines', line, 'order', isCorrect ? order : memory.latestOrder));
+      },
+    }),
+  },
+  {
+    bug: 'ID handed out twice',
+    fix: 'ID from an atomic counter',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay() {
+        const step = data.counterStep;
+        const id = isCorrect ? yield* add('last-invoice', step) : (yield* get('last-invoice')) + step;
+        if (!isCorrect) yield* set('last-invoice', id);
+        yield* write(data.insertAmount('invoices', id, 25));
+      },
+    }),
+  },
+  {
+    bug: 'refund of the only charge',
+    fix: 'refund of a surplus charge',
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        if (yield* get('paid')) return 409;
+        const body = { cart: 1, amount: data.formatAmount(25) };
+        // With one idempotency key, both requests share a charge, so the loser has none to take back.
+        const charge = yield* post('/charges', body, isCorrect ? undefined : 'cart-1');
+        if (!(yield* setIfAbsent('paid', 1))) {
+          yield* post('/refunds', isCorrect ? { ...body, charge } : body);
+          return 409;
+        }
+        yield* write(data.insertAmount('orders', yield* data.createId(member, 'orders'), 25));
+        return 201;
+      },
+    }),
+  },
+];
+
+export const CATALOG: CatalogService[] = PAIRS.flatMap(({ bug, fix, operations, create }): CatalogService[] => [
+  { name: bug, verdict: 'fail', operations, create: (data) => create(data, false) },
+  { name: fix, verdict: 'pass', operations, create: (data) => create(data, true) },
+]);
+
+function* changeAmount(data: StyledData, name: string, difference: number): FakeTask {
+  yield* write(data.setAmount(name, (yield* data.readAmount(name)) + difference));
+}
+
+/** The lock is in the member's memory. */
+function* lockIf(usesLock: boolean, { memory }: FakeMember, task: FakeTask): FakeTask {
+  while (usesLock && memory.lock) yield* sleep(5);
+  memory.lock = 1;
+  try {
+    yield* task;
+  } finally {
+    memory.lock = 0;
+  }
+}
+
+/** Runs the trials of a service in a style. */
+export function compareInStyle({ create, operations }: CatalogService, style: Style, random: Random) {
+  const { read, timer } = style;
+  const data = createStyledData(style, random);
+  const service: FakeService = {
+    ...create(data),
+    nameKey: (key) => key.replace(/:.*/, ':*'),
+    ...(read && { show: (member: FakeMember) => serveRead(read, data, member) }),
+    ...(timer && { start: (member: FakeMember) => runTimer(timer, member) }),
+  };
+  return compareFakeService(service, createFakeScenario(operations, read ? { reads: ['show'] } : {}));
+}
+
+function* serveRead(writes: Style['read'], data: StyledData, member: FakeMember): FakeTask {
+  yield* data.readAmount('balance');
+  if (writes === 'access log') yield* appendToLog('accesses', member);
+  if (writes === 'call counter') yield* add('calls', 1);
+  if (writes === 'metered credit') yield* changeAmount(data, 'credits', -1);
+}
+
+function* runTimer({ writes, periodMs }: NonNullable<Style['timer']>, member: FakeMember): FakeTask {
+  for (;;) {
+    yield* sleep(periodMs);
+    try {
+      if (writes === 'time') yield* set('heartbeat', member.readClock());
+      if (writes === 'counter') yield* add('ticks', 1);
+      if (writes === 'log') yield* appendToLog('sweeps', member);
+    } catch {
+      // A timer outlives a lost connection.
+    }
+  }
+}
+
+function* appendToLog(key: string, { readClock }: FakeMember): FakeTask {
+  yield { command: 'RPUSH', key, value: 0, row: { value: JSON.stringify({ at: readClock() }) } };
+}
