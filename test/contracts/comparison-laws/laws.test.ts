@@ -1,6 +1,13 @@
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { CATALOG, type CatalogService, compareInStyle } from '../../support/fake-service/catalog.js';
-import { ALPHABETS, AMOUNT_FORMS, PLAIN_STYLE, pickOne, type Random, type Style } from '../../support/fake-service/style.js';
+import {
+  ALPHABETS,
+  AMOUNT_FORMS,
+  PLAIN_STYLE,
+  pickOne,
+  type Random,
+  type Style,
+} from '../../support/fake-service/style.js';
 
 /**
  * The laws of the comparison: every service of the catalog keeps its verdict when its style changes. A seed and the name of a service
@@ -25,9 +32,16 @@ const LAWS: Record<string, Variant[]> = {
     listKeys(AMOUNT_FORMS).filter((form) => form !== PLAIN_STYLE.amountForm),
     (amountForm) => ({ amountForm }),
   ),
-  'IDs come from a counter in the store': listVariants([[1, 1], [2, 10], [11, 5000]], ([min, max], random) => ({
-    ids: { from: 'counter', step: integerIn(random(), min, max), isShared: random() < 0.5 },
-  })),
+  'IDs come from a counter in the store': listVariants(
+    [
+      [1, 1],
+      [2, 10],
+      [11, 5000],
+    ],
+    ([min, max], random) => ({
+      ids: { from: 'counter', step: integerIn(random(), min, max), isShared: random() < 0.5 },
+    }),
+  ),
   'IDs are random': [
     () => ({ ids: { from: 'uuid' } }),
     ...listVariants(listKeys(ALPHABETS), (alphabet, random) => ({
@@ -79,7 +93,9 @@ test('every service has its right verdict in the plain style', () => assertVerdi
 
 describe('every service keeps its verdict when', () => {
   for (const [law, variants] of Object.entries(LAWS))
-    test(law, () => assertVerdicts(listSeeds(variants.length), (seed, random) => variants[seed % variants.length](random)));
+    test(law, () =>
+      assertVerdicts(listSeeds(variants.length), (seed, random) => variants[seed % variants.length](random)),
+    );
 
   test('several of these changes are combined', () =>
     assertVerdicts(listSeeds(COMBINED_SEEDS), (_seed, random) => {

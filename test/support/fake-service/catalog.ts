@@ -1,23 +1,36 @@
-import { add, type FakeMember, type FakeOperation, type FakeService, type FakeTask, get, post, set, setIfAbsent, sleep } from './program.js';
+import {
+  add,
+  type FakeMember,
+  type FakeOperation,
+  type FakeService,
+  type FakeTask,
+  get,
+  post,
+  set,
+  setIfAbsent,
+  sleep,
+} from './program.js';
 import { compareFakeService, createFakeScenario } from './run-fake.js';
 import type { Random, Style } from './style.js';
 import { createStyledData, INITIAL_AMOUNT, type StyledData, write, writeInTransaction } from './styled-data.js';
 
 /** Bugs and their corrected versions. Each is written once, and must get the same verdict in every style. */
 
+type Updates = Pick<FakeService, 'pay' | 'cancel'>;
+
 export interface CatalogService {
   name: string;
   verdict: 'pass' | 'fail';
   /** Two operations race, and a single one gets faults. */
   operations: FakeOperation[];
-  create(data: StyledData): FakeService;
+  create(data: StyledData): Updates;
 }
 
 interface Pair {
   bug: string;
   fix: string;
   operations: FakeOperation[];
-  create(data: StyledData, isCorrect: boolean): FakeService;
+  create(data: StyledData, isCorrect: boolean): Updates;
 }
 
 const PAIRS: Pair[] = [
@@ -159,20 +172,34 @@ function* lockIf(usesLock: boolean, { memory }: FakeMember, task: FakeTask): Fak
 export function compareInStyle({ create, operations }: CatalogService, style: Style, random: Random) {
   const { read, timer } = style;
   const data = createStyledData(style, random);
+  const { pay, cancel } = create(data);
+  const recordFirst = (handler: FakeService['pay']) =>
+    function* (member: FakeMember) {
+      yield* recordRequest(read, member);
+      return (yield* handler(member)) ?? undefined;
+    };
   const service: FakeService = {
-    ...create(data),
+    pay: recordFirst(pay),
+    ...(cancel && { cancel: recordFirst(cancel) }),
+    // It prepares the state, so that a metered read changes existing credits.
+    deposit: () => write(data.setAmount('credits', INITIAL_AMOUNT)),
     nameKey: (key) => key.replace(/:.*/, ':*'),
     ...(read && { show: (member: FakeMember) => serveRead(read, data, member) }),
     ...(timer && { start: (member: FakeMember) => runTimer(timer, member) }),
   };
-  return compareFakeService(service, createFakeScenario(operations, read ? { reads: ['show'] } : {}));
+  return compareFakeService(service, createFakeScenario(operations, read ? { reads: ['show'] } : {}, ['deposit']));
 }
 
 function* serveRead(writes: Style['read'], data: StyledData, member: FakeMember): FakeTask {
+  yield* recordRequest(writes, member);
   yield* data.readAmount('balance');
+  if (writes === 'metered credit') yield* changeAmount(data, 'credits', -1);
+}
+
+/** Like a middleware, it runs for updates as well as for reads. */
+function* recordRequest(writes: Style['read'], member: FakeMember): FakeTask {
   if (writes === 'access log') yield* appendToLog('accesses', member);
   if (writes === 'call counter') yield* add('calls', 1);
-  if (writes === 'metered credit') yield* changeAmount(data, 'credits', -1);
 }
 
 function* runTimer({ writes, periodMs }: NonNullable<Style['timer']>, member: FakeMember): FakeTask {

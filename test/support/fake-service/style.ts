@@ -8,7 +8,7 @@ export interface Style {
   ids: IdSource;
   /** Where a value is stored: as a key's value, in a JSON document, in the JSON items of a list, in a key's name, or in a table. */
   place: 'value' | 'document' | 'list' | 'key name' | 'table';
-  /** What the read `show` writes. Without this, the service has no read. */
+  /** What the read `show` writes. Updates write the log and the counter too. Without this, the service has no read. */
   read?: 'nothing' | 'access log' | 'call counter' | 'metered credit';
   /** A timer never writes what an update writes, because the right verdict would then be unknown. */
   timer?: { writes: 'time' | 'counter' | 'log'; periodMs: number };

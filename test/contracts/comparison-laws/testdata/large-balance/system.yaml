@@ -1,0 +1,10 @@
+name: large-balance
+operations:
+  deposit: {http: POST /deposit}
+  withdraw: {http: POST /withdraw}
+limits: {patience: 2s}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}", START: "25000000"} # 250,000.00 in cents
+  groups: {redis: {use: redis}}

@@ -1,0 +1,9 @@
+name: wrong-thread
+operations:
+  open: {http: POST /threads}
+limits: {patience: 2s}
+members:
+  command: node {folder}/server.cjs
+  ports: [http]
+  env: {PORT: "{port.http}"}
+  groups: {redis: {use: redis}}
