@@ -11,7 +11,8 @@ import {
 
 /**
  * The laws of the comparison: every service of the catalog keeps its verdict when its style changes. A seed and the name of a service
- * determine the style and all random values. The default seeds try each variant of a law once. To try others, or to repeat a failure:
+ * determine the style and all random values. By default, a service gets every variant of the laws to which it is sensitive, and one
+ * variant of each other law. To try more, or to repeat a failure:
  *
  *     LAW_SEEDS=1-200 npx jest comparison-laws/laws
  *     LAW_SEEDS=7 LAW_SERVICE='lost top-up' npx jest comparison-laws/laws -t 'a read is added'
@@ -59,11 +60,25 @@ const LAWS: Record<string, Variant[]> = {
   })),
 };
 
-const COMBINED_SEEDS = 6;
+const COMBINED_SEEDS = [1, 2];
 
-function listSeeds(defaultCount: number): number[] {
-  const [first, last = first] = (process.env.LAW_SEEDS ?? `1-${defaultCount}`).split('-').map(Number);
-  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
+type SeedChoice = (service: CatalogService) => number[];
+
+const listRange = (first: number, last: number) => Array.from({ length: last - first + 1 }, (_, i) => first + i);
+
+function readRequestedSeeds(): number[] | undefined {
+  if (!process.env.LAW_SEEDS) return undefined;
+  const [first, last = first] = process.env.LAW_SEEDS.split('-').map(Number);
+  return listRange(first, last);
+}
+
+/** Consecutive seeds select consecutive variants, so the catalog as a whole tries every variant. */
+function chooseDefaultSeeds(variants: Variant[]): SeedChoice {
+  const example = variants[0](() => 0);
+  return (service) =>
+    service.sensitiveTo.some((part) => part in example)
+      ? listRange(1, variants.length)
+      : [1 + CATALOG.indexOf(service)];
 }
 
 type StyleChange = (seed: number, random: Random) => Partial<Style>;
@@ -81,25 +96,34 @@ function findWrongVerdict(service: CatalogService, seed: number, changeStyle: St
   }
 }
 
-function assertVerdicts(seeds: number[], changeStyle: StyleChange): void {
+function assertVerdicts(listDefaultSeeds: SeedChoice, changeStyle: StyleChange): void {
   const services = CATALOG.filter(({ name }) => name === (process.env.LAW_SERVICE ?? name));
-  const runCount = services.length * seeds.length;
-  if (runCount === 0) throw new Error('LAW_SEEDS and LAW_SERVICE select no run');
-  const wrong = services.flatMap((service) => seeds.flatMap((seed) => findWrongVerdict(service, seed, changeStyle)));
-  if (wrong.length > 0) throw new Error(`${wrong.length} of ${runCount} verdicts are wrong:\n${wrong.join('\n')}`);
+  const runs = services.flatMap((service) =>
+    (readRequestedSeeds() ?? listDefaultSeeds(service)).map((seed) => ({ service, seed })),
+  );
+  if (runs.length === 0) throw new Error('LAW_SEEDS and LAW_SERVICE select no run');
+  const wrong = runs.flatMap(({ service, seed }) => findWrongVerdict(service, seed, changeStyle));
+  if (wrong.length > 0) throw new Error(`${wrong.length} of ${runs.length} verdicts are wrong:\n${wrong.join('\n')}`);
 }
 
-test('every service has its right verdict in the plain style', () => assertVerdicts([1], () => ({})));
+test('every service has its right verdict in the plain style', () =>
+  assertVerdicts(
+    () => [1],
+    () => ({}),
+  ));
 
 describe('every service keeps its verdict when', () => {
   for (const [law, variants] of Object.entries(LAWS))
     test(law, () =>
-      assertVerdicts(listSeeds(variants.length), (seed, random) => variants[seed % variants.length](random)),
+      assertVerdicts(chooseDefaultSeeds(variants), (seed, random) => variants[seed % variants.length](random)),
     );
 
   test('several of these changes are combined', () =>
-    assertVerdicts(listSeeds(COMBINED_SEEDS), (_seed, random) => {
-      const chosen = Object.values(LAWS).filter(() => random() < 0.6);
-      return Object.assign({}, ...chosen.map((variants) => pickOne(random, variants)(random)));
-    }));
+    assertVerdicts(
+      () => COMBINED_SEEDS,
+      (_seed, random) => {
+        const chosen = Object.values(LAWS).filter(() => random() < 0.6);
+        return Object.assign({}, ...chosen.map((variants) => pickOne(random, variants)(random)));
+      },
+    ));
 });

@@ -21,15 +21,16 @@ type Updates = Pick<FakeService, 'pay' | 'cancel'>;
 export interface CatalogService {
   name: string;
   verdict: 'pass' | 'fail';
+  /** The parts of a style that are most likely to change its verdict. */
+  sensitiveTo: (keyof Style)[];
   /** Two operations race, and a single one gets faults. */
   operations: FakeOperation[];
   create(data: StyledData): Updates;
 }
 
-interface Pair {
+interface Pair extends Pick<CatalogService, 'sensitiveTo' | 'operations'> {
   bug: string;
   fix: string;
-  operations: FakeOperation[];
   create(data: StyledData, isCorrect: boolean): Updates;
 }
 
@@ -37,6 +38,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'lost update in the store',
     fix: 'locked update in the store',
+    sensitiveTo: ['choice'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       pay: (member) => lockIf(isCorrect, member, changeAmount(data, 'balance', 10)),
@@ -45,6 +47,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'lost update in memory',
     fix: 'locked update in memory',
+    sensitiveTo: ['scale', 'amountForm', 'place'],
     operations: ['pay', 'cancel'],
     create(data, isCorrect) {
       function* changeBalance({ memory }: FakeMember, amount: number): FakeTask {
@@ -61,6 +64,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'lost top-up',
     fix: 'locked top-up',
+    sensitiveTo: ['read'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       *pay(member) {
@@ -73,6 +77,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'check, then insert',
     fix: 'claim whose loser uses up an ID',
+    sensitiveTo: ['ids'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       *pay(member) {
@@ -88,6 +93,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'crash between two writes',
     fix: 'two writes in a transaction',
+    sensitiveTo: ['read', 'timer'],
     operations: ['pay'],
     create: (data, isCorrect) => ({
       *pay(member) {
@@ -102,6 +108,7 @@ const PAIRS: Pair[] = [
   {
     bug: "line under the other request's order",
     fix: 'line under its own order',
+    sensitiveTo: ['ids', 'place'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       *pay(member) {
@@ -117,6 +124,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'ID handed out twice',
     fix: 'ID from an atomic counter',
+    sensitiveTo: ['place'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       *pay() {
@@ -130,6 +138,7 @@ const PAIRS: Pair[] = [
   {
     bug: 'refund of the only charge',
     fix: 'refund of a surplus charge',
+    sensitiveTo: ['amountForm'],
     operations: ['pay', 'pay'],
     create: (data, isCorrect) => ({
       *pay(member) {
@@ -148,9 +157,9 @@ const PAIRS: Pair[] = [
   },
 ];
 
-export const CATALOG: CatalogService[] = PAIRS.flatMap(({ bug, fix, operations, create }): CatalogService[] => [
-  { name: bug, verdict: 'fail', operations, create: (data) => create(data, false) },
-  { name: fix, verdict: 'pass', operations, create: (data) => create(data, true) },
+export const CATALOG: CatalogService[] = PAIRS.flatMap(({ bug, fix, create, ...shared }): CatalogService[] => [
+  { ...shared, name: bug, verdict: 'fail', create: (data) => create(data, false) },
+  { ...shared, name: fix, verdict: 'pass', create: (data) => create(data, true) },
 ]);
 
 function* changeAmount(data: StyledData, name: string, difference: number): FakeTask {
@@ -187,7 +196,10 @@ export function compareInStyle({ create, operations }: CatalogService, style: St
     ...(read && { show: (member: FakeMember) => serveRead(read, data, member) }),
     ...(timer && { start: (member: FakeMember) => runTimer(timer, member) }),
   };
-  return compareFakeService(service, createFakeScenario(operations, read ? { reads: ['show'] } : {}, ['deposit']));
+  const scenario = read
+    ? createFakeScenario(operations, { reads: ['show'] }, ['deposit', 'show'])
+    : createFakeScenario(operations);
+  return compareFakeService(service, scenario);
 }
 
 function* serveRead(writes: Style['read'], data: StyledData, member: FakeMember): FakeTask {
