@@ -64,15 +64,15 @@ export function createStubbedModel(
   start: () => StubbedService,
   isRealTime = false,
 ): ServiceModel {
-  async function trace({ steps, preparingSteps = 0, subjects }: OperationScript) {
+  async function trace({ entries, preparingCount = 0, subjects }: OperationScript) {
     const serve = start();
     let waitedMs = 0;
-    const sent = steps.flatMap((step, time) => {
+    const sent = entries.flatMap((step, time) => {
       if ('wait' in step) waitedMs += parseDuration(step.wait)! / 1e6;
       if (!('do' in step)) return [];
       const [operation, args] = typeof step.do === 'string' ? [step.do, {}] : Object.entries(step.do!)[0];
       const reply = { effect: 'done', result: {}, accesses: [], ...serve(operation, args, waitedMs) };
-      return time >= preparingSteps && subjects.includes(operation) ? { ...reply, operation, time } : [];
+      return time >= preparingCount && subjects.includes(operation) ? { ...reply, operation, time } : [];
     });
     const windows = sent.map(({ operation, time }) => ({ operation, from: time, to: time + 1 }));
     return { requests: sent, steps: sent, trace: { windows } };

@@ -53,16 +53,16 @@ export async function runEachOperationAlone(
   };
   const measured: LoneOperation[] = [];
   const scripts = scriptEachAlone({ pilot, setup, hasLeader, waits: { between: WAIT, last: WAIT } });
-  for (const { subjects, steps } of scripts) {
+  for (const { subjects, entries } of scripts) {
     if (measured.some(({ name }) => subjects.includes(name))) continue;
-    const run = await observeMembers(createStepScenario(pilot, steps, settings), runs);
+    const run = await observeMembers(createStepScenario(pilot, entries, settings), runs);
     const operations = run === undefined ? [] : measureRequests(run);
     measured.push(...operations);
     // Further runs would be as costly, or fail in the same way.
     if (operations.length === 0 || run!.isCut) return measured;
   }
   if (!setup.anyNode || setup.clients !== 1 || scripts.length === 0) return measured;
-  const requests = scripts[0].steps.filter((step) => !('wait' in step));
+  const requests = scripts[0].entries.filter((entry) => !('wait' in entry));
   const run = await observeMembers(createStepScenario(pilot, requests, settings), runs);
   return [...measured, ...(run ? measureRequests(run) : []).map((one) => ({ ...one, hasMoved: true }))];
 }

@@ -45,14 +45,14 @@ export async function findLimit(
 
   /** Sends the requests one at a time, after the preparation. Returns how each ended, or nothing if the run is unusable. */
   async function send(requests: readonly object[]): Promise<TracedRequest[]> {
-    const steps = [...preparing, ...requests, { wait: model.waits.between }];
+    const entries = [...preparing, ...requests, { wait: model.waits.between }];
     const title = `${name} repeatedly`;
     const traced = await model.trace({
       name: title,
       title,
       subjects: [name],
-      steps,
-      preparingSteps: preparing.length,
+      entries,
+      preparingCount: preparing.length,
       since: 1,
     });
     return typeof traced === 'string' ? [] : traced.requests;

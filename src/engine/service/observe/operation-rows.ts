@@ -136,8 +136,8 @@ function withProblem(row: OperationRow, cause: OperationProblem['cause'], traced
 
 /** Cuts a script off after its first request under test, so that the changes in the stores are that request's alone. */
 function scriptFirstRequest(script: OperationScript, { waits }: ScriptInputs): OperationScript {
-  const steps = [...script.steps.slice(0, script.preparingSteps! + 1), { wait: waits.last }];
-  return { ...script, steps, listsChanges: true };
+  const entries = [...script.entries.slice(0, script.preparingCount! + 1), { wait: waits.last }];
+  return { ...script, entries, listsChanges: true };
 }
 
 /** Returns a row for each of the `count` requests of `given`. If one was repeated, only its last attempt counts. */

@@ -4,15 +4,15 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 
 /**
- * Writes the scripts that exercise a system's operations. A script is a list of scenario steps, which are requests and waits. In this
- * file, "step" never means a statement that a request causes. With two members, `scriptAlone` may write these `steps` for `cancel`:
+ * Writes the scripts that exercise a system's operations. A script is a list of entries, which are requests and waits. With two
+ * members, `scriptAlone` may write these `entries` for `cancel`:
  *
- *   {client: 'c1', at: 'n1', do: {book: {seat: 3}}},    {wait: '1s'},   // prepares the state, so `preparingSteps` is 2
+ *   {client: 'c1', at: 'n1', do: {book: {seat: 3}}},    {wait: '1s'},   // prepares the state, so `preparingCount` is 2
  *   {client: 'c1', at: 'n1', do: {cancel: {seat: 3}}},  {wait: '1s'},   // under test, then the wait `between`
  *   {client: 'c2', at: 'n2', do: {cancel: {seat: 3}}},  {wait: '5s'},   // under test, then the longer wait `last`
  *   {client: 'c1', at: 'n1', do: 'list'}                                // observes the result
  *
- * The steps come from a step writer. Its `request` returns one request, and `requestEverywhere` a list of one, or of one for each
+ * The entries come from a script writer. Its `request` returns one request, and `requestEverywhere` a list of one, or of one for each
  * member if only a leader serves requests. Its `prepare(names, after)` returns the requests and waits that must come first: those of
  * `after`, and those whose results the operations `names` take as arguments.
  *
@@ -28,20 +28,20 @@ import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js
  * same seat. `changedDraw` names a draw that gets another value, such as that of the seat. See script-writer.ts.
  */
 
-/** A few steps that exercise some of a system's operations, without faults. */
+/** A few requests that exercise some of a system's operations, without faults. */
 export interface OperationScript {
   /** Identifies it in file names and baselines. */
   name: string;
   title: string;
-  /** The operations under test. The steps may have others, which prepare or observe them. */
+  /** The operations under test. The entries may have others, which prepare or observe them. */
   subjects: string[];
-  steps: object[];
-  /** How many of the first steps only prepare the state, although they may send a subject. */
-  preparingSteps?: number;
-  /** Set if the trace must list what the steps after the preparation have changed in the stores. That costs a read. */
+  entries: object[];
+  /** How many of the first entries only prepare the state, although they may send a subject. */
+  preparingCount?: number;
+  /** Set if the trace must list what the entries after the preparation have changed in the stores. That costs a read. */
   listsChanges?: boolean;
   /**
-   * The same steps with only the first request, if the later ones equal it. They might redo work that a fault has lost.
+   * The same entries with only the first request, if the later ones equal it. They might redo work that a fault has lost.
    */
   unrepeated?: object[] | undefined;
   /** The first version of the suite that had this script with this preparation. A user's older baseline cannot list its findings. */
@@ -54,7 +54,7 @@ export interface OperationScript {
 
 /** What a trial of the comparison sends. */
 export interface TrialScript {
-  /** The steps that prepare the state. */
+  /** The entries that prepare the state. */
   preparing: object[];
   /** Two requests for a race, or one for a fault. */
   together: object[];
@@ -89,7 +89,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
   const requests = targets.map((at) => request(name, at));
   const isRepeated = !isRead && isOwnOperation(inputs, name) && isDeepStrictEqual(requests[0].do, requests[1].do);
   const observing = isRead ? [] : reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, members[0])]);
-  const steps = [
+  const entries = [
     ...preparing,
     ...requests.flatMap((one, i) => [one, { wait: i < targets.length - 1 ? between : last }]),
     ...observing,
@@ -98,8 +98,8 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     name,
     title: `${name} alone`,
     subjects: [name],
-    steps,
-    preparingSteps: preparing.length,
+    entries,
+    preparingCount: preparing.length,
     unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
     since: preparation === undefined ? 1 : 2,
     probe: (at) => [request(name, at), request(name, at)],
@@ -113,8 +113,8 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
   const wait = { wait: inputs.waits.last };
   const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
   const reads = subjects.flatMap(requestEverywhere);
-  const steps = [...preparing, ...reads, wait, ...reads, ...requestEverywhere(name), wait, ...reads];
-  return { name, title: `${name} between reads`, subjects, steps, preparingSteps: preparing.length, since: 2 };
+  const entries = [...preparing, ...reads, wait, ...reads, ...requestEverywhere(name), wait, ...reads];
+  return { name, title: `${name} between reads`, subjects, entries, preparingCount: preparing.length, since: 2 };
 }
 
 /**
@@ -126,7 +126,7 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
   if (updates.length < 2) return [];
   const { request, requestEverywhere, prepare } = createScriptWriter(inputs);
   const { between, last } = inputs.waits;
-  const steps = [
+  const entries = [
     ...updates.flatMap((name, i) => [
       ...prepare([name]),
       ...requestEverywhere(name),
@@ -135,7 +135,7 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
     ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
-  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, steps, probe, since: 1 }];
+  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, since: 1 }];
 }
 
 /**

@@ -22,15 +22,15 @@ import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js
  *
  *   {preparing: [book at n1, wait], together: [book at n1, cancel at n2], reads: [list at n1]}
  *
- * For a system with rules of its own, a `RaceScript` is a whole scenario with several races in a row. Without reads, its `steps` are:
+ * For a system with rules of its own, a `RaceScript` is a whole scenario with several races in a row. Without reads, its `entries` are:
  *
  *   book at n1, wait, {together: [book at n1, cancel at n2]}, wait,
  *   book at n1, wait, {together: [book at n1, cancel at n1]}, wait
  */
 
-/** It inherits a `name`, a `title`, the `steps`, which are its requests and waits, and the `subjects`, which are the pair. */
+/** It inherits a `name`, a `title`, the `entries`, and the `subjects`, which are the pair. */
 export interface RaceScript extends OperationScript {
-  /** The first two requests that are sent together, in the order of `subjects`, and the steps before them. */
+  /** The first two requests that are sent together, in the order of `subjects`, and the entries before them. */
   firstRace: { preparing: object[]; together: object[] };
 }
 
@@ -152,12 +152,12 @@ function scriptPair(
     const together = pair.map((name, i) => request(name, at[i], clients[i], i === 1 ? changedDraw : undefined));
     return { preparing, together };
   });
-  const steps = races.flatMap(({ preparing, together }) => [...preparing, { together }, wait]);
+  const entries = races.flatMap(({ preparing, together }) => [...preparing, { together }, wait]);
   return {
     name: pair.join('-and-'),
     title: `${pair.join(' and ')} at once`,
     subjects: pair,
-    steps,
+    entries,
     firstRace: races[0],
   };
 }

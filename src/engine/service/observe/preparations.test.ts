@@ -34,9 +34,9 @@ function prepare(
   inputs: ScriptInputs,
   serve: (name: string, done: Set<string>, args: { id?: number }) => Partial<TracedRequest>,
 ) {
-  return findPreparations(inputs, async ({ steps, subjects, preparingSteps }) => {
+  return findPreparations(inputs, async ({ entries, subjects, preparingCount }) => {
     const done = new Set<string>();
-    const requests = steps.flatMap((step, i): TracedRequest | [] => {
+    const requests = entries.flatMap((step, i): TracedRequest | [] => {
       if (!('do' in step)) return [];
       const [name, args] = typeof step.do === 'string' ? [step.do, {}] : Object.entries(step.do!)[0];
       const request = {
@@ -49,7 +49,7 @@ function prepare(
         ...serve(name, done, args),
       };
       if (request.effect !== 'refused') done.add(name);
-      return i >= preparingSteps! && subjects.includes(name) ? request : [];
+      return i >= preparingCount! && subjects.includes(name) ? request : [];
     });
     return { requests, steps: [] };
   });
@@ -68,8 +68,8 @@ test('finds a chain of updates in any order, and names the update that nothing h
   );
   expect(preparations.needed.get('refund')).toEqual({ after: ['book', 'pay'] });
   expect([...preparations.ineffective]).toEqual([['ship', 'it was refused (404)']]);
-  const [{ name, steps, since }] = scriptEachPair({ ...inputs, preparations });
-  expect([name, since, ...steps.slice(0, 5)]).toMatchObject([
+  const [{ name, entries, since }] = scriptEachPair({ ...inputs, preparations });
+  expect([name, since, ...entries.slice(0, 5)]).toMatchObject([
     'refund-and-refund',
     2,
     { do: 'book' },
@@ -117,7 +117,7 @@ test('an update without a visible write counts if a read shows it', async () => 
 
 test('a pair also races with one argument changed', () => {
   const [{ variants }] = scriptEachPair(inputsOf('tag: {args: {id: {int: [1, 3]}, tag: {oneOf: [a, b]}}}'));
-  expect([variants[1].title, variants[1].steps[0]]).toMatchObject([
+  expect([variants[1].title, variants[1].entries[0]]).toMatchObject([
     'tag and tag at once, with another tag',
     { together: ['a', 'b'].map((tag) => ({ do: { tag: { id: 2, tag } } })) },
   ]);
@@ -156,9 +156,9 @@ test('a read must succeed in some state', async () => {
 test('on shared members, a write that only time brings about is no further state', async () => {
   const inputs = { ...inputsOf('book: {}, pay: {}'), sharesMembers: true };
   async function listFurther(writes: (before: object[]) => boolean) {
-    const { further } = await findPreparations(inputs, async ({ steps, preparingSteps }) => ({
+    const { further } = await findPreparations(inputs, async ({ entries, preparingCount }) => ({
       requests: [{ effect: 'done', result: {}, latencyMs: 0, isAnswered: true, status: undefined, reply: '' }],
-      steps: writes(steps.slice(0, preparingSteps)) ? [{ id: 'cleanup', effect: 'lasting' } as WireStep] : [],
+      steps: writes(entries.slice(0, preparingCount)) ? [{ id: 'cleanup', effect: 'lasting' } as WireStep] : [],
     }));
     return [...further.keys()];
   }
@@ -170,13 +170,13 @@ test('on shared members, a value that changes with each "given" is no further st
   let traces = 0;
   const { further } = await findPreparations(
     { ...inputsOf('book: {}, pay: {}'), sharesMembers: true },
-    async ({ steps, preparingSteps }) => ({
+    async ({ entries, preparingCount }) => ({
       requests: [
         {
           effect: 'done',
           result: {
             owner: 'a'.repeat(++traces),
-            key: steps.slice(0, preparingSteps).some((step) => 'do' in step) ? 'xYzW' : `x${traces}zW`,
+            key: entries.slice(0, preparingCount).some((step) => 'do' in step) ? 'xYzW' : `x${traces}zW`,
           },
           latencyMs: 0,
           isAnswered: true,

@@ -286,8 +286,8 @@ async function addControl(
   const pause = [{ wait: inputs.waits.last }, { wait: `${attempt}ms` }];
   const control = await trace({
     ...alone,
-    steps: [...pause, ...alone.steps],
-    preparingSteps: pause.length + alone.preparingSteps!,
+    entries: [...pause, ...alone.entries],
+    preparingCount: pause.length + alone.preparingCount!,
   });
   return {
     requests: [...usual.requests, ...(control?.requests ?? [])],

@@ -140,8 +140,15 @@ async function sendInTurn(
     const changed = updates.includes(name) && names.indexOf(name) < i ? ALL_DRAWS : undefined;
     return [request(name, chooseMembers(inputs)[0], undefined, changed), { wait: model.waits.between }];
   });
-  const steps = [...preparing, ...requests];
-  const traced = await model.trace({ name: title, title, subjects, steps, preparingSteps: preparing.length, since: 1 });
+  const entries = [...preparing, ...requests];
+  const traced = await model.trace({
+    name: title,
+    title,
+    subjects,
+    entries,
+    preparingCount: preparing.length,
+    since: 1,
+  });
   if (typeof traced === 'string' || traced.requests.length !== names.length) return [];
   // Each request has a window, the time until the next request. The steps in that window are the ones that it has caused.
   return traced.trace.windows.map(({ operation, from, to }, i) => ({

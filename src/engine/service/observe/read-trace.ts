@@ -19,7 +19,7 @@ import { readTracedRequest } from './request-effects.js';
 /**
  * Reads the recorded run of a script: how each request under test ended, and which statements and messages (steps) it caused.
  * A script is a short list of requests and waits that runs without faults. Its `subjects` are the operations under test, and its
- * first `preparingSteps` entries only prepare the state. If the script is `book`, wait, `cancel`, and its subject is `cancel`,
+ * first `preparingCount` entries only prepare the state. If the script is `book`, wait, `cancel`, and its subject is `cancel`,
  * then the result has only the request and the steps of `cancel`.
  *
  * A recording has the `traffic` between the machines, and the `log` of events. The requests in the log are numbered in the order in
@@ -39,14 +39,14 @@ export type TracedScript = ScriptTrace & { trace: WireTrace };
  */
 export function readScriptTrace(
   recording: TracedRun,
-  { subjects, preparingSteps = 0 }: OperationScript,
+  { subjects, preparingCount = 0 }: OperationScript,
   { idle, timerWatch, groupOf }: { idle: WireTrace; timerWatch?: WireTrace | undefined; groupOf: GroupLookup },
   checkers: readonly Checker[] = [],
 ): TracedScript {
   const { log } = recording;
   // The numbers of the requests under test. The others only prepare or read the state. `index` is a request's position in the script.
   const tested = [...operationStepsOf(log)].flatMap(([i, { index }]) =>
-    index >= preparingSteps && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
+    index >= preparingCount && subjects.includes(String(clientOperationsOf(log).args(i).do)) ? i : [],
   );
   const whole = readTrace(recording, tested);
   const trace = timerWatch ? omitTimerWork(whole, timerWatch) : whole;

@@ -8,7 +8,7 @@ import { readTrace } from './read-trace.js';
 /**
  * Runs scripts without faults, and remembers what later scripts can reuse: runs that are under way or finished, and what the
  * members do while they are idle. For example, if an idle run changes the table `heartbeats`, a change of that table during
- * the script of `book` is not attributed to `book`. A script is a list of requests and waits, here called `steps`.
+ * the script of `book` is not attributed to `book`.
  *
  * The caller, trace-steps.ts, uses the functions like this:
  *
@@ -23,7 +23,7 @@ import { readTrace } from './read-trace.js';
 /** Runs a script and captures its traffic. Returns undefined if the run did not reach the end of the script. */
 export type ScriptRecorder = (
   title: string,
-  steps: object[],
+  entries: object[],
   settings?: TraceSettings,
 ) => Promise<TracedRun | undefined>;
 
@@ -44,9 +44,13 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
   let timerWatch: WireTrace | undefined;
 
   /** Returns the run of a script. It is recorded now, unless there is one to reuse. */
-  async function capture(title: string, steps: object[], settings?: TraceSettings): Promise<TracedRun | TraceProblem> {
-    const key = JSON.stringify(steps);
-    const run = await (started.get(key) ?? record(title, steps, settings));
+  async function capture(
+    title: string,
+    entries: object[],
+    settings?: TraceSettings,
+  ): Promise<TracedRun | TraceProblem> {
+    const key = JSON.stringify(entries);
+    const run = await (started.get(key) ?? record(title, entries, settings));
     if (sharesMembers) started.set(key, Promise.resolve(run));
     // On shared members, `window.end` is when the script ended, measured from the start of the members. So it is their age.
     membersAgeNs = Math.max(membersAgeNs, run?.window?.end ?? 0);
@@ -64,7 +68,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
   /** Starts all the scripts at once. A later `capture` of one of them returns its run. */
   function startAhead(scripts: readonly OperationScript[]): Promise<unknown> {
     return Promise.all(
-      scripts.map(({ title, steps }) => getOrCreate(started, JSON.stringify(steps), () => record(title, steps))),
+      scripts.map(({ title, entries }) => getOrCreate(started, JSON.stringify(entries), () => record(title, entries))),
     );
   }
 

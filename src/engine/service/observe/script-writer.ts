@@ -9,7 +9,7 @@ import { createRunHeader } from '../../run/header.js';
 import type { ScriptInputs } from './script-inputs.js';
 
 /**
- * Writes the requests of a script as scenario steps, such as `{client: 'c1', at: 'n1', do: {transfer: {from: 2, amount:
+ * Writes the requests of a script in the syntax of a scenario, such as `{client: 'c1', at: 'n1', do: {transfer: {from: 2, amount:
  * 5}}}`.
  *
  * An operation computes its arguments from draws: numbers in [0, 1), each with a name called its purpose. In a script,
@@ -87,7 +87,7 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
     return { args, purposes };
   }
 
-  /** Returns a step that sends an operation to the member `at`, or to another if that one does not hold the data. */
+  /** Returns an entry that sends an operation to the member `at`, or to another if that one does not hold the data. */
   function request(
     name: string,
     at: string,
@@ -112,7 +112,7 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
   }
 
   /**
-   * Returns the steps that prepare the `subjects`, which are the operations under test. It sends the operations in `after`, and then
+   * Returns the entries that prepare the `subjects`, which are the operations under test. It sends the operations in `after`, and then
    * the sources, whose results the subjects take as arguments. Each source follows the updates that it needs itself. It skips the
    * operations that are `done`, by default those that the script has already sent.
    */

@@ -129,7 +129,7 @@ async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TracePro
   const survey = [...scriptAllInTurn(inputs), ...scriptEachAlone(inputs)][0];
   const [idleRun, surveyRun] = await Promise.all([
     recordings.captureIdle(sumWaits(survey) + toMs(between)),
-    recordings.capture(survey.title, survey.steps),
+    recordings.capture(survey.title, survey.entries),
     // The short waits usually turn out to be enough, so the scripts with those waits are started already.
     startAhead(withWaits(inputs, between, between)),
   ]);
@@ -187,9 +187,9 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
 function createScriptTracer({ inputs, recordings, groupOf }: Tracing, idle: WireTrace): TracedSteps['trace'] {
   const traces = new Map<string, Promise<TracedScript | TraceProblem>>();
   return (script) =>
-    getOrCreate(traces, JSON.stringify([script.subjects, script.steps]), async () => {
-      const changesFrom = script.listsChanges ? script.preparingSteps : 0;
-      const run = await recordings.capture(script.title, script.steps, { changesFrom });
+    getOrCreate(traces, JSON.stringify([script.subjects, script.entries]), async () => {
+      const changesFrom = script.listsChanges ? script.preparingCount : 0;
+      const run = await recordings.capture(script.title, script.entries, { changesFrom });
       if (typeof run === 'string') return run;
       const checkers = [...ownCheckersOf(inputs.pilot.definition).values()];
       const changed = run.changed?.filter((name) => !recordings.changesWhileIdle(name));
@@ -221,6 +221,6 @@ function toMs(duration: string): number {
 }
 
 /** Returns the total time that a script waits, in ms. */
-function sumWaits({ steps }: OperationScript): number {
-  return steps.reduce((sum, step) => sum + ('wait' in step ? toMs(step.wait as string) : 0), 0);
+function sumWaits({ entries }: OperationScript): number {
+  return entries.reduce((sum, entry) => sum + ('wait' in entry ? toMs(entry.wait as string) : 0), 0);
 }

@@ -60,8 +60,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   };
   // `obstacle` is the reason why no traffic can be recorded, if there is one. That happens only in real time.
   const obstacle = whyNoTraces(pilot, isCompared);
-  const record: ScriptRecorder = (title, steps, settings) =>
-    trace(createSuiteScenario(inputs, title, title, { steps }).scenario, settings);
+  const record: ScriptRecorder = (title, entries, settings) =>
+    trace(createSuiteScenario(inputs, title, title, { steps: entries }).scenario, settings);
   // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent despite the obstacle.
   if (obstacle !== undefined && inputs.isDryRun) await observeService(tracing, record);
   // `model` has the steps of each operation. It is absent if there is an obstacle, or if even a run without requests did not finish.
@@ -102,8 +102,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   }
   // The members could not be traced, and there are no rules to check. One simple scenario shows the user what fails.
   if (comparison === 'alone' && obstacle === undefined && model === undefined) {
-    const [{ name, title, steps }] = scriptEachAlone({ ...allOperations, waits });
-    const scenarios = [createSuiteScenario(inputs, name, title, { steps })];
+    const [{ name, title, entries }] = scriptEachAlone({ ...allOperations, waits });
+    const scenarios = [createSuiteScenario(inputs, name, title, { steps: entries })];
     return { ...common, scenarios, omissions: gaps.omissions, isDiagnostic: true };
   }
   // In all other cases the suite has the scenarios for rules, followed by those of the comparison, if any.
@@ -152,8 +152,8 @@ async function scriptForRules(
     ...(stepFaults && { steps: stepFaults.steps }),
     whyUnknown: overlap?.whyUnknown,
     scenarios: [
-      ...[...serial, ...races].map(({ name, title, steps, since }) => ({
-        ...createSuiteScenario(inputs, name, title, { steps }),
+      ...[...serial, ...races].map(({ name, title, entries, since }) => ({
+        ...createSuiteScenario(inputs, name, title, { steps: entries }),
         since,
       })),
       createSuiteScenario(inputs, 'concurrent requests', 'concurrent requests', {
@@ -161,8 +161,8 @@ async function scriptForRules(
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(stepFaults?.scenarios ?? []),
-      ...(holds?.chosen ?? []).map(({ name, title, steps, faults, since }) => ({
-        ...createSuiteScenario(inputs, name, title, { steps, faults }),
+      ...(holds?.chosen ?? []).map(({ name, title, entries, faults, since }) => ({
+        ...createSuiteScenario(inputs, name, title, { steps: entries, faults }),
         since,
       })),
       ...faultEachGroup(inputs, model?.lagMs ?? 0, model?.leaseMs ?? 0),

@@ -20,7 +20,7 @@ import { serviceWaitsOf } from '../waits.js';
 export interface HeldRace {
   name: string;
   title: string;
-  steps: object[];
+  entries: object[];
   faults: FaultEntry[];
   /** The first version of the suite that had this scenario. Holds came with version 2. See `DerivedScenario.since`. */
   since: number;
@@ -46,14 +46,14 @@ export async function holdEachRace(
 
   /**
    * Traces request `i` of a race alone, because it may take another path in the race's state than in its own script. `firstRace` has
-   * the two requests (`together`) and the steps before them (`preparing`). Returns a list with that one request, or an empty
+   * the two requests (`together`) and the entries before them (`preparing`). Returns a list with that one request, or an empty
    * one if the trace fails, in which case `trace` returns the reason as a string.
    */
   async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
     // The latest of the operation's statements began this long after its request. The trace waits more than twice as long.
     const lagMs = storeStepsOf.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
     const { preparing, together } = firstRace;
-    const steps = [
+    const entries = [
       ...preparing,
       together[i],
       { wait: toDuration(2 * lagMs + serviceWaitsOf(idle.isRealTime).afterLastStep / 1e6) },
@@ -62,8 +62,8 @@ export async function holdEachRace(
       name,
       title,
       subjects: [subjects[i]],
-      steps,
-      preparingSteps: preparing.length,
+      entries,
+      preparingCount: preparing.length,
       since: 2,
     });
     return typeof traced === 'string' ? [] : traced.requests.map(({ latencyMs }) => ({ ...traced, latencyMs }));
@@ -104,11 +104,11 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
   return {
     name: `hold ${race.name} ${step.name}`,
     title: `${race.title}: ${step.operation} is held at ${formatStepLabel(step.label, step.ordinal)}`,
-    steps: [
+    entries: [
       ...preparing,
       { together: [together[held], { ...together[1 - held], after }] },
       { wait: limit },
-      race.steps.at(-1)!,
+      race.entries.at(-1)!,
     ],
     faults: [fault],
     since: Math.max(2, race.since),

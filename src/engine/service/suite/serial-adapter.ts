@@ -26,7 +26,7 @@ export async function reviewOverlap(
 ): Promise<Pick<DerivedSuite, 'omissions' | 'whyUnknown'>> {
   // Without an adapter, the system file declares the requests, and those are always sent concurrently.
   if (inputs.pilot.members!.adapter === undefined) return { omissions: [] };
-  // `together` are the two requests, and `preparing` are the steps that lead to the state in which they work.
+  // `together` are the two requests, and `preparing` are the entries that lead to the state in which they work.
   const { preparing, together } = race.firstRace;
   const burst = Array.from({ length: BURST_SIZE }, (_, i) => ({ ...together[i % 2], client: `c${i + 1}` }));
   const title = 'many requests at once';

@@ -29,7 +29,7 @@ import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';
  * - `memory`: reads follow the race, and show what a member has cached in its memory.
  *
  * Each kind gets a scenario only where the recorded runs show that it can matter. Their number thus grows with the
- * operations, and not with the pairs. A trial script holds the requests to send `together`, and the steps `preparing`
+ * operations, and not with the pairs. A trial script holds the requests to send `together`, and the entries `preparing`
  * their state, as in `{preparing: [book, wait], together: [book, cancel]}`.
  *
  * The warming read is not in `preparing`. comparison.ts adds it when it writes the scenario, unless the kind is `cold` or `memory`.

@@ -24,7 +24,7 @@ import {
  * as "book: crash of n1 after COMMIT and before PUBLISH".
  *
  * The script of `book` has these parts:
- * - `steps`: `book` at n1, wait, `book` at n2, wait, a read. A step is found in one of the two bookings, and its fault hits that one.
+ * - `entries`: `book` at n1, wait, `book` at n2, wait, a read. A step is found in one of the two bookings, and its fault hits that one.
  *   If that is the first, the second shows whether the service does its work twice.
  * - `unrepeated`: the same without the second booking, which might redo work that the fault has lost. A crash is tried with this too.
  * - `probe`: two more bookings, which show whether the service works again. They are not needed if the system file has a final read,
@@ -118,7 +118,7 @@ function scriptFault(
   leaseWaitMs: number,
   isRealTime: boolean | undefined,
 ): object[] {
-  const paced = script.steps.flatMap((one) => (isRealTime && 'wait' in one ? [one, { until: 'settled' }] : one));
+  const paced = script.entries.flatMap((one) => (isRealTime && 'wait' in one ? [one, { until: 'settled' }] : one));
   const leaseWait = leaseWaitMs > 0 ? [{ wait: toDuration(leaseWaitMs) }] : [];
   // A member of a group, such as a database, serves no clients.
   const probed = createGroupLookup(pilot)(member) ? pilot.nodes[0].id : member;
@@ -133,7 +133,13 @@ function withoutRepeats(step: FoundStep): FoundStep[] {
     .filter(({ kind }) => kind === 'crash')
     .map((one) => ({ ...one, title: `${one.title}, with no second request` }));
   return [
-    { ...step, name: `${name} once`, script: { ...script, steps: script.unrepeated }, faults: crashes, mayBeNew: true },
+    {
+      ...step,
+      name: `${name} once`,
+      script: { ...script, entries: script.unrepeated },
+      faults: crashes,
+      mayBeNew: true,
+    },
   ];
 }
 
