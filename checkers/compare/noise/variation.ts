@@ -204,7 +204,8 @@ function hideWords(value: CellValue, { stable, hasTimestamps }: Column): Masked 
   const hidden: string[] = [];
   let text = '';
   for (let i = 1; i < parts.length; i += 2) {
-    const [gap, word] = [parts[i - 1], parts[i]];
+    const gap = parts[i - 1];
+    const word = parts[i];
     if (isWrittenTime(word) || (hasTimestamps && mayBeTimestamp(word))) text += gap + TIME_MASK;
     else if (stable.has(word)) text += gap + word;
     else if (text.endsWith(HOLE) && ONLY_ID_SIGNS.test(gap)) hidden.push(hidden.pop() + gap + word);

@@ -38,7 +38,7 @@ export function mayBeTimestamp(word: string): boolean {
 /** Returns ms since 1970, or undefined for a word that is no time or has no date. */
 export function parseTimeWord(word: string): number | undefined {
   if (mayBeTimestamp(word)) return parseStoredTime(/^\d+/.exec(word)![0].slice(0, 16));
-  return isWrittenTime(word) ? (parseStoredTime(word) ?? (Date.parse(word) || undefined)) : undefined;
+  return isWrittenTime(word) ? (parseStoredTime(word) ?? parseStoredTime(`${word} 00:00`)) : undefined;
 }
 
 const MIN_UNRELATED_CHARACTERS = 8;

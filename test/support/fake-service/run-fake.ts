@@ -14,7 +14,7 @@ import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { runTrials } from '../../../src/engine/service/perform/rounds/run-trials.js';
 import { shareMembers } from '../../../src/engine/service/perform/sessions/shared-members.js';
-import { type RowRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/trial/excerpt.js';
+import { type EventRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/trial/excerpt.js';
 import { startTask, type TrialTask } from '../../../src/engine/service/perform/trial/task.js';
 import type { TrialPorts } from '../../../src/engine/service/perform/trial/trial-ports.js';
 import { markBeforePreparation } from '../../../src/engine/service/perform/trial/unserved-requests.js';
@@ -87,14 +87,17 @@ export function shareFakeService(service: FakeService, first: Scenario) {
   const { ports, header, events, runUntil, notices } = deployFakeService(service, first, 'sim');
   const shared = shareMembers(ports);
   function compare(scenario: Scenario): RunResult {
-    let rows: RowRange[] = [];
+    let ranges: EventRange[] = [];
     function* task(done: () => void): TrialTask {
-      rows = (yield* shared.compare(scenario)).rows ?? shared.listRows();
+      ranges = (yield* shared.compare(scenario)).ranges ?? shared.listEventRanges();
       done();
     }
     runUntil((done) => startTask(ports, task(done)));
     const own = createRunHeader(scenario, scenario.definition, header);
-    return checkFakeRun(scenario, parseHistory(writeExcerpt({ ...own, clients: CLIENTS }, events, rows, true), 'fake'));
+    return checkFakeRun(
+      scenario,
+      parseHistory(writeExcerpt({ ...own, clients: CLIENTS }, events, ranges, true), 'fake'),
+    );
   }
   return {
     compare,

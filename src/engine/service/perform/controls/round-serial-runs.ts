@@ -96,8 +96,7 @@ function* performSerialRun(round: Round, order: Order): TrialTask<RecordedSerial
   const attempt = () => runSerially(round.runner, order, idleTimeOf(round));
   const { trace, ...trial } = yield* retryAfterTimeout(round, attempt);
   const observation = yield* observeTrial(round, trial, 'settled');
-  // These `rows` are not stored data. They are the range of the run's events in the history.
-  return { observation, trace, rows: [trial.since, round.lastRow + 1] };
+  return { observation, trace, range: [trial.since, round.lastEvent + 1] };
 }
 
 /** Takes the order's next run from an earlier scenario with the same starting state, or else performs it and keeps it for later ones. */

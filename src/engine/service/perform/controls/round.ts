@@ -52,7 +52,7 @@ export interface Round extends TrialMode {
    */
   repeatsTimeouts: boolean;
   /** The index of the latest observation in the history. */
-  lastRow: number;
+  lastEvent: number;
 }
 
 /** Equal serial runs differ, so the round is unusable. */
@@ -83,7 +83,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     slowedRequests: new Set(),
     searchedForCounters: new Set(),
     repeatsTimeouts: runner.pace.isRealTime,
-    lastRow: 0,
+    lastEvent: 0,
   };
   // What the members' own timers change is known from an earlier round or scenario, and is still true. So it is
   // recorded as an idle run of this round, which saves watching the members again.
@@ -138,7 +138,7 @@ export function* observeTrial(
 }
 
 function record(round: Round, observation: TrialEvent): TrialEvent {
-  round.lastRow = round.runner.ports.run.record({ v: 'run', k: 'trial', body: JSON.stringify(observation) });
+  round.lastEvent = round.runner.ports.run.record({ v: 'run', k: 'trial', body: JSON.stringify(observation) });
   if (observation.test !== undefined || hasTimeout(observation)) round.repeatsTimeouts = false;
   if (observation.test === undefined) addReference(round, observation);
   return observation;

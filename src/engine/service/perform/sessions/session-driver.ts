@@ -63,7 +63,7 @@ export function createSessionDriver() {
     /** Returns a promise if the run is paused. A simulation stands still until it resolves. */
     whilePaused: () => pause?.promise,
     /** Returns the ranges of events that make up the current scenario's history. */
-    listRows: () => running?.shared.listRows() ?? [],
+    listEventRanges: () => running?.shared.listEventRanges() ?? [],
     scheduleTask,
     /** Makes a paused run end in the usual way when it is resumed. */
     scheduleFinish: () => scheduleNow(running!.finish),

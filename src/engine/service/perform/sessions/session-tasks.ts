@@ -5,7 +5,7 @@ import type { CapturedTraffic } from '../../../../history/traffic/exchange.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
-import type { RowRange } from '../trial/excerpt.js';
+import type { EventRange } from '../trial/excerpt.js';
 import { copyExchanges, keepRecentExchanges } from '../trial/trial-traffic.js';
 import type { MemberSessionOptions, Session } from './session.js';
 import type { SessionTask } from './session-driver.js';
@@ -18,7 +18,7 @@ import type { SharedOutcome } from './shared-members.js';
  * `traceOnSession` records what a script, such as `book` and then `cancel`, causes without faults. `compareOnSession` runs the trials
  * of a scenario. Both leave the sending to a task of shared-members.ts, and then cut their result out of the session's records.
  *
- * The task returns `rows`, which are ranges of indexes in the session's history. For example, `[[0, 10], [10, 14], [500, 600]]` are the
+ * The task returns `ranges` of indexes in the session's history. For example, `[[0, 10], [10, 14], [500, 600]]` are the
  * events of the members' start, of `given` (the requests that set up the service, such as a login), and of the scenario itself.
  * `session.excerpt` makes a history of those events. The traffic has no such indexes, so it is cut by time.
  */
@@ -31,17 +31,17 @@ export interface SharedTraceOptions extends MemberSessionOptions, Pick<TraceSett
   onPreparation?(run: Partial<TracedRun>): void;
 }
 
-/** Runs a task, and stops the members if they cannot serve another. `rows` are the events of the task's scenario. */
+/** Runs a task, and stops the members if they cannot serve another. `ranges` are the events of the task's scenario. */
 export async function runSessionTask(
   session: Session,
   options: MemberSessionOptions,
   task: SessionTask<SharedOutcome>,
 ) {
-  const { rows, ...outcome } = (await session.perform(task, options)) ?? {};
-  // A task returns no rows if its scenario must be the last. They are then listed after closing, to include the end of the run.
-  if (rows !== undefined && session.isOpen()) return { ...outcome, rows };
+  const { ranges, ...outcome } = (await session.perform(task, options)) ?? {};
+  // A task returns no ranges if its scenario must be the last. They are then listed after closing, to include the end of the run.
+  if (ranges !== undefined && session.isOpen()) return { ...outcome, ranges };
   await session.close();
-  return { ...outcome, rows: session.listRows() };
+  return { ...outcome, ranges: session.listEventRanges() };
 }
 
 /** Sends the steps of a scenario, and captures their traffic. Returns the reason if they did not finish. */
@@ -51,7 +51,7 @@ export async function traceOnSession(
   options: SharedTraceOptions,
 ): Promise<TracedRun | string> {
   // `window` is the time span of the script, and is absent if the script did not finish. `changed` names tables and keys.
-  const { rows, window, changed } = await runSessionTask(session, options, (shared) =>
+  const { ranges, window, changed } = await runSessionTask(session, options, (shared) =>
     shared.trace(scenario, options.changesFrom),
   );
   // If the run has ended, `broken` says why it was aborted, and `silent` says who stopped responding.
@@ -61,7 +61,7 @@ export async function traceOnSession(
     options.onPreparation?.({ output });
     return broken ?? silent ?? 'the members did not start';
   }
-  const log = parseHistory(session.excerpt(scenario, rows), scenario.name);
+  const log = parseHistory(session.excerpt(scenario, ranges), scenario.name);
   const { exchanges, omitted } = session.readTraffic();
   const before = exchanges.filter(({ start }) => start < (window?.start ?? Infinity));
   options.onPreparation?.({ log, output, traffic: { exchanges: before, omitted } });
@@ -88,18 +88,18 @@ export async function compareOnSession(
   scenario: Scenario,
   options: MemberSessionOptions,
 ): Promise<RecordedSimulation | undefined> {
-  const { rows } = await runSessionTask(session, options, (shared) => shared.compare(scenario));
+  const { ranges } = await runSessionTask(session, options, (shared) => shared.compare(scenario));
   if (!session.hasStarted()) return undefined;
   return {
-    history: session.excerpt(scenario, rows),
+    history: session.excerpt(scenario, ranges),
     outcome: { ...session.stopped(), stepRows: [], output: session.takeOutput(), isExcerpt: true },
     seconds: 0,
-    readTraffic: () => selectTraffic(session, rows),
+    readTraffic: () => selectTraffic(session, ranges),
   };
 }
 
 /** Returns the exchanges that overlap these ranges of events in time. The last range is the scenario's own. */
-function selectTraffic(session: Session, ranges: readonly RowRange[]): CapturedTraffic {
+function selectTraffic(session: Session, ranges: readonly EventRange[]): CapturedTraffic {
   const spans = ranges.map(([start, end]) => ({
     from: session.timeOf(Math.max(0, start - 1)),
     to: session.timeOf(end),

@@ -3,7 +3,7 @@ import { createDeferred } from '../../../../support/deferred.js';
 import { createRunHeader } from '../../../run/header.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
-import { type RowRange, writeExcerpt } from '../trial/excerpt.js';
+import { type EventRange, writeExcerpt } from '../trial/excerpt.js';
 import { createSessionDriver, type SessionTask } from './session-driver.js';
 import { startSessionRun } from './session-run.js';
 
@@ -71,7 +71,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
   }
 
   /** Returns a history of the scenario that consists of these events. */
-  function excerpt(scenario: Scenario, ranges: readonly RowRange[]): Uint8Array {
+  function excerpt(scenario: Scenario, ranges: readonly EventRange[]): Uint8Array {
     const runHeader = run.header();
     const header = { ...createRunHeader(scenario, scenario.definition, runHeader), clients: runHeader.clients };
     return writeExcerpt(header, run.events, ranges, run.outcome() === undefined);
@@ -92,7 +92,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     isOpen,
     hasStarted: driver.hasStarted,
     /** Returns the ranges of events that make up the latest scenario's history. A row is the index of an event. */
-    listRows: driver.listRows,
+    listEventRanges: driver.listEventRanges,
     countEvents: () => run.events.length,
     /** Returns the time of an event in ns, or Infinity if it has not happened yet. */
     timeOf: (row: number) => run.events[row]?.time ?? Infinity,

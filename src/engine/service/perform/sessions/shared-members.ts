@@ -7,7 +7,7 @@ import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/sc
 import { serviceWaitsOf } from '../../waits.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
-import type { RowRange } from '../trial/excerpt.js';
+import type { EventRange } from '../trial/excerpt.js';
 import { awaitCallback, type TrialTask } from '../trial/task.js';
 import { readStoreChanges, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
 import { repeatUntilServed } from '../trial/unserved-requests.js';
@@ -42,7 +42,7 @@ export interface SharedOutcome {
   /** The tables and keys that its script has changed. */
   changed?: string[];
   /** The ranges of events for its excerpt. Absent with `isLast`, because the events with which the run ends will belong to it too. */
-  rows?: RowRange[];
+  ranges?: EventRange[];
   /** Set if the members must not serve another scenario. */
   isLast?: boolean;
 }
@@ -61,9 +61,9 @@ interface SharedState {
   /** The witness of each operation that has ever worked (`byOperation`), and the `suspects` of the current scenario. */
   witnesses: Witnesses;
   /** The events of the members' start, which every excerpt includes. */
-  startRows: RowRange;
+  startEvents: EventRange;
   /** The first event that belongs to no earlier scenario. */
-  nextRow: number;
+  nextEvent: number;
   describeStage(): string;
 }
 
@@ -78,8 +78,8 @@ export function shareMembers(ports: TrialPorts) {
     crossTrial,
     marks: createStoreMarks(ports, crossTrial),
     witnesses: { byOperation: new Map(), suspects: new Map() },
-    startRows: [0, startEnd],
-    nextRow: startEnd,
+    startEvents: [0, startEnd],
+    nextEvent: startEnd,
     describeStage: () => 'preparing the state',
   };
   return {
@@ -94,7 +94,7 @@ export function shareMembers(ports: TrialPorts) {
       beginNextExcerpt(shared);
       return isSteady;
     },
-    listRows: () => listExcerptRows(shared),
+    listEventRanges: () => listExcerptRanges(shared),
     describeStage: () => shared.describeStage(),
   };
 }
@@ -109,7 +109,7 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   ports.members.reviewAdapter(true);
   if (outcome.isLast) return outcome;
   // The excerpt is fixed here, so that it does not include the witnesses that are sent below.
-  const rows = listExcerptRows(shared);
+  const ranges = listExcerptRanges(shared);
   const ageOfGiven = marks.ageOfGiven();
 
   // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
@@ -123,7 +123,7 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   }
   beginNextExcerpt(shared);
   if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
-  if (failing === undefined) return { ...outcome, rows };
+  if (failing === undefined) return { ...outcome, ranges };
   if (!hasGivenExpired)
     throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
@@ -231,7 +231,7 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
   const wereUsed = marks.areUsed();
   function* prepare(mustRenewGiven?: boolean): TrialTask<boolean> {
     const sent = yield* rewindAndSend(shared, script, mustRenewGiven);
-    if (sent !== undefined) marks.rememberSteps(key, sent.firstRow);
+    if (sent !== undefined) marks.rememberScript(key, sent.firstEvent);
     return sent !== undefined;
   }
   function* prepareAnew(): TrialTask {
@@ -239,7 +239,7 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
   }
 
   ports.members.settling.setPatience(limits.patience ?? limits.settle);
-  const isPrepared = marks.reuseSteps(key) || (yield* prepare());
+  const isPrepared = marks.reuseScript(key) || (yield* prepare());
   if (!isPrepared) return undefined;
   // If the trials prove unusable on used members, they call `prepareAnew` and try again from a new `given`.
   const scenarioPorts = { ...ports, run: { ...ports.run, scenario }, prepareAnew: wereUsed ? prepareAnew : undefined };
@@ -260,8 +260,8 @@ function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], mu
       yield* marks.rewind(false);
     }
     const start = ports.context.now();
-    const firstRow = ports.context.eventCount();
-    return { start, firstRow, acknowledged: yield* sendScript(ports, script) };
+    const firstEvent = ports.context.eventCount();
+    return { start, firstEvent, acknowledged: yield* sendScript(ports, script) };
   });
 }
 
@@ -278,13 +278,13 @@ function* sendScript({ run, context }: TrialPorts, script: readonly ScenarioStep
 }
 
 /** Returns the events of the current scenario's excerpt: the start, the earlier work that it builds on, and its own. */
-function listExcerptRows({ ports, crossTrial, marks, startRows, nextRow }: SharedState): RowRange[] {
-  const serialRuns = crossTrial.usedSerialRuns.map(({ rows }) => rows);
-  return [startRows, ...marks.listRows(), ...serialRuns, [nextRow, ports.context.eventCount()]];
+function listExcerptRanges({ ports, crossTrial, marks, startEvents, nextEvent }: SharedState): EventRange[] {
+  const serialRuns = crossTrial.usedSerialRuns.map(({ range }) => range);
+  return [startEvents, ...marks.listEventRanges(), ...serialRuns, [nextEvent, ports.context.eventCount()]];
 }
 
 /** Call when all events so far have been assigned to a scenario, or belong to none. */
 function beginNextExcerpt(shared: SharedState): void {
-  shared.nextRow = shared.ports.context.eventCount();
+  shared.nextEvent = shared.ports.context.eventCount();
   shared.crossTrial.usedSerialRuns = [];
 }

@@ -1,6 +1,6 @@
 import { serviceWaitsOf } from '../../waits.js';
-import type { CrossTrialState } from '../trial/cross-trial-state.js';
-import type { RowRange } from '../trial/excerpt.js';
+import { type CrossTrialState, idOffsetOf } from '../trial/cross-trial-state.js';
+import type { EventRange } from '../trial/excerpt.js';
 import { sleep, type TrialTask } from '../trial/task.js';
 import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.js';
 
@@ -10,7 +10,7 @@ import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.
  * Before the login's token can expire, the stores go back to the first mark instead, and `given` is sent again.
  *
  * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
- * the same. The trials keep their own copy of that state, as `crossTrial.saved`. A "row" here is the index of an event in the history.
+ * the same. The trials keep their own copy of that state, as `crossTrial.saved`.
  */
 
 /** The members can no longer give a scenario the state that new ones would. The message is a clause for the user. */
@@ -22,7 +22,7 @@ const MARKS = { beforeGiven: 0, afterGiven: 1 };
 /** Requests that have been sent, and on which later scenarios may build. */
 interface Preparation {
   /** The indexes of their events in the history. */
-  rows: RowRange;
+  range: EventRange;
   /** Makes references such as `{from: login.token}` resolve as they did right after these requests. */
   forgetLaterResults(): void;
 }
@@ -48,8 +48,8 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   const isMarkLost = () => given!.freshStarts !== crossTrial.freshStarts;
   const isGivenOld = () => isMarkLost() || ageOfGiven() > maxAgeOfGiven;
 
-  function endPreparation(firstRow: number): Preparation {
-    return { rows: [firstRow, context.eventCount()], forgetLaterResults: context.results!.save() };
+  function endPreparation(firstEvent: number): Preparation {
+    return { range: [firstEvent, context.eventCount()], forgetLaterResults: context.results!.save() };
   }
 
   /**
@@ -73,14 +73,14 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     yield* sleep(ports, waits.afterRestore);
     if (!sendsGiven) return true;
 
-    const firstRow = context.eventCount();
+    const firstEvent = context.eventCount();
     // `why` is the reason if `given` has failed.
     const why = yield* sendGiven(ports);
     if (why !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
     if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
     if (why !== undefined) return false;
-    yield* callStateHook(ports, { hook: 'mark-state' }, UnusableMembersError);
-    given = { ...endPreparation(firstRow), time: context.now(), freshStarts: crossTrial.freshStarts };
+    yield* callStateHook(ports, { hook: 'mark-state', idOffset: idOffsetOf(crossTrial) }, UnusableMembersError);
+    given = { ...endPreparation(firstEvent), time: context.now(), freshStarts: crossTrial.freshStarts };
     return true;
   }
 
@@ -93,20 +93,21 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     renewGivenSooner(age: number): void {
       maxAgeOfGiven = Math.min(maxAgeOfGiven, age) / 2;
     },
-    /** Call when a scenario's steps have prepared its state. Their events begin at `firstRow`. */
-    rememberSteps(key: string, firstRow: number): void {
-      steps = { key, ...endPreparation(firstRow) };
+    /** Call when a scenario's steps have prepared its state. Their events begin at `firstEvent`. */
+    rememberScript(key: string, firstEvent: number): void {
+      steps = { key, ...endPreparation(firstEvent) };
     },
     /**
      * Returns whether the remembered steps have this key and `given` is still recent, so that they need not be sent again. If so,
      * references resolve as they did right after those steps.
      */
-    reuseSteps(key: string): boolean {
+    reuseScript(key: string): boolean {
       if (steps?.key !== key || isGivenOld()) return false;
       steps.forgetLaterResults();
       return true;
     },
     /** Returns the events of the requests on which the current state builds. */
-    listRows: (): RowRange[] => [given, steps].flatMap((preparation) => (preparation ? [preparation.rows] : [])),
+    listEventRanges: (): EventRange[] =>
+      [given, steps].flatMap((preparation) => (preparation ? [preparation.range] : [])),
   };
 }

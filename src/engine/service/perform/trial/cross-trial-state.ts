@@ -6,7 +6,7 @@ import { getOrCreate } from '../../../../support/collections.js';
 import type { MemberRunPorts } from '../../../run/drivers/driver.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import type { DataSource } from '../../plan/unseen-writes.js';
-import type { RowRange } from './excerpt.js';
+import type { EventRange } from './excerpt.js';
 import type { LoneTrace } from './trial-plans.js';
 import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
 
@@ -63,7 +63,12 @@ export interface RecordedSerialRun {
   /** Its traffic, from which the steps of its request are read. */
   trace: LoneTrace;
   /** The indexes of its events in the history. */
-  rows: RowRange;
+  range: EventRange;
+}
+
+/** The IDs from sequences must differ between two starts, or they would look like something that a member computes. */
+export function idOffsetOf({ freshStarts }: CrossTrialState): number {
+  return (1000 * freshStarts) % 100_000;
 }
 
 export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTrialState {

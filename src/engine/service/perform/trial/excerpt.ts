@@ -16,7 +16,7 @@ import type { TrialEvent } from '../../../../history/trials.js';
  */
 
 /** A range of indexes of events in a history. The end is exclusive. */
-export type RowRange = readonly [start: number, end: number];
+export type EventRange = readonly [start: number, end: number];
 
 export interface TimedEvent {
   time: number;
@@ -30,7 +30,7 @@ export interface TimedEvent {
 export function writeExcerpt(
   header: Header,
   events: readonly TimedEvent[],
-  ranges: readonly RowRange[],
+  ranges: readonly EventRange[],
   isStillRunning: boolean,
 ): Uint8Array {
   const sink = memorySink();

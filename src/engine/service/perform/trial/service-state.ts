@@ -2,7 +2,7 @@ import type { StoreChange, StoredRow } from '../../../../history/store-changes.j
 import type { OperationRequest } from '../../../../runtime/clients/session.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { listTrialRequests, type OperationStep } from '../../../scenario/scenario.js';
-import type { CrossTrialState, SavedState } from './cross-trial-state.js';
+import { type CrossTrialState, idOffsetOf, type SavedState } from './cross-trial-state.js';
 import { listReplacements, type ReplyTables, sendFinalReads, sendReadsAfter } from './state-reads.js';
 import { listStubCalls } from './stub-calls.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
@@ -88,8 +88,7 @@ export function createServiceState(
     requests = fillTrialRequests(ports);
     finalReads = sendsFinalReads ? planFinalReads(ports, [...requests.values()]) : [];
     initialRows = yield* sendFinalReads(ports, finalReads);
-    // The IDs from sequences must differ between two starts, or they would look like something that a member computes.
-    const idOffset = (1000 * crossTrial.freshStarts) % 100_000;
+    const idOffset = idOffsetOf(crossTrial);
     const saved = yield* callStateHook(ports, { hook: 'save-state', unmoved: crossTrial.unmoved, idOffset });
     crossTrial.saved = { ...(saved as Pick<SavedState, 'omissions'>), serialRuns: new Map() };
     adopt(crossTrial.saved);
