@@ -30,7 +30,7 @@ import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResu
  *
  * - `tests`, with one result for each trial, such as `{subject: 'book + cancel', observations, anomaly: 'no-serial-order'}`. A trial
  *   that passes has no `anomaly`, and one that proves nothing has a `problem` instead.
- * - `rows`, whose keys are all observations. Those of a trial have a `test`, which is its race or fault. The others are serial runs.
+ * - `eventIndices`, whose keys are all observations. Those of a trial have a `test`, which is its race or fault. The others are serial runs.
  * - `serial`, which is what was learned from the serial runs. `serial.stateOf(run)` holds the changes of a run that are compared.
  *   `serial.hasEffect(run)` tells whether it was acknowledged and changed more than bookkeeping, even if that is ignored or masked.
  * - `problem`, if the whole scenario proves nothing.
@@ -82,7 +82,7 @@ export const compare: Checker = {
       if (settings[key]?.length) findings.qualify(`the system file has the waiver ${formatWaiver(key, settings[key])}`);
     const done = findings.done({
       trials: tests.filter((one) => one.problem === undefined).length,
-      serialRuns: [...results.rows.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
+      serialRuns: [...results.eventIndices.keys()].filter(({ test, stage }) => !test && stage === 'settled').length,
       // This counts the serial runs that were reused from an earlier scenario on the same members.
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
@@ -129,8 +129,10 @@ export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
  * Names the updates whose whole effect is ignored or masked. A suite passes once it has compared any change, so the
  * user would not notice otherwise that they were not tested.
  */
-function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
-  const runs = [...rows.keys()].filter((run) => !run.test && run.requests.length === 1 && serial.hasEffect(run));
+function listHiddenUpdates({ eventIndices, serial }: TrialResults): string[] {
+  const runs = [...eventIndices.keys()].filter(
+    (run) => !run.test && run.requests.length === 1 && serial.hasEffect(run),
+  );
   return [...groupByKey(runs, ({ requests }) => requests[0].operation)]
     .filter(([, own]) => own.every((run) => serial.stateOf(run).size === 0))
     .map(([name]) => `the effect of "${name}", which changes only ignored or generated values`);
@@ -140,8 +142,8 @@ function listHiddenUpdates({ rows, serial }: TrialResults): string[] {
  * Names the data that the runs have changed, but that the comparison leaves out. `serial.erratic` are the calls to stubs and the
  * replies that differ between equal serial runs. Of a Redis key, an observation records only whether it expires, and not when.
  */
-function listPartlyCompared({ rows, serial }: TrialResults): string[] {
-  const setsExpiry = [...rows.keys()].some(({ changes }) =>
+function listPartlyCompared({ eventIndices, serial }: TrialResults): string[] {
+  const setsExpiry = [...eventIndices.keys()].some(({ changes }) =>
     changes.some(({ kind, added }) => kind === 'key' && added.some(({ expires }) => expires === true)),
   );
   return [
@@ -156,7 +158,7 @@ function listPartlyCompared({ rows, serial }: TrialResults): string[] {
  * out, because such a note would seem to contradict its finding.
  */
 function listNotes(
-  { tests, rows, serial, neededFreshMembers, restoreError }: TrialResults,
+  { tests, eventIndices, serial, neededFreshMembers, restoreError }: TrialResults,
   failingSubjects: readonly string[],
 ): ComparisonFacts['notes'] {
   const notes: Record<string, string[]> = {};
@@ -175,7 +177,7 @@ function listNotes(
     if (residue === undefined) add(anomaly, subject);
     else for (const { path } of listChangedPaths(residue)) add(anomaly, `${subject} in ${path}`);
   }
-  const serialRuns = [...rows.keys()].filter(({ test }) => !test);
+  const serialRuns = [...eventIndices.keys()].filter(({ test }) => !test);
   for (const run of serialRuns) {
     const { requests } = run;
     const names = requests.map(({ operation }) => operation);

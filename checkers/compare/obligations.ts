@@ -27,7 +27,7 @@ import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-result
  *
  * `trialResultsOf` returns `tests`, with one result for each trial, such as `{subject: 'book + fault', observations, problem: 'its
  * step was not reached'}`. A `problem` says why the trial proves nothing, and the one beside `tests` says so of the whole run. The keys
- * of `rows` are all observations. Those of a trial have a `test`, which is its race or fault, and the others belong to serial runs.
+ * of `eventIndices` are all observations. Those of a trial have a `test`, which is its race or fault, and the others belong to serial runs.
  */
 export function listTrialObligations(history: History): Obligation[] {
   const { tests, problem } = trialResultsOf(history);
@@ -93,8 +93,8 @@ function adviseOn({ outcome, reply }: TrialRequest): string {
  * or masked one. `serial.stateOf` holds only the changes that are compared. `serial.find([one])` returns the runs of a request alone.
  */
 function requireEffects(history: History): Obligation[] {
-  const { rows, serial, tests } = trialResultsOf(history);
-  const runs = [...rows.keys()].filter(({ test, requests }) => test === undefined && requests.length === 1);
+  const { eventIndices, serial, tests } = trialResultsOf(history);
+  const runs = [...eventIndices.keys()].filter(({ test, requests }) => test === undefined && requests.length === 1);
   const updates = runs.filter(({ requests }) => isUpdateRequest(history.header, requests[0]));
   const ofUpdates = [...groupByKey(updates, ({ requests }) => requests[0].operation)].map(([name, group]) => {
     const obligation = obligate('effect', `"${name}" changes the state`, 'trials');

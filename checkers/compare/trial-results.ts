@@ -60,7 +60,7 @@ export interface TrialResult {
 
 export interface TrialResults extends TrialsEvent {
   /** The observations of the last round, each with its index in the history. */
-  rows: ReadonlyMap<TrialEvent, number>;
+  eventIndices: ReadonlyMap<TrialEvent, number>;
   serial: SerialRuns;
   /** The trials with a race or a fault. */
   tests: TrialResult[];
@@ -79,8 +79,8 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   const ended = readEvents<TrialsEvent>(history, 'trials');
   const lastRound = observed.events.at(-1)?.body.series;
   const inLastRound = observed.events.filter(({ body }) => body.series === lastRound);
-  const rows = new Map(inLastRound.map(({ body, row }) => [body, row]));
-  const events = [...rows.keys()];
+  const eventIndices = new Map(inLastRound.map(({ body, row }) => [body, row]));
+  const events = [...eventIndices.keys()];
   const serial = studySerialRuns(events, history.header);
   const ending = ended.events[0]?.body ?? { omissions: [], problem: 'the trials did not finish' };
   const round: Round = {
@@ -95,7 +95,7 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
     return { subject, observations, ...decideTrial(observations, round) };
   });
   const problem = ended.problem ?? observed.problem ?? ending.problem ?? round.problem;
-  return { rows, serial, tests, ...ending, problem };
+  return { eventIndices, serial, tests, ...ending, problem };
 });
 
 /** Returns the events of one kind with their indices, or only a problem if any of them is malformed. */

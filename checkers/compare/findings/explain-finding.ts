@@ -42,7 +42,7 @@ const MAX_ARGUMENTS_LENGTH = 100;
 export function explainFinding(
   result: TrialResult,
   failed: readonly TrialResult[],
-  { serial, rows: eventIndices }: TrialResults,
+  { serial, eventIndices }: TrialResults,
   history: History,
 ): { diagnosis: Diagnosis; details: ComparisonDetails } {
   const { observations } = result;

@@ -1,6 +1,6 @@
 import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { isWeakLink, LINK_TABLE } from '../noise/id-links.js';
+import { LINK_TABLE } from '../noise/id-links.js';
 import type { ChangedRow } from '../state/rows.js';
 import { listChangedCells } from '../state/states.js';
 import { listCompensations } from './compensations.js';
@@ -57,8 +57,10 @@ export function omitHarmlessRows(
   // Link rows are made up by id-links.ts, to record which rows share a generated ID. They repeat the cells of real rows, so they are
   // returned only if no real row differs.
   const realRows = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
-  const hasOneAttemptEach = trial.requests.length > 1 && trial.stage !== 'resent';
-  return realRows.length > 0 ? realRows : rows.filter((row) => hasOneAttemptEach || !isWeakLink(row));
+  if (realRows.length > 0) return realRows;
+  // After a fault, or once a request has been sent again, two attempts may have written the rows, each with its own correlation ID.
+  const mayHaveTwoAttempts = trial.requests.length === 1 || trial.stage === 'resent';
+  return rows.filter(({ isWeakLink }) => !(isWeakLink && mayHaveTwoAttempts));
 }
 
 /** A statement may name a table with or without its schema, and in any case. */

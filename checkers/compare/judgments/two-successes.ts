@@ -14,8 +14,8 @@ import { listChangedCells, listRowsOfState } from '../state/states.js';
  * counts as a bug:
  *
  * - The requests differ, as when Ann and Bob each book seat 1 in their own name.
- * - Each got a generated value of its own, such as a ticket code.
- * - A request changes a number, such as a balance.
+ * - Each got an ID of its own, such as a ticket code.
+ * - A request changes a number, such as a balance. Both clients were then paid, but the balance shows only one payment.
  * - A request stores a value that has one owner, such as the holder of a seat.
  *
  * The first and the last sign do not count if a serial run's refusal is "not found", as after a deletion.
@@ -31,8 +31,8 @@ export function isSecondSuccessHarmful(
   // "Not found" means that the other request has deleted the row. Any other refusal means that it has taken something.
   const isTaken = refusals.every(({ outcome }) => outcome !== 'not-found');
   if (a.id !== b.id && isTaken) return true;
-  const first = listGeneratedValues(a, serial).join();
-  const second = listGeneratedValues(b, serial).join();
+  const first = listIdsInReply(a, serial).join();
+  const second = listIdsInReply(b, serial).join();
   if (first !== '' && second !== '' && first !== second) return true;
   const runsAlone = [a, b].flatMap((one) => serial.find([one]));
   return runsAlone.some((run) => changesNumber(run, serial) || (isTaken && storesOwnedValue(run, serial)));
@@ -40,8 +40,8 @@ export function isSecondSuccessHarmful(
 
 const isGenerated = (value: CellValue) => [ID_MASK, VALUE_MASK].some((mask) => String(value).includes(mask));
 
-/** Returns the real values of the IDs in a reply. */
-function listGeneratedValues(request: TrialRequest, serial: SerialRuns): unknown[] {
+/** Returns the real values of the IDs in a reply. Other masked values, such as durations, give a client nothing. */
+function listIdsInReply(request: TrialRequest, serial: SerialRuns): unknown[] {
   const masked = listRowsOfState(serial.replyOf(request)).flatMap(({ cells }) => cells);
   const generated = masked.filter(({ value }) => String(value).includes(ID_MASK));
   const { cells } = flattenReply(request.operation, request.reply);

@@ -65,15 +65,15 @@ export function learnFutureTimes(
 /** Chooses the label of a time that a trial has stored. `known` are the times that the serial runs have stored in that column. */
 function labelTime(time: number, [start, end]: Clock, known: readonly LabelledTime[]): LabelledTime {
   const offset = time - start;
-  // The very same time, such as one that `given` has stored, keeps its label however late the trial begins.
-  const distanceTo = (other: LabelledTime) => (other.time === time ? -1 : Math.abs(other.offset - offset));
-  const [nearest] = known
-    .filter((other) => distanceTo(other) <= TOLERANCE_MS)
-    .sort((a, b) => distanceTo(a) - distanceTo(b));
-  // A time that had passed when the state was read gets the plain mask, unless that very time already has a label.
-  if (time <= end && nearest?.time !== time) return { time, offset, label: TIME_MASK };
-  const isInFuture = time > end && offset > TOLERANCE_MS;
-  return { time, offset, label: nearest?.label ?? (isInFuture ? `<time +${formatOffset(offset)}>` : TIME_MASK) };
+  // The very same time, such as one that the setup has stored, keeps its label however late the trial begins.
+  const same = known.find((other) => other.time === time);
+  if (same !== undefined) return { time, offset, label: same.label };
+  // It had passed when the state was read.
+  if (time <= end) return { time, offset, label: TIME_MASK };
+  const distanceTo = (other: LabelledTime) => Math.abs(other.offset - offset);
+  const [nearest] = known.toSorted((a, b) => distanceTo(a) - distanceTo(b));
+  if (nearest !== undefined && distanceTo(nearest) <= TOLERANCE_MS) return { time, offset, label: nearest.label };
+  return { time, offset, label: offset > TOLERANCE_MS ? `<time +${formatOffset(offset)}>` : TIME_MASK };
 }
 
 /** Returns the masked times of each column, in ascending order. */

@@ -1,7 +1,7 @@
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { type Cell, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
-import { toNetState } from '../state/states.js';
+import { subtractStates, toNetState } from '../state/states.js';
 import type { Variation } from './variation.js';
 
 /**
@@ -21,11 +21,6 @@ import type { Variation } from './variation.js';
 /** The prefix of the names of the tables that hold link rows. */
 export const LINK_TABLE = 'links of ';
 
-/** Returns whether a row stands for a weak link. */
-export function isWeakLink({ table, source }: ChangedRow): boolean {
-  return table.startsWith(LINK_TABLE) && source.primaryKey === undefined;
-}
-
 type Masks = Pick<Variation, 'mask' | 'listIds'>;
 type RowsOf = (trial: TrialEvent) => readonly ChangedRow[];
 
@@ -38,7 +33,12 @@ interface Mention {
   unmasked: Cell[];
 }
 
-type Target = Pick<Mention, 'path' | 'isKey'>;
+/** Such as from `lines.order_id` to `orders.id`. */
+interface Reference {
+  from: string;
+  to: string;
+  isWeak: boolean;
+}
 
 /** `repetitions` are the serial runs, grouped by their requests. Returns a function that lists the link rows of a trial. */
 export function learnIdLinks(
@@ -49,33 +49,31 @@ export function learnIdLinks(
   const mentions = new Map<TrialEvent, Mention[][]>();
   const mentionsOf = (trial: TrialEvent) => getOrCreate(mentions, trial, () => groupMentions(rowsOf(trial), masks));
   const repeated = repetitions.filter(({ length }) => length > 1);
-  /** Each column that refers to another, with that other column. */
-  const references = new Map<string, Target>();
-  for (const runs of repeated) {
-    const [first, ...others] = runs.map((run) => listReferences(mentionsOf(run)));
-    for (const [column, key] of first)
-      if (others.every((found) => found.get(column)?.path === key.path)) references.set(column, key);
+
+  /** Returns a link row for each new ID in either column of the reference. */
+  function listLinks(trial: TrialEvent, reference: Reference): ChangedRow[] {
+    return mentionsOf(trial).flatMap((mentionsOfId) => {
+      const linked = mentionsOfId.filter(({ path }) => path === reference.from || path === reference.to);
+      return linked.length === 0 ? [] : toLinkRow(reference, linked);
+    });
   }
 
-  /** Returns a link row for each new ID and each reference whose column or key contains that ID. */
-  function listLinks(trial: TrialEvent): ChangedRow[] {
-    return mentionsOf(trial).flatMap((mentionsOfId) =>
-      [...references].flatMap(([column, key]) => {
-        const linked = mentionsOfId.filter(({ path }) => path === column || path === key.path);
-        return linked.length === 0 ? [] : toLinkRow(column, linked, key.isKey);
-      }),
-    );
+  function listCommonReferences(runs: readonly TrialEvent[]): Reference[] {
+    const [first, ...others] = runs.map((run) => findReferences(mentionsOf(run)));
+    return [...first.values()].filter(({ from, to }) => others.every((found) => found.get(from)?.to === to));
   }
 
-  // This is a second pass. A reference whose link rows differ even between equal runs cannot be compared, so it is dropped, and
-  // `listLinks` then skips it. A net state counts the equal rows, by their text. The name of a link row's table ends with its column.
-  for (const runs of repeated) {
-    const [first, ...others] = runs.map((run) => toNetState(listLinks(run)));
-    for (const other of others)
-      for (const [text, { row }] of [...first, ...other])
-        if (first.get(text)?.count !== other.get(text)?.count) references.delete(row.table.slice(LINK_TABLE.length));
+  /** A reference cannot be compared if its link rows differ even between equal runs. */
+  function isSteady(reference: Reference): boolean {
+    return repeated.every((runs) => {
+      const [first, ...others] = runs.map((run) => toNetState(listLinks(run, reference)));
+      return others.every((other) => subtractStates(first, other).length === 0);
+    });
   }
-  return listLinks;
+
+  const byColumn = new Map(repeated.flatMap(listCommonReferences).map((reference) => [reference.from, reference]));
+  const references = [...byColumn.values()].filter(isSteady);
+  return (trial) => references.flatMap((reference) => listLinks(trial, reference));
 }
 
 /** Returns for each new ID the cells that contain it. */
@@ -94,23 +92,29 @@ function groupMentions(rows: readonly ChangedRow[], { mask, listIds }: Masks): M
   return [...byId.values()];
 }
 
-/** Maps the columns that share an ID to one of them. That is a key if there is one, and otherwise the first by name. */
-function listReferences(byId: readonly Mention[][]): Map<string, Target> {
-  const references = new Map<string, Target>();
+/** Of the columns that share an ID, all refer to one: a key if there is one, and otherwise the first by name. The result is by `from`. */
+function findReferences(byId: readonly Mention[][]): Map<string, Reference> {
+  const references = new Map<string, Reference>();
   for (const mentions of byId) {
     const [target] = mentions.toSorted((a, b) => Number(b.isKey) - Number(a.isKey) || (a.path < b.path ? -1 : 1));
-    for (const { path } of mentions)
-      if (path !== target.path && !references.get(path)?.isKey) references.set(path, target);
+    for (const { path } of mentions) {
+      const refersToKey = references.get(path)?.isWeak === false;
+      if (path !== target.path && !refersToKey)
+        references.set(path, { from: path, to: target.path, isWeak: !target.isKey });
+    }
   }
   return references;
 }
 
 /**
- * Builds the link row of one ID for the referring `column`. For an order with two lines, it has the counts 2 (references) and 1 (rows
- * with that key), and the unmasked cells of all three rows. It must not depend on the ID or on the order of rows, so the mentions
- * are sorted by their unmasked cells. A stream may have a message twice, so equal messages count once.
+ * Builds the link row of one ID. An open order with two lines gives these cells:
+ *
+ *   the number of references: 2, the number of rows with that key: 1, lines.item[0]: milk, lines.item[1]: tea, orders.state[0]: open
+ *
+ * The row must not depend on the ID or on the order of rows, so the mentions are sorted by their unmasked cells. A stream may have a
+ * message twice, so equal messages count once.
  */
-function toLinkRow(column: string, mentions: readonly Mention[], refersToKey: boolean): ChangedRow {
+function toLinkRow({ from: column, isWeak }: Reference, mentions: readonly Mention[]): ChangedRow {
   const textOf = ({ path, unmasked }: Mention) => `${path} ${unmasked.map((cell) => JSON.stringify(cell)).sort()}`;
   const distinct = [...groupByKey(mentions, textOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -128,5 +132,5 @@ function toLinkRow(column: string, mentions: readonly Mention[], refersToKey: bo
   };
   cells.unshift(...Object.entries(counts).map(([name, value]) => ({ column: name, position: '', value })));
   const table = LINK_TABLE + column;
-  return { table, source: { name: table, kind: 'table', primaryKey: refersToKey ? [] : undefined }, sign: 1, cells };
+  return { table, source: { name: table, kind: 'table' }, sign: 1, cells, isWeakLink: isWeak };
 }

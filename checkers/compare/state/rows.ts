@@ -29,6 +29,8 @@ export interface ChangedRow {
   sign: number;
   /** A null has no cell. */
   cells: Cell[];
+  /** Set for a made-up row which records that rows share an ID that is the key of none of them. */
+  isWeakLink?: boolean;
 }
 
 /** The column that holds the name of a key of a key-value store. */

@@ -237,7 +237,7 @@ function leaveFindingOpen(result: RunResult, finding: ComparisonFinding, { histo
  */
 function canShortWaitsExplain({ log: hurried }: RunResult, { log: patient }: RunResult): boolean {
   if (hurried === undefined || patient === undefined) return false;
-  const hasWaited = [...trialResultsOf(patient).rows.keys()].some(({ stage }) => stage === 'late');
+  const hasWaited = [...trialResultsOf(patient).eventIndices.keys()].some(({ stage }) => stage === 'late');
   return hasWaited || trialResultsOf(hurried).omissions.includes(EARLY_REDELIVERY);
 }
 

@@ -75,7 +75,9 @@ export function explainServerErrors(
         const { trial, serial } = (test && explainFinding(test, [test], results, history).details) ?? {};
         return trial ? explain(kind, subject, trial, serial!) : [];
       });
-    const runs = [...results.rows].filter(([{ test, requests }]) => test === undefined && requests.some(hasFailed));
+    const runs = [...results.eventIndices].filter(
+      ([{ test, requests }]) => test === undefined && requests.some(hasFailed),
+    );
     return Array.from(
       groupByKey(runs, ([{ requests }]) => requests.find(hasFailed)!.operation),
       ([operation, [[{ since, requests }, row]]]) => {

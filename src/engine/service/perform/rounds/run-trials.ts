@@ -16,13 +16,22 @@ import { repeatUntilServed, undoPreparation } from '../trial/unserved-requests.j
 import { runRound } from './run-round.js';
 
 /**
- * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. Each attempt is one round of serial runs and
- * trials. The `usual` attempt restores the stores between trials, which is fastest. If two equal serial runs then differ, as when a
- * rate limiter in memory refuses the second booking, a new round begins in the next of these ways:
+ * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. A round is a set of serial runs and the trials that are
+ * compared with them. It is unusable if two equal serial runs differ, and the next of these attempts then begins a new one:
  *
- * - `anew`: with the state prepared again, if the members are shared. A token may have expired since an earlier scenario got it.
- * - `slow`: with a long wait, in case the work of a request had not ended.
- * - `fresh`: with fresh members for each trial, in case a member remembers earlier ones. A RememberedError skips the ways above.
+ * 1. `usual` restores the stores between trials, which is fastest.
+ * 2. `anew` prepares the state again. On members that scenarios share, a token may have expired since an earlier scenario got it.
+ * 3. `slow` waits long after each request, in case its work had not ended.
+ * 4. `fresh` starts the members anew for each trial, in case one remembers earlier trials.
+ *
+ * An attempt is skipped if it cannot help:
+ *
+ *   The round has ended because                                  Skipped
+ *   equal runs left different data (UnsteadyError)               nothing
+ *   an equal request was once refused (UnsteadyError)            slow
+ *   a store could not be restored (RestoreError)                 slow
+ *   a value comes from a member's memory (RememberedError)       anew and slow
+ *   no request changed a store, and there is a final read        anew and slow
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
@@ -37,8 +46,6 @@ interface Progress {
   /** Set if the latest attempt that failed did so because a store could not be restored. */
   restoreError?: string | undefined;
 }
-
-const NO_STORED_CHANGE = 'No request changed a store, but the final read may show a change';
 
 /** Runs the trials on members that serve only this scenario. Returns a function that describes the current stage, for progress reports. */
 export function runTrials(ports: TrialPorts, done: () => void): () => string {
@@ -81,6 +88,7 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
       ({ observation }) => observation.number < firstNumber,
     );
+    // Only a first round reuses the runs of other scenarios.
     const borrowedRuns = roundNumber === 1 ? fromEarlierScenarios.length : 0;
     const ending: TrialsEvent = {
       omissions: [...runner.state.omissions, ...(crossTrial.unmoved ? [UNMOVED_COUNTERS] : [])],
@@ -109,9 +117,35 @@ function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, sl
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
   const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
   if (prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
-  attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
+  if (slowWait > wait) attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
   if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
   return attempts;
+}
+
+/** Why an attempt has given no usable round. */
+interface Setback {
+  /** A sentence for the user. */
+  cause: string;
+  /** The later attempts that would end in the same way. */
+  useless: Attempt['name'][];
+  restoreError?: string;
+}
+
+/** The data may be where only the final read shows it, and that is sent only to fresh members. */
+const NO_STORED_CHANGE: Setback = {
+  cause: 'No request changed a store, but the final read may show a change',
+  useless: ['anew', 'slow'],
+};
+
+/** This is the table at the top of the file. Any other error is thrown again. */
+function toSetback(error: unknown, { usesFreshMembers }: Attempt): Setback {
+  if (error instanceof RestoreError)
+    return { cause: `Touchstone ${error.message}`, useless: ['slow'], restoreError: error.message };
+  if (!(error instanceof UnsteadyError)) throw error;
+  const cause = describeUnsteadiness(error.unsteadiness);
+  if (error instanceof RememberedError && !usesFreshMembers) return { cause, useless: ['anew', 'slow'] };
+  const differsInReplies = error.unsteadiness.requests !== undefined;
+  return { cause, useless: differsInReplies ? ['slow'] : [] };
 }
 
 /**
@@ -123,45 +157,25 @@ function* tryAttempts(
   attempts: readonly Attempt[],
   progress: Progress,
 ): TrialTask<string | undefined> {
-  const { ports, pace, crossTrial } = runner;
-  let mayLongerWaitHelp = pace.slowWait > pace.wait;
-  /** Why the latest attempt has failed, as a sentence for the user. */
-  let cause: string | undefined;
-  let needsFreshMembers = false;
+  const { ports, crossTrial } = runner;
+  const useless = new Set<Attempt['name']>();
+  let setback: Setback | undefined;
   for (const attempt of attempts) {
-    const isUseless =
-      (attempt.name === 'slow' && !mayLongerWaitHelp) ||
-      (attempt.name === 'anew' && cause === undefined) ||
-      (needsFreshMembers && !attempt.usesFreshMembers);
-    if (isUseless) {
-      // A skipped attempt still uses up its number.
-      progress.roundNumber++;
-      continue;
-    }
+    if (useless.has(attempt.name)) continue;
     progress.attempt = attempt;
     try {
-      yield* prepareAttempt(runner, attempt, cause);
+      yield* prepareAttempt(runner, attempt, setback?.cause);
       const hasEffect = yield* runAttempt(runner, progress);
       if (hasEffect || ports.run.system.finalRead === undefined) break;
-      // No store has changed. The data may be where only the final read shows it, and that is sent only to fresh members.
-      // So the loop goes on to the attempt `fresh`, and skips `slow`.
-      mayLongerWaitHelp = false;
+      setback = NO_STORED_CHANGE;
     } catch (error) {
       if (error instanceof TrialError) return error.message;
-      if (error instanceof UnsteadyError) {
-        // An equal request was acknowledged in one run and not in another. That points to a member's memory, so `slow` is skipped.
-        const differsInReplies = error.unsteadiness.requests !== undefined;
-        if (differsInReplies) mayLongerWaitHelp = false;
-        needsFreshMembers = error instanceof RememberedError;
-        cause = describeUnsteadiness(error.unsteadiness);
-        progress.restoreError = undefined;
-      } else if (error instanceof RestoreError) {
-        mayLongerWaitHelp = false;
-        cause = `Touchstone ${error.message}`;
-        progress.restoreError = error.message;
-      } else throw error;
+      setback = toSetback(error, attempt);
+      // No later scenario may reuse the serial runs of an unusable round.
       crossTrial.saved?.serialRuns.clear();
     }
+    progress.restoreError = setback.restoreError;
+    for (const name of setback.useless) useless.add(name);
   }
   return undefined;
 }
@@ -169,7 +183,7 @@ function* tryAttempts(
 function* prepareAttempt(
   runner: TrialRunner,
   { name, usesFreshMembers }: Attempt,
-  cause = NO_STORED_CHANGE,
+  cause: string | undefined,
 ): TrialTask {
   const { run, prepareAnew } = runner.ports;
   if (name === 'fresh') run.notify(`Note: each trial gets fresh members, which is slow. ${cause}.`);
@@ -182,7 +196,8 @@ function* prepareAttempt(
 }
 
 /**
- * Runs a round, and returns whether any request has changed the state. It begins again if a control asks for that.
+ * Runs a round, and returns whether any request has changed the state. An experiment within the round, such as a fresh start, may change the
+ * state from which its runs begin. It then throws NewRoundError, and the same attempt begins another round.
  */
 function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean> {
   const { pace, crossTrial } = runner;
