@@ -49,11 +49,8 @@ const SIMULATED = {
   connecting: 100 * MS,
   /** How far a trial's hold may outlast the other request. A longer one would let leases expire, and would no longer be a race. */
   backgroundHold: 2 * SECOND,
-  /**
-   * The same limit if a client waits for the held statement. The other request may wait for its locks, so a longer hold would make
-   * both time out.
-   */
-  awaitedHold: Infinity,
+  /** A further limit if the held request has not replied yet. The other may wait for its locks, so both clients could time out. */
+  holdBeforeReply: Infinity,
   /** How long a request is kept back until the adapter sends the other. It must not make a client time out. */
   secondRequest: 400 * MS,
 
@@ -97,7 +94,7 @@ const REAL_TIME: ServiceWaits = {
   // A real member takes a while to start, which already makes the outage long enough.
   downtime: 100 * MS,
   scheduling: 150 * MS,
-  awaitedHold: 400 * MS,
+  holdBeforeReply: 400 * MS,
   usual: 2 * SECOND,
 };
 

@@ -100,7 +100,7 @@ export function generateWithFaults(
     ...(faults.length > 0 && { faults }),
     ...(subject === 'simulatedMembers' && createDraws(seed, 'stalls').chance(0.1) && { stalls: 'random' }),
     ...(hasLongStalls && { stalls: describeLongStalls(context) }),
-    ...chooseRequirements(run, duration, timeout, incident?.backoffMs),
+    ...chooseRequirements(run, { durationMs: duration, timeoutMs: timeout, backoffMs: incident?.backoffMs }),
   });
   return { scenario, ingredients: names };
 }
@@ -168,7 +168,7 @@ export function generateContention(run: RunBasis, isInWaves: boolean): Generated
       arrangeInWaves(workload, { ...pilot, nodes: nodes.slice(0, setup.nodes) }, scaleMs, slowPair)),
     network: { delay: { exponential: '1ms' } },
     ...(profile.shape.subject === 'simulatedMembers' && { stalls: 'random' }),
-    ...chooseRequirements(run, duration),
+    ...chooseRequirements(run, { durationMs: duration }),
   });
   return { scenario, ingredients: ['concurrent requests'] };
 }
@@ -223,15 +223,19 @@ function describeParticipants(
   };
 }
 
+interface RunTimes {
+  durationMs?: number;
+  timeoutMs?: number | undefined;
+  backoffMs?: number | undefined;
+}
+
 /**
  * Returns the `limits` and `checks` of a scenario. Without `timeoutMs`, clients are patient. The system's limits win, but
  * `backoffMs` is added to any patience.
  */
 export function chooseRequirements(
   { pilot, profile }: Pick<ScenarioSpace, 'pilot' | 'profile'>,
-  durationMs: number,
-  timeoutMs?: number,
-  backoffMs = 0,
+  { durationMs = 0, timeoutMs, backoffMs = 0 }: RunTimes,
 ) {
   const { spec, limits: stated } = pilot.definition;
   const { scaleMs, ignoresRequests } = profile;

@@ -72,8 +72,8 @@ export function findCausedExchanges(
   const wasWoken = createWakeTest(trace);
   /** When each machine sent or received something that was caused. */
   const activityTimes = new Map<string, number[]>();
-  /** For each connection with an open transaction, whether a request has caused that transaction. */
-  const transactions = new Map<number, boolean>();
+  /** By connection, while that has an open transaction. */
+  const isTransactionCaused = new Map<number, boolean>();
 
   function followsCausedWork({ from, start }: TrafficExchange): boolean {
     const recent = activityTimes.get(from)?.slice(-MAX_RECENT_ACTIVITY) ?? [];
@@ -83,11 +83,11 @@ export function findCausedExchanges(
   const caused: TrafficExchange[] = [];
   for (const one of trace.exchanges) {
     const { from, to, connection, transaction } = one;
-    const isOneCaused = isCaused(one, transactions.get(connection) === true, followsCausedWork);
-    if (transaction === 'end') transactions.delete(connection);
+    const isOneCaused = isCaused(one, isTransactionCaused.get(connection) === true, followsCausedWork);
+    if (transaction === 'end') isTransactionCaused.delete(connection);
     // A bare BEGIN does not show what the transaction is for, so it does not make the later statements count as caused.
-    else if (transaction === 'begin') transactions.set(connection, isOneCaused && one.role !== 'transaction');
-    else if (isOneCaused && transactions.has(connection)) transactions.set(connection, true);
+    else if (transaction === 'begin') isTransactionCaused.set(connection, isOneCaused && one.role !== 'transaction');
+    else if (isOneCaused && isTransactionCaused.has(connection)) isTransactionCaused.set(connection, true);
     if (!isOneCaused) continue;
     caused.push(one);
     getOrCreate(activityTimes, from, () => []).push(one.start, one.end ?? one.start);
@@ -124,17 +124,18 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
     const time = one.start - trace.start;
     const rhythm = rhythms.get(signature);
     const previous = latestExpected.get(signature);
-    // An exchange is expected if it precedes the workload, or if its signature's timer could have sent it at this time.
-    const isExpected =
-      time < 0 ||
-      (rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previous && previous.start - trace.start)));
+    const previousTime = previous && previous.start - trace.start;
+    const fitsRhythm = rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previousTime));
+    // Expected means that the members might send it now without any request. Before the workload, there is none.
+    const isExpected = time < 0 || fitsRhythm;
     // In real time, the end of the trace may cut off the reply to an ordinary poll, so a missing reply is not a new one.
     if (trace.isRealTime && isExpected && one.outcome === 'unanswered') return false;
     if (isExpected) latestExpected.set(signature, one);
     // Once a request has changed some data, every later poll returns it. Only the first of those is caused.
     const repeatsPreviousPoll =
       isExpected && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
-    if (!idleContents.has(contentOf(one)) && !repeatsPreviousPoll) return true;
+    const hasNewReply = !idleContents.has(contentOf(one)) && !repeatsPreviousPoll;
+    if (hasNewReply) return true;
     // A worker goes back to waiting whenever it has finished a job, so such a wait has no rhythm and its time proves nothing.
     if (isTimedOutWait(one) && idleTimeouts.has(contentOf(one))) return false;
     if (!isExpected || isInCausedTransaction) return true;

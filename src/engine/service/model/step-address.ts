@@ -42,11 +42,8 @@ interface Recognition {
   isAlike(example: TrafficExchange, other: TrafficExchange): boolean;
   /** Whether idle members never send such an exchange. Only a distinct exchange can be an anchor. */
   isDistinct(exchange: TrafficExchange): boolean;
-  /**
-   * Set for a trigger. If the anchor and the end of a transaction have the same server, a trigger expects them on the
-   * same connection.
-   */
-  bindsConnection: boolean;
+  /** A trigger expects a COMMIT on the connection of its anchor, if both go to the same server. A matcher does not. */
+  isTrigger: boolean;
 }
 
 /** Returns the address of `step`. `sent` are the exchanges of the trace among which it is counted, in order. */
@@ -81,11 +78,11 @@ function findAnchor(
   const isOwn = (one: TrafficExchange) =>
     endsTransaction ? one.connection === exchange.connection : one.from === exchange.from;
   const ownAnchor = wasWoken ? undefined : ofRequest.findLast(isOwn);
-  // Otherwise the latest exchange of any sender will do, except for the trigger of a COMMIT. That exchange may be on another connection
-  // to the same server, and the trigger would wait in vain for a COMMIT on that connection. So such a trigger gets the first exchange,
-  // which is usually the client's request and goes to another server.
-  const fallback = endsTransaction && recognition.bindsConnection ? ofRequest.at(0) : ofRequest.at(-1);
-  return ownAnchor ?? fallback;
+  if (ownAnchor !== undefined) return ownAnchor;
+  // The latest exchange may be on another connection to the same server, where a trigger would wait in vain for the COMMIT.
+  // The first is usually the client's request, which goes to another server.
+  if (endsTransaction && recognition.isTrigger) return ofRequest.at(0);
+  return ofRequest.at(-1);
 }
 
 /** Returns the exchanges among which an anchor's `nth` counts: the distinct ones of its kind. */
@@ -127,12 +124,14 @@ export function createRealTimeTrigger(
 ) {
   const nameOf = (machine: string) => (machine === ADAPTER_NAME ? ALL_CLIENTS : groupOf(machine));
   // A member that serves clients has no group, so the trigger omits its `from` or `to`. An omitted field matches any machine.
+  const matchesEnd = (named: string, other: string) => nameOf(named) === undefined || nameOf(named) === nameOf(other);
   const isAlike: Recognition['isAlike'] = (example, other) =>
-    (['from', 'to'] as const).every((end) => [undefined, nameOf(other[end])].includes(nameOf(example[end]))) &&
+    matchesEnd(example.from, other.from) &&
+    matchesEnd(example.to, other.to) &&
     matchesExchange(example.message!, other);
   const isDistinct = (example: TrafficExchange) => !idle.exchanges.some((one) => isAlike(example, one));
   const sent = trace.exchanges.filter(({ start, message }) => start >= trace.start && message !== undefined);
-  const address = locateStep(step, sent, idle, { isAlike, isDistinct, bindsConnection: true });
+  const address = locateStep(step, sent, idle, { isAlike, isDistinct, isTrigger: true });
   const format = ({ example: { message, from, to }, nth }: CountedExchange) => ({
     message,
     from: nameOf(from),
@@ -156,7 +155,7 @@ export function createStepMatcher(
   const idleKinds = new Set(idle.exchanges.map(kindOf));
   const idleOutlines = new Set(idle.exchanges.map(outlineExchange));
   const recognition: Recognition = {
-    bindsConnection: false,
+    isTrigger: false,
     isAlike: (example, other) => kindOf(example) === kindOf(other),
     // A poll that has found work differs from idle ones only in its reply. An outline is the pattern with a simplified reply.
     isDistinct: (one) => !idleKinds.has(kindOf(one)) || !idleOutlines.has(outlineExchange(one)),

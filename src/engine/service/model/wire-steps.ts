@@ -69,9 +69,7 @@ export interface WireStep extends CausedExchange {
   operation: string;
   /** Whether the first request of its trace has caused it. */
   isOfFirstRequest: boolean;
-  /**
-   * The exchanges with which it reads or writes a store: the step itself, or for a commit the writes that it commits.
-   */
+  /** The exchanges with which it reads or writes a store: the step itself, or for a commit the writes that it commits. */
   accesses: readonly TrafficExchange[];
   /** The groups of its sender and its receiver, such as `members db`. */
   route: string;
@@ -88,7 +86,7 @@ export interface WireStep extends CausedExchange {
   afterReplyMs: number;
   /** Whether its caller may hold the lease of a job. After a crash, such a job is retried only when the lease ends. */
   isLeased: boolean;
-  /** The faults that can be injected at this step. */
+  /** A crash or restart of a member at this step, and the loss of its reply, as far as each is possible. */
   faults: StepFault[];
   /** Returns the `when` of a scenario's fault that matches only this step. Its exchange must have a `message`. */
   toTrigger(): Readonly<Record<string, unknown>>;
@@ -183,7 +181,7 @@ function listRequestSteps(
   const upcoming = groupByKey(labelled.toReversed(), ({ exchange }) => exchange.from);
   const findNextTitle = (member: string) => upcoming.get(member)?.at(-1)?.title;
   const countName = createCounter();
-  const countPlace = createCounter();
+  const countIdPrefix = createCounter();
 
   return labelled.flatMap((step): WireStep | [] => {
     const { exchange, label, ordinal, time, wasWoken } = step;
@@ -192,10 +190,9 @@ function listRequestSteps(
     const transaction = transactions.get(exchange);
     const committedWrites = exchange.transaction === 'end' ? (transaction ?? []).filter(mayWrite) : [];
     // Two paths of an operation may each end with a COMMIT, but of different writes. So the ID includes those writes.
-    // `place` is the ID without its last part, which counts the steps of this request that are otherwise equal.
     const content = [exchange.label, exchange.message ?? exchange.request, ...committedWrites.map((one) => one.label)];
-    const place = `${operation} ${caller} ${content.join()} ${server}`;
-    const id = `${place} ${countPlace(place)}`;
+    const idPrefix = `${operation} ${caller} ${content.join()} ${server}`;
+    const id = `${idPrefix} ${countIdPrefix(idPrefix)}`;
     const name = `${operation} ${kindOf(exchange, groupOf)}`;
     const nameCount = countName(name);
     upcoming.get(exchange.from)!.pop();
@@ -203,8 +200,7 @@ function listRequestSteps(
     const toTrigger = () =>
       trace.isRealTime ? createRealTimeTrigger(step, trace, idle, groupOf) : createSimulatedTrigger(exchange, trace);
     const isToServingMember = groupOf(exchange.to) === undefined;
-    // These are a crash or restart of a member at this step, and the loss of the step's reply, as far as each is possible.
-    const faults = listStepFaults({ ...step, toTrigger }, findNextTitle, trace, isToServingMember);
+    const faults = listStepFaults({ ...step, toTrigger }, { trace, isToServingMember, findNextTitle });
     if (faults.length === 0) return [];
     // A client's request, a call to a serving member, a delivery and a woken read do not count as accesses to a store.
     const isAccess = caller !== ALL_CLIENTS && !isToServingMember && !isSentByServer(exchange, trace) && !wasWoken;
@@ -284,16 +280,17 @@ function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchan
 function findLeasedWork(
   exchanges: readonly TrafficExchange[],
   transactions: ReadonlyMap<TrafficExchange, TrafficExchange[]>,
-  isSentWhileIdle: (exchange: TrafficExchange) => boolean,
+  pollsStore: (exchange: TrafficExchange) => boolean,
 ): Set<TrafficExchange> {
   const isPoll = (one: TrafficExchange) =>
-    serverKindOf(one.protocol) !== 'broker' && one.role !== 'transaction' && isSentWhileIdle(one);
+    serverKindOf(one.protocol) !== 'broker' && one.role !== 'transaction' && pollsStore(one);
   const takesJob = (one: TrafficExchange) =>
     effectOf(one, transactions.get(one)) === 'lasting' && (transactions.get(one) ?? [one]).some(isPoll);
-  const bySender = groupByKey(exchanges, ({ from }) => from);
-  return new Set(
-    [...bySender.values()].flatMap((sent) => (sent.some(takesJob) ? sent.slice(sent.findIndex(takesJob), -1) : [])),
-  );
+  const leased = [...groupByKey(exchanges, ({ from }) => from).values()].flatMap((sent) => {
+    const taken = sent.findIndex(takesJob);
+    return taken < 0 ? [] : sent.slice(taken, -1);
+  });
+  return new Set(leased);
 }
 
 /** Maps each exchange of a transaction to all of them. */

@@ -12,9 +12,10 @@ import type { ServiceModel } from './service-model.js';
  * keys. Two concurrent `create-key` requests can exceed that limit only if the user already has two keys.
  *
  * So the update is repeated until it behaves differently. The last request that was admitted and the first that was not
- * are then raced. If the same request cannot succeed twice, one argument is varied between the repetitions, such as the
- * key's name. Arguments are computed from draws: numbers in [0, 1), each with a name called its purpose. To vary an
- * argument, the repetitions give one draw different numbers.
+ * are then raced. If the same request cannot succeed twice, as with a key whose name is taken, one argument must vary.
+ *
+ * An operation computes each argument from a number in [0, 1), which it asks for by a name such as 'argument 0'. That name is the
+ * `purpose` of the number. To vary the argument, the repetitions get the numbers 0, 1/21, 2/21 and so on for that purpose.
  */
 
 /** Finds limits up to 20. */
@@ -47,41 +48,37 @@ export async function findLimit(
   async function send(requests: readonly object[]): Promise<TracedRequest[]> {
     const entries = [...preparing, ...requests, { wait: model.waits.between }];
     const title = `${name} repeatedly`;
-    const traced = await model.trace({
-      name: title,
-      title,
-      subjects: [name],
-      entries,
-      preparingCount: preparing.length,
-      since: 1,
-    });
+    const traced = await model.trace({ title, subjects: [name], entries, preparingCount: preparing.length });
     return typeof traced === 'string' ? [] : traced.requests;
   }
 
-  // The script `alone` has sent the update at least twice, with the same draws. `done` means that a request did its work.
-  const isRepeatable = alone.requests.every(({ effect }) => effect === 'done');
-  // Each draw is varied in turn, until one reveals a limit. If the same request can be repeated, none is varied.
-  const purposes = isRepeatable ? [undefined] : drawArguments(name, at, 'c1').purposes;
-  for (const purpose of purposes) {
-    const all = Array.from({ length: MAX_REPETITIONS }, (_, i) =>
-      request(name, at, 'c1', purpose === undefined ? undefined : { purpose, number: i / MAX_REPETITIONS }),
-    );
-    // Different numbers may give the same argument. Such a duplicate could be refused, and look like a limit, so it is dropped.
-    const requests = purpose ? [...new Map(all.map((one) => [canonicalJson(one), one])).values()] : all;
+  async function findLimitAmong(requests: readonly object[]): Promise<LimitState | undefined> {
     const sent = requests.length > 2 ? await send(requests) : [];
     const beyond = findFirstBeyondLimit(sent);
-    if (beyond === undefined) continue;
+    if (beyond === undefined) return undefined;
     // A rate limit expires, so not all trials would start just below it, and it is skipped. In the simulator, the requests are sent
     // again with a long pause before the one beyond the limit. In real time that is too slow, so only status 429 shows a rate limit.
     const pause = { wait: formatScenarioDuration(serviceWaitsOf().longest) };
-    const isLasting = model.idle.isRealTime
-      ? sent[beyond].result.status !== 429
-      : findFirstBeyondLimit(await send([...requests.slice(0, beyond), pause, requests[beyond]])) === beyond;
-    if (isLasting)
-      return {
-        preparing: [...preparing, ...requests.slice(0, beyond - 1)],
-        together: [requests[beyond - 1], { ...requests[beyond], client: 'c2', at: other }],
-      };
+    const isRateLimit = model.idle.isRealTime
+      ? sent[beyond].result.status === 429
+      : findFirstBeyondLimit(await send([...requests.slice(0, beyond), pause, requests[beyond]])) !== beyond;
+    if (isRateLimit) return undefined;
+    return {
+      preparing: [...preparing, ...requests.slice(0, beyond - 1)],
+      together: [requests[beyond - 1], { ...requests[beyond], client: 'c2', at: other }],
+    };
+  }
+
+  // The script `alone` has sent the same request at least twice. `done` means that a request did its work.
+  const isRepeatable = alone.requests.every(({ effect }) => effect === 'done');
+  const numbers = Array.from({ length: MAX_REPETITIONS }, (_, i) => i / MAX_REPETITIONS);
+  if (isRepeatable) return findLimitAmong(numbers.map(() => request(name, at, 'c1')));
+  for (const purpose of drawArguments(name, at, 'c1').purposes) {
+    const varied = numbers.map((number) => request(name, at, 'c1', { purpose, number }));
+    // Different numbers may give the same argument. Such a duplicate could be refused, and look like a limit, so it is dropped.
+    const distinct = new Map(varied.map((one) => [canonicalJson(one), one]));
+    const limit = await findLimitAmong([...distinct.values()]);
+    if (limit !== undefined) return limit;
   }
   return undefined;
 }

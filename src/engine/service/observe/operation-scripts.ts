@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { splitMix } from '../../run/drivers/requests.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 
@@ -40,17 +41,16 @@ export interface OperationScript {
   preparingCount?: number;
   /** Set if the trace must list what the entries after the preparation have changed in the stores. That costs a read. */
   listsChanges?: boolean;
-  /**
-   * The same entries with only the first request, if the later ones equal it. They might redo work that a fault has lost.
-   */
+  /** The same entries with only the first request, if the later ones equal it. They might redo work that a fault has lost. */
   unrepeated?: object[] | undefined;
   /** The first version of the suite that had this script with this preparation. A user's older baseline cannot list its findings. */
   since: number;
-  /**
-   * Returns requests that show whether a member has recovered. There are two, as the first may find a dead connection.
-   */
+  /** Returns requests that show whether a member has recovered. There are two, as the first may find a dead connection. */
   probe?(member: string): object[];
 }
+
+/** The part of a script that it takes to run it and to read its steps. */
+export type ScriptToTrace = Pick<OperationScript, 'title' | 'subjects' | 'entries' | 'preparingCount' | 'listsChanges'>;
 
 /** What a trial of the comparison sends. */
 export interface TrialScript {
@@ -101,7 +101,7 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     entries,
     preparingCount: preparing.length,
     unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
-    since: preparation === undefined ? 1 : 2,
+    since: preparation === undefined ? INTRODUCED_IN.firstSuite : INTRODUCED_IN.preparations,
     probe: (at) => [request(name, at), request(name, at)],
   };
 }
@@ -114,7 +114,8 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
   const preparing = [...prepare([name, ...subjects], preparation?.after), wait];
   const reads = subjects.flatMap(requestEverywhere);
   const entries = [...preparing, ...reads, wait, ...reads, ...requestEverywhere(name), wait, ...reads];
-  return { name, title: `${name} between reads`, subjects, entries, preparingCount: preparing.length, since: 2 };
+  const title = `${name} between reads`;
+  return { name, title, subjects, entries, preparingCount: preparing.length, since: INTRODUCED_IN.preparations };
 }
 
 /**
@@ -135,7 +136,8 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
     ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
-  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, since: 1 }];
+  const since = INTRODUCED_IN.firstSuite;
+  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, since }];
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPlainMap } from '../../scenario/system-file/source.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import {
   isOwnOperation,
   listScriptedOperations,
@@ -51,9 +52,7 @@ export function listOperationPairs(inputs: ScriptInputs): string[][] {
   ];
 }
 
-/**
- * Returns the race of two operations, with its variants. `since` is the first version of the suite that had the pair.
- */
+/** Returns the race of two operations, with its variants. `since` is the first version of the suite that had the pair. */
 export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number): PairScript {
   const { needed } = inputs.preparations ?? {};
   // `needed` has the preparation of each update that does not work in the initial state.
@@ -65,7 +64,7 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
       ...script,
       name: `${script.name} ${suffix}`,
       title: `${script.title}, ${suffix}`,
-      since: Math.max(2, since),
+      since: Math.max(INTRODUCED_IN.raceVariants, since),
     };
   };
   const [first, second] = chooseMembers(inputs);
@@ -79,7 +78,7 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
   const isPrepared = pair.some((name) => needed?.has(name));
   return {
     ...scriptPair(inputs, pair, usual),
-    since: Math.max(since, isPrepared ? 2 : 1),
+    since: isPrepared ? Math.max(INTRODUCED_IN.preparations, since) : since,
     variants: variants.map(scriptVariant),
     listTrialScripts,
   };
@@ -184,7 +183,8 @@ function findArgumentsToVary(inputs: ScriptInputs, pair: string[], choice: numbe
     listLeaves(first.args).some((one) => isDeepStrictEqual(one, leaf)),
   );
   // If the requests already differ and share only one value, that value must stay. Otherwise they would no longer use the same row.
-  if (common.length < 2 && (pair[0] !== pair[1] || !isDeepStrictEqual(first.args, second.args))) return new Map();
+  const areEqual = pair[0] === pair[1] && isDeepStrictEqual(first.args, second.args);
+  if (!areEqual && common.length < 2) return new Map();
   return new Map(
     second.purposes.flatMap((purpose): [string, string][] => {
       const redrawn = new Map(listLeaves(drawBoth(purpose)[1].args));

@@ -109,8 +109,8 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
     if (modelled.has(name) || !isObserved(inputs, name)) continue;
     const furtherState = needed.has(name) ? undefined : await findFurtherState(inputs, name, usual, trace);
     if (furtherState !== undefined) further.set(name, furtherState);
-    // The states in which to look for an effect that only a read shows. An undefined entry is the initial state.
-    const states = [needed.get(name), furtherState ?? { after: listOtherUpdates(inputs, name) }];
+    // The states in which to look for an effect that only a read shows.
+    const states = [needed.get(name) ?? { after: [] }, furtherState ?? { after: listOtherUpdates(inputs, name) }];
     const seemsIneffective = rankOf(usual) < DONE && !usual.isCheckedRefusal && !inputs.isComparedOnly;
     if (seemsIneffective && !(await changesReads(inputs, name, states, trace)))
       ineffective.set(name, describeIneffective(usual));
@@ -212,16 +212,14 @@ async function prepareReads(
     if (alone === undefined || alone.requests.length === 0) continue;
     // A refusal is a normal reply if a check asserts on it, or if the read lists it under its own `errors`.
     const ownErrors = spec.errorClasses?.[name] ?? {};
-    let isServed =
-      rankOf(alone) > REFUSED ||
-      alone.isCheckedRefusal ||
-      findErrorRow(spec, name, alone.requests[0].result, ownErrors) !== undefined;
+    const isOwnError = findErrorRow(spec, name, alone.requests[0].result, ownErrors) !== undefined;
+    if (rankOf(alone) > REFUSED || alone.isCheckedRefusal || isOwnError) continue;
     for (const candidate of listCandidates(inputs, name, search)) {
-      if (isServed) break;
-      isServed = rankOf(await trace(scriptAlone(inputs, name, candidate))) > REFUSED;
-      if (isServed) servedAfter.set(name, candidate);
+      if (rankOf(await trace(scriptAlone(inputs, name, candidate))) === REFUSED) continue;
+      servedAfter.set(name, candidate);
+      break;
     }
-    if (!isServed) failingReads.set(name, describeIneffective(alone));
+    if (!servedAfter.has(name)) failingReads.set(name, describeIneffective(alone));
   }
   return { servedAfter, failingReads };
 }
@@ -248,9 +246,7 @@ export async function changesReads(
     // The script sends all reads three times: twice before the update, and once after it.
     const passLength = results.length / 3;
     const fieldsOfPass = (pass: number) => listFields(results.slice(pass * passLength, (pass + 1) * passLength));
-    const first = fieldsOfPass(0);
-    const second = fieldsOfPass(1);
-    const last = fieldsOfPass(2);
+    const [first, second, last] = [0, 1, 2].map(fieldsOfPass);
     // A field such as the time changes without an update too, so a field counts only if the first two passes agree on it.
     const hasChanged = (path: string) => first.get(path) === second.get(path) && second.get(path) !== last.get(path);
     if ([...second.keys(), ...last.keys()].some(hasChanged)) return true;

@@ -24,9 +24,7 @@ import type { ServiceModel } from './service-model.js';
 export interface ReadEffects {
   /** For each read, what it writes only the first time. */
   firstWrites: Map<string, TrafficExchange[]>;
-  /**
-   * The reads that write something of their own. A write that other operations make too, as to a log, does not count.
-   */
+  /** The reads that write something of their own. A write that other operations make too, as to a log, does not count. */
   writers: string[];
   /** For each update, the reads that show its effect from the member's memory, and not from a store. */
   remembered: Map<string, string[]>;
@@ -55,21 +53,21 @@ export async function findReadEffects(
     const sent = await sendInTurn(inputs, model, `${name} first`, [name, name]);
     const first = sent[0]?.accesses ?? [];
     const second = sent[1]?.accesses ?? [];
-    // An access is repeated if the second request has it too, and common if another operation has it too.
-    const isRepeated = (exchange: TrafficExchange) =>
+    const isInSecond = (exchange: TrafficExchange) =>
       second.some((one) => one.label === exchange.label && hasWritten(one) === hasWritten(exchange));
-    const isCommon = ({ label }: TrafficExchange) =>
+    const isInOtherOperation = ({ label }: TrafficExchange) =>
       model.found.some(({ operation, exchange }) => operation !== name && exchange.label === label);
     const writes = [...first, ...accessesOf(name)].filter(hasWritten);
-    const once = first.filter((one) => hasWritten(one) && !isRepeated(one));
-    found.firstWrites.set(name, once);
-    if (once.length > 0 || !writes.every(isCommon)) found.writers.push(name);
+    const firstWrites = first.filter((one) => hasWritten(one) && !isInSecond(one));
+    found.firstWrites.set(name, firstWrites);
+    if (firstWrites.length > 0 || !writes.every(isInOtherOperation)) found.writers.push(name);
     // A read may answer from memory if its second request skips an access, or uses no data that an update writes.
-    const isCached = once.length === 0 && !first.every(isRepeated);
+    const isCached = firstWrites.length === 0 && !first.every(isInSecond);
     const readsUpdatedData = second.some((one) => updateWrites.some((write) => areInConflict(one, write)));
     if (isCached || !readsUpdatedData) mayUseMemory.push(name);
   }
-  for (const update of mayUseMemory.length > 0 ? updates.filter((name) => isObserved(inputs, name)) : [])
+  if (mayUseMemory.length === 0) return found;
+  for (const update of updates.filter((name) => isObserved(inputs, name)))
     found.remembered.set(update, await listRememberedReads(inputs, model, update, mayUseMemory));
   return found;
 }
@@ -141,14 +139,7 @@ async function sendInTurn(
     return [request(name, chooseMembers(inputs)[0], undefined, changed), { wait: model.waits.between }];
   });
   const entries = [...preparing, ...requests];
-  const traced = await model.trace({
-    name: title,
-    title,
-    subjects,
-    entries,
-    preparingCount: preparing.length,
-    since: 1,
-  });
+  const traced = await model.trace({ title, subjects, entries, preparingCount: preparing.length });
   if (typeof traced === 'string' || traced.requests.length !== names.length) return [];
   // Each request has a window, the time until the next request. The steps in that window are the ones that it has caused.
   return traced.trace.windows.map(({ operation, from, to }, i) => ({

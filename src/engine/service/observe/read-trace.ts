@@ -12,7 +12,7 @@ import type { GroupLookup } from '../model/step-address.js';
 import { omitTimerWork } from '../model/timer-work.js';
 import type { TracedRun } from '../model/traced-run.js';
 import { findWireSteps, type WireTrace } from '../model/wire-steps.js';
-import type { OperationScript } from './operation-scripts.js';
+import type { ScriptToTrace } from './operation-scripts.js';
 import type { ScriptTrace } from './preparations.js';
 import { readTracedRequest } from './request-effects.js';
 
@@ -39,7 +39,7 @@ export type TracedScript = ScriptTrace & { trace: WireTrace };
  */
 export function readScriptTrace(
   recording: TracedRun,
-  { subjects, preparingCount = 0 }: OperationScript,
+  { subjects, preparingCount = 0 }: ScriptToTrace,
   { idle, timerWatch, groupOf }: { idle: WireTrace; timerWatch?: WireTrace | undefined; groupOf: GroupLookup },
   checkers: readonly Checker[] = [],
 ): TracedScript {
@@ -78,7 +78,7 @@ function describeExit(log: History): string | undefined {
 /** Returns the traffic from the start of the workload on. `tested` are the numbers of the requests under test, if there are any. */
 export function readTrace(
   { log, traffic, window: sharedPart, connections = listConnections(log) }: TracedRun,
-  tested: readonly number[],
+  tested: readonly number[] = [],
 ): WireTrace {
   // `sharedPart` is set if the members serve many scripts. It is the part of their run that belongs to this script.
   const { start, end } = sharedPart ?? { start: workloadStartTime(log), end: log.time[log.length - 1] };
@@ -92,12 +92,5 @@ export function readTrace(
   const outlastsStartup = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
   const exchanges = (traffic?.exchanges ?? []).filter((one) => sharedPart !== undefined || outlastsStartup(one));
-  return {
-    start,
-    end,
-    windows,
-    exchanges,
-    connections,
-    isRealTime: log.header.host !== 'sim',
-  };
+  return { start, end, windows, exchanges, connections, isRealTime: log.header.host !== 'sim' };
 }

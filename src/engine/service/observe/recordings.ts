@@ -77,8 +77,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
     // A timer that has already fired has a period of at most the members' age, so a watch of that length sees it again.
     const run = await captureIdle(Math.ceil(Math.min(membersAgeNs, limitNs) / 1e6));
     if (typeof run === 'string') return false;
-    // The empty list says that the run has no requests under test.
-    timerWatch = readTrace(run, []);
+    timerWatch = readTrace(run);
     return true;
   }
 

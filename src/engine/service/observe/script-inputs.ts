@@ -10,8 +10,13 @@ export interface Preparation {
   choice?: number | undefined;
 }
 
-/** By the name of the update that is prepared. */
-type Preparations = ReadonlyMap<string, Preparation>;
+/** Both maps are by the name of the update that is prepared. */
+interface Preparations {
+  /** For an update that does not work in the initial state: `cancel` is refused unless it follows `book`. */
+  needed: ReadonlyMap<string, Preparation>;
+  /** For one that works there, but has a second path: `close-account` also pays out the balance if it follows `deposit`. */
+  further: ReadonlyMap<string, Preparation>;
+}
 
 /** What it takes to write a script: a short list of requests and waits that exercises operations without faults. */
 export interface ScriptInputs {
@@ -29,8 +34,8 @@ export interface ScriptInputs {
   /** The operations whose steps are needed. By default, all. */
   observed?: readonly string[] | undefined;
   /**
-   * Set if only the comparison of trials with serial runs uses the traces. The comparison sees in the stores whether an update has
-   * done anything, so the reads need not be sent to find that out.
+   * Set if the system has no rules, which might see an effect that no store or read shows. An update without a visible effect then gets
+   * a problem in its row, even without a store. It is not listed as `ineffective`, because the serial runs show that themselves.
    */
   isComparedOnly?: boolean;
   /** Set if the scripts run one after another on the same members. */
@@ -39,9 +44,6 @@ export interface ScriptInputs {
   isDryRun?: boolean | undefined;
   /** Gets each operation's row for the table that `conform` prints first, as soon as the row is known. */
   onOperation?: ((row: OperationRow) => void) | undefined;
-  /**
-   * `needed` has the updates that do not work in the initial state, such as `cancel`. `further` has those that do work there, but
-   * behave differently after other updates. Absent until the scripts have been traced.
-   */
-  preparations?: { needed: Preparations; further: Preparations } | undefined;
+  /** Absent until the scripts have been traced. */
+  preparations?: Preparations | undefined;
 }

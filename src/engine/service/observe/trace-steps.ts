@@ -3,6 +3,7 @@ import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import type { GroupLookup } from '../model/step-address.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { estimateLagMs, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import { limitTimerWatch } from '../waits.js';
 import { createRowReporter } from './operation-rows.js';
@@ -11,6 +12,7 @@ import {
   isOwnOperation,
   listScriptedOperations,
   type OperationScript,
+  type ScriptToTrace,
   scriptAllInTurn,
   scriptAlone,
   scriptEachAlone,
@@ -32,8 +34,7 @@ import type { ScriptInputs } from './script-inputs.js';
  * and the longer `last` follows the final request under test.
  *
  * `scriptEachAlone` returns one script for each operation, such as [book at n1, wait `between`, book at n2, wait `last`, read].
- * `scriptAllInTurn` returns at most one, which sends all updates in order. The `steps` of a script are these requests and waits, whereas
- * the `steps` of a trace are what the requests have caused.
+ * `scriptAllInTurn` returns at most one, which sends all updates in order.
  *
  * `traceAllOperations` makes one pass over all scripts with given waits. The functions above it choose the waits. The simulator makes
  * a pass, and repeats it if the lag was too long. In real time, one script measures the lag first, and a single pass follows.
@@ -49,7 +50,7 @@ export interface TracedSteps {
   /** The states in which the operations work. For example, `cancel` may work only after `book`. */
   preparations: FoundPreparations;
   /** Traces a further script. A script that has already run is not run again. */
-  trace(script: OperationScript): Promise<TracedScript | TraceProblem>;
+  trace(script: ScriptToTrace): Promise<TracedScript | TraceProblem>;
   /** The scripts whose steps are unknown. */
   incomplete: { title: string; problem: TraceProblem }[];
 }
@@ -107,7 +108,7 @@ async function traceSimulated(tracing: Tracing, passInputs: ScriptInputs): Promi
   const longIdleRun = await recordings.captureIdle(Math.max(toMs(last), ...scriptLengthsMs));
   const idleRun = typeof longIdleRun === 'string' ? await recordings.captureIdle(toMs(last)) : longIdleRun;
   if (typeof idleRun === 'string') return idleRun;
-  const idle = readTrace(idleRun, []);
+  const idle = readTrace(idleRun);
   const traced = await traceAllOperations(tracing, passInputs, idle);
 
   const hasLateSteps = longestLagOf(traced) > toMs(between);
@@ -136,7 +137,7 @@ async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TracePro
   if (typeof idleRun === 'string') return idleRun;
   if (typeof surveyRun === 'string') return surveyRun;
 
-  const idle = readTrace(idleRun, []);
+  const idle = readTrace(idleRun);
   const { steps } = readScriptTrace(surveyRun, survey, { idle, groupOf });
   // There is no need to wait for reads that follow the last change, such as those for a metric.
   const lastChange = steps.findLastIndex(({ effect }) => effect !== 'none');
@@ -169,9 +170,9 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
       incomplete.push({ title: script.title, problem: traced });
       return;
     }
-    // An earlier version of the suite may have lacked these steps, so an old baseline may not list their findings. `since` is the
-    // first version that had the script.
-    const mayBeNew = script.since > 1 || idle.isRealTime || passInputs.waits.between !== tracing.inputs.waits.between;
+    const hasLongerWaits = passInputs.waits.between !== tracing.inputs.waits.between;
+    // The first version of the suite may have lacked these steps, so a user's old list of accepted findings may not have theirs.
+    const mayBeNew = script.since > INTRODUCED_IN.firstSuite || idle.isRealTime || hasLongerWaits;
     for (const step of traced.steps)
       found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
   }

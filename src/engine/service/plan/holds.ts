@@ -10,7 +10,8 @@ import type { ServiceWaits } from '../waits.js';
  *
  * Suppose that a withdrawal does `SELECT balance` and then `UPDATE balance`. Holding it before the UPDATE, while a
  * second withdrawal runs, shows a lost update. Only statements that conflict with the other request are worth holding.
- * The first of those is usually skipped, because holding it would give a serial order.
+ * The first of those is skipped, because holding it would give a serial order, unless both requests use its connection, as with
+ * one Redis client. The other request then queues behind it, and both reach the server together, which no serial order does.
  *
  * This file only chooses the steps and the durations. The caller invokes `planHolds` with the request to hold and the other one, and
  * turns each result into a trial or a scenario. For trials it then asks for two more steps, and passes each to `planHolds` too:
@@ -38,11 +39,8 @@ export interface PlannedHold {
   limitMs: number;
   /** Whether the limit was shortened so much that the hold misses background work of the other request. */
   endsEarly: boolean;
-  /**
-   * Set if the step is the first conflict, which is held only if both requests use its connection, as with one Redis client. The
-   * other request then queues behind it, and both reach the server together, which no serial order does.
-   */
-  isOnSharedConnection: boolean;
+  /** Whether no earlier step of its request conflicts with the other request. */
+  isFirstConflict: boolean;
 }
 
 /** Returns a hold for each of `steps`, by default the conflicting ones. No hold lasts longer than `longestMs`. */
@@ -58,12 +56,13 @@ export function planHolds(
   const marginMs = (waits.connecting + 2 * waits.scheduling) / 1e6;
   const usualMs = Math.min(longestMs, 2 * Math.ceil(Math.max(other.latencyMs, lastConflictMs)) + marginMs);
   const kind = lastConflictMs > other.latencyMs ? 'delay' : 'hold';
+  // While the held request's client still waits for its reply, a long hold would make that request time out.
+  const beforeReplyMs = Math.min(usualMs, other.latencyMs + waits.holdBeforeReply / 1e6);
+  const [firstConflict] = listConflicts(held, other);
   return steps.map((step) => {
-    // If the held request's client still waits for its reply at this step, a long hold would make that request time out.
-    const isAwaited = step.afterReplyMs < 0;
-    const limitMs = isAwaited ? Math.min(usualMs, other.latencyMs + waits.awaitedHold / 1e6) : usualMs;
+    const limitMs = step.afterReplyMs < 0 ? beforeReplyMs : usualMs;
     const endsEarly = kind === 'delay' && limitMs < usualMs && other.steps.some(({ lagMs }) => lagMs > limitMs);
-    return { step, kind, limitMs, endsEarly, isOnSharedConnection: step === listConflicts(held, other)[0] };
+    return { step, kind, limitMs, endsEarly, isFirstConflict: step === firstConflict };
   });
 }
 
@@ -95,10 +94,9 @@ export function findHeldReply(held: LoneRequest, other: LoneRequest, isMemoryCom
 export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireStep | undefined {
   const writes = listConflicts(held, other).filter(({ accesses }) => accesses.some(mayWrite));
   const resourcesOf = ({ accesses }: WireStep) => accesses.flatMap(({ resources = [] }) => resources);
+  const writeSameData = (a: WireStep, b: WireStep) => resourcesOf(a).some((name) => resourcesOf(b).includes(name));
   const lock = writes.findIndex(
-    (step, i) =>
-      step.effect === 'lasting' &&
-      writes.slice(i + 1).some((later) => resourcesOf(later).some((name) => resourcesOf(step).includes(name))),
+    (step, i) => step.effect === 'lasting' && writes.slice(i + 1).some((later) => writeSameData(step, later)),
   );
   return lock < 0 ? undefined : writes[lock + 1];
 }

@@ -8,6 +8,7 @@ import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { estimateLagMs } from '../model/wire-steps.js';
 import {
   isObserved,
@@ -76,13 +77,6 @@ const nameState = (index: number) => (index > 0 ? `state ${index + 1}` : '');
 const TITLE_SUFFIXES = [...[0, 1, 2].map(nameState), ...Object.values(SPECIAL_RACES)];
 
 /**
- * The versions of the suite that introduced the comparison and the special races. Each scenario states its version as `since`, so
- * that a user's baseline of accepted findings is not expected to list those of a scenario that is newer than the baseline.
- */
-const COMPARISON_SINCE = 2;
-const SPECIAL_SINCE = 4;
-
-/**
  * If the user asks for some scenarios by title, only their operations need to be traced. Which scenarios exist is known only after
  * tracing, so this tries every possible title. It returns undefined if all operations are needed, or if no title matches.
  */
@@ -106,14 +100,15 @@ function listFaultedUpdates(inputs: ScriptInputs): string[] {
 }
 
 /**
- * Returns a function that turns a rank into a priority, by adding a fraction that identifies the starting state. Within
- * a rank, scenarios with the same state thus follow each other, and can share its serial runs.
+ * Returns a function that turns a rank into a priority, by adding 1/2 for the first starting state, 2/3 for the second, and so on.
+ * Within a rank, scenarios with the same state thus follow each other, and can share its serial runs.
  */
 function createPriorities(): (rank: number, steps: object[]) => number {
   const states: string[] = [];
   return (rank, steps) => {
     const key = canonicalJson(steps);
-    const place = states.includes(key) ? states.indexOf(key) + 1 : states.push(key);
+    if (!states.includes(key)) states.push(key);
+    const place = states.indexOf(key) + 1;
     return rank + place / (place + 1);
   };
 }
@@ -137,7 +132,7 @@ interface ScenarioPlan {
   /** The end of the title, which distinguishes the scenarios that have the same subjects. */
   suffix?: string;
   rank: number;
-  /** See `DerivedScenario.since`. */
+  /** The first version of the suite that had it. */
   since: number;
   /** Set if no read is sent before the trials, so that caches are still empty. */
   isCold?: boolean;
@@ -213,7 +208,7 @@ function planPair(
       trialScripts: race.trialScripts,
       suffix: SPECIAL_RACES[race.kind],
       rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
-      since: SPECIAL_SINCE,
+      since: INTRODUCED_IN.specialRaces,
       isCold: race.kind === 'cold' || race.kind === 'memory',
       readsAfter: race.readsAfter,
     })),
@@ -221,14 +216,19 @@ function planPair(
 }
 
 /** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
-function planEachState(subjects: string[], all: readonly TrialScript[], rank: number, since = 1): ScenarioPlan[] {
+function planEachState(
+  subjects: string[],
+  all: readonly TrialScript[],
+  rank: number,
+  since = INTRODUCED_IN.firstSuite,
+): ScenarioPlan[] {
   const byState = groupByKey(all, ({ preparing }) => canonicalJson(preparing));
   return [...byState.values()].map((trialScripts, i) => ({
     subjects,
     trialScripts,
     suffix: nameState(i),
     rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
-    since: Math.max(COMPARISON_SINCE, since),
+    since: Math.max(INTRODUCED_IN.comparison, since),
   }));
 }
 
@@ -236,7 +236,7 @@ function planEachState(subjects: string[], all: readonly TrialScript[], rank: nu
 function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
   const subjects = [name, name];
   const trialScripts = [scriptTrial(inputs, subjects, chooseMembers(inputs), { after: [] })];
-  return { subjects, trialScripts, rank: FURTHER_STATE_RANK, since: SPECIAL_SINCE, isCold: true };
+  return { subjects, trialScripts, rank: FURTHER_STATE_RANK, since: INTRODUCED_IN.specialRaces, isCold: true };
 }
 
 /** Converts a plan into the keys of a scenario file. */
@@ -293,11 +293,12 @@ function estimateSize(
   const steps = [...new Map(caused.map((step) => [step.id, step])).values()];
   const isRace = requests[0].length > 1;
   const writes = steps.filter(({ effect }) => effect !== 'none').length;
-  const trials =
-    SERIAL_RUNS_PER_SCRIPT * requests.length + (isRace ? requests.length * steps.length : FAULTS_PER_WRITE * writes);
-  const crashes =
-    isRace || !faultModelOf(pilot).crashes ? 0 : steps.filter(({ effect }) => effect === 'lasting').length;
-  return { trials, starts: needsFreshMembers || !hasSavedStore(pilot) ? trials : crashes };
+  const disturbed = isRace ? requests.length * steps.length : FAULTS_PER_WRITE * writes;
+  const trials = SERIAL_RUNS_PER_SCRIPT * requests.length + disturbed;
+  // Without a store that can be restored, every trial starts the members again. Otherwise only a crash does.
+  if (needsFreshMembers || !hasSavedStore(pilot)) return { trials, starts: trials };
+  const hasCrashes = !isRace && faultModelOf(pilot).crashes;
+  return { trials, starts: hasCrashes ? steps.filter(({ effect }) => effect === 'lasting').length : 0 };
 }
 
 /** A large API has hundreds of pairs that share no data, so a longer list is replaced by one example. */

@@ -58,16 +58,15 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
       observed: listNeededOperations(allOperations, inputs.isWanted),
     }),
   };
-  // `obstacle` is the reason why no traffic can be recorded, if there is one. That happens only in real time.
-  const obstacle = whyNoTraces(pilot, isCompared);
+  const whyNoTraffic = explainMissingTraffic(pilot, isCompared);
   const record: ScriptRecorder = (title, entries, settings) =>
     trace(createSuiteScenario(inputs, title, title, { steps: entries }).scenario, settings);
-  // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent despite the obstacle.
-  if (obstacle !== undefined && inputs.isDryRun) await observeService(tracing, record);
-  // `model` has the steps of each operation. It is absent if there is an obstacle, or if even a run without requests did not finish.
-  // `gaps` are the `omissions` and the `whyUnknown` of the observation.
-  const { model, ...gaps } =
-    obstacle === undefined ? await observeService(tracing, record) : skipObservation(obstacle, isCompared);
+  // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent anyway.
+  if (whyNoTraffic !== undefined && inputs.isDryRun) await observeService(tracing, record);
+  // `model` has the steps of each operation. It is absent without traffic, or if even a run without requests did not finish.
+  const observed =
+    whyNoTraffic === undefined ? await observeService(tracing, record) : skipObservation(whyNoTraffic, isCompared);
+  const { model } = observed;
   // The scripts of the scenarios use what was observed: each update's preparation, such as `book` before `cancel`, and in real time the
   // waits that the model has chosen.
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
@@ -82,45 +81,37 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     comparison,
     isTraced: model !== undefined,
     unsharedTitles: forComparison?.unsharedTitles,
-    whyUnknown: gaps.whyUnknown,
+    whyUnknown: observed.whyUnknown,
   };
   // There are no rules, so the comparison's scenarios are the whole suite.
   if (comparison === 'alone' && forComparison !== undefined && forComparison.scenarios.length > 0) {
-    const omissions = [
-      pairs.omissions,
-      gaps.omissions,
-      selectStepFaults(inputs, model!).omissions,
-      forComparison.omissions,
-      NEEDS_RULES,
-    ];
-    return {
-      ...common,
-      scenarios: forComparison.scenarios,
-      unobserved: forComparison.unobserved,
-      omissions: omissions.flat(),
-    };
+    const { scenarios, unobserved } = forComparison;
+    const omissions = [pairs, observed, selectStepFaults(inputs, model!), forComparison].flatMap(
+      (part) => part.omissions,
+    );
+    return { ...common, scenarios, unobserved, omissions: [...omissions, NEEDS_RULES] };
   }
   // The members could not be traced, and there are no rules to check. One simple scenario shows the user what fails.
-  if (comparison === 'alone' && obstacle === undefined && model === undefined) {
+  if (comparison === 'alone' && whyNoTraffic === undefined && model === undefined) {
     const [{ name, title, entries }] = scriptEachAlone({ ...allOperations, waits });
     const scenarios = [createSuiteScenario(inputs, name, title, { steps: entries })];
-    return { ...common, scenarios, omissions: gaps.omissions, isDiagnostic: true };
+    return { ...common, scenarios, omissions: observed.omissions, isDiagnostic: true };
   }
   // In all other cases the suite has the scenarios for rules, followed by those of the comparison, if any.
   const forRules = await scriptForRules(inputs, scripts, pairs, model, isCompared ? undefined : trace);
   // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
-  const hidesOverlaps = pairs.forRules.length > 0 && obstacle !== undefined && pilot.members!.adapter !== undefined;
+  const hidesOverlaps = pairs.forRules.length > 0 && whyNoTraffic !== undefined && pilot.members!.adapter !== undefined;
+  const unseenWrites = model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [];
   return {
     ...common,
     ...(forRules.steps !== undefined && { steps: forRules.steps }),
-    whyUnknown: gaps.whyUnknown ?? forRules.whyUnknown,
+    whyUnknown: observed.whyUnknown ?? forRules.whyUnknown,
     scenarios: [...forRules.scenarios, ...(forComparison?.scenarios ?? [])],
     omissions: [
       ...pairs.omissions,
-      ...gaps.omissions,
+      ...observed.omissions,
       ...forRules.omissions,
-      ...(forComparison?.omissions ??
-        (model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [])),
+      ...(forComparison?.omissions ?? unseenWrites),
       ...(hidesOverlaps ? [UNSEEN_OVERLAPS] : []),
       ...(comparison === 'possible' ? [COMPARISON_HINT] : []),
     ],
@@ -157,7 +148,7 @@ async function scriptForRules(
         since,
       })),
       createSuiteScenario(inputs, 'concurrent requests', 'concurrent requests', {
-        workload: { ...chooseLoad(inputs, CONCURRENT_LOAD.clientsPerMember, false, CONCURRENT_LOAD.gapMs), operations },
+        workload: { ...chooseLoad(inputs, { ...CONCURRENT_LOAD, hasFaults: false }), operations },
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(stepFaults?.scenarios ?? []),
@@ -180,7 +171,7 @@ async function scriptForRules(
  * Returns why the traffic cannot be recorded, if so. In real time that takes proxies, which not every system can use.
  * For example, the members of a cluster advertise their own addresses, and would bypass them.
  */
-function whyNoTraces(pilot: Scenario, isCompared: boolean): string | undefined {
+function explainMissingTraffic(pilot: Scenario, isCompared: boolean): string | undefined {
   if (pilot.host === 'sim') return undefined;
   return isCompared || hasServerGroup(pilot) ? whyNoProxies(pilot) : 'no group has "use" or "url"';
 }
@@ -189,10 +180,10 @@ function whyNoTraces(pilot: Scenario, isCompared: boolean): string | undefined {
  * Stands in for the observation if the traffic cannot be recorded. The comparison cannot do without it, so `whyUnknown` then keeps the
  * suite from passing.
  */
-function skipObservation(obstacle: string, isCompared: boolean): ObservedService {
+function skipObservation(whyNoTraffic: string, isCompared: boolean): ObservedService {
   return {
-    omissions: [`A crash and a lost reply at each step of an operation: that needs --sim, because ${obstacle}.`],
-    whyUnknown: isCompared ? `the comparison needs --sim, because ${obstacle}.` : undefined,
+    omissions: [`A crash and a lost reply at each step of an operation: that needs --sim, because ${whyNoTraffic}.`],
+    whyUnknown: isCompared ? `the comparison needs --sim, because ${whyNoTraffic}.` : undefined,
   };
 }
 

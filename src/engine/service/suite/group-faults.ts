@@ -29,16 +29,15 @@ interface MemberPlace {
   peers: readonly string[];
 }
 
-/** `extraMs` prolongs a partition. */
-type FaultContext = MemberPlace & { extraMs: number };
+type FaultContext = MemberPlace & { extraPartitionMs: number };
 
 /**
  * Each entry returns the faults of one scenario. Mild faults share one, because every scenario must start the members.
  */
 const FAULT_SETS: readonly ((member: string, context: FaultContext) => Partial<Record<FaultKind, FaultEntry>>)[] = [
   (member) => ({ pause: { ...DURING, pause: member } }),
-  (member, { extraMs }) => ({
-    partition: { ...DURING, for: toDuration(OUTAGE_MS + extraMs), partition: { isolate: member } },
+  (member, { extraPartitionMs }) => ({
+    partition: { ...DURING, for: toDuration(OUTAGE_MS + extraPartitionMs), partition: { isolate: member } },
   }),
   (member) => ({ crash: { ...DURING, crash: member } }),
   (member) => ({
@@ -89,11 +88,11 @@ function listGroupFaults(
   actions: readonly string[],
   lagMs: number,
 ): GroupFaults[] {
-  // Twice the lag, after rounding it up to whole seconds, less the usual outage.
-  const extraMs = Math.max(0, 2000 * Math.ceil(lagMs / 1000) - OUTAGE_MS);
+  const roundedLagMs = 1000 * Math.ceil(lagMs / 1000);
+  const extraPartitionMs = Math.max(0, 2 * roundedLagMs - OUTAGE_MS);
   const usual = FAULT_SETS.flatMap((createSet) => {
-    const byKind = createSet(member, { ...place, extraMs });
-    const durationMs = FAULT_LOAD_MS + (byKind.partition ? extraMs : 0);
+    const byKind = createSet(member, { ...place, extraPartitionMs });
+    const durationMs = FAULT_LOAD_MS + (byKind.partition ? extraPartitionMs : 0);
     const kinds = (Object.keys(byKind) as FaultKind[]).filter(allows);
     const prefix = byKind.restart?.rolling ? 'rolling ' : '';
     const title = `${prefix}${kinds.map((kind) => FAULT_KINDS[kind].label).join(', ')} at ${member}`;
@@ -111,7 +110,10 @@ function listGroupFaults(
 }
 
 /** Returns a scenario's `workload`, without its length. `gapMs` is the mean time between two requests of any clients. */
-export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: number, hasFaults: boolean, gapMs: number) {
+export function chooseLoad(
+  { pilot, setup }: SuiteInputs,
+  { clientsPerMember, gapMs, hasFaults }: { clientsPerMember: number; gapMs: number; hasFaults: boolean },
+) {
   const clients = setup.clients ?? Math.max(2, setup.nodes) * clientsPerMember;
   // A client pauses for `think` between its requests, and `mix` weights the operations. With `calm: 'all'`, the clients go on with all
   // operations after the faults. `route` says whether a client may send each request to any member, or stays with its own.
@@ -129,7 +131,7 @@ export function chooseLoad({ pilot, setup }: SuiteInputs, clientsPerMember: numb
 export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: number): DerivedScenario[] {
   const { pilot, setup, profile } = inputs;
   const loadFor = (ms: number) => ({
-    ...chooseLoad(inputs, 2, true, ms / FAULT_LOAD_OPERATIONS),
+    ...chooseLoad(inputs, { clientsPerMember: 2, gapMs: ms / FAULT_LOAD_OPERATIONS, hasFaults: true }),
     duration: toDuration(ms),
   });
   const groups = Object.entries(nameMembersByGroup(pilot.members!.members));
@@ -154,15 +156,10 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
   };
   return [first, ...leaders, ...groups.flatMap(([, members]) => members.slice(0, 1))].flatMap((member) => {
     const allows = (kind: FaultKind) => appliesTo(kind, member) && isToleratedAt(inputs, kind, member);
-    return listGroupFaults(member, placeOf(member), allows, profile.operator?.actions ?? [], lagMs).map(
-      ({ kind, title, faults, durationMs, detectionMs = 0 }) =>
-        createSuiteScenario(
-          inputs,
-          `${kind} ${member}`,
-          title,
-          { workload: loadFor(durationMs), faults },
-          detectionMs + leaseMs,
-        ),
-    );
+    const all = listGroupFaults(member, placeOf(member), allows, profile.operator?.actions ?? [], lagMs);
+    return all.map(({ kind, title, faults, durationMs, detectionMs = 0 }) => {
+      const fields = { workload: loadFor(durationMs), faults };
+      return createSuiteScenario(inputs, `${kind} ${member}`, title, fields, detectionMs + leaseMs);
+    });
   });
 }

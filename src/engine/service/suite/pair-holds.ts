@@ -4,6 +4,7 @@ import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import type { FaultEntry } from '../../explore/generate/ingredient.js';
 import type { ConnectedTraffic } from '../model/step-faults.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { RaceScript } from '../observe/pair-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
@@ -14,7 +15,10 @@ import { serviceWaitsOf } from '../waits.js';
 /**
  * Writes a scenario for each hold of a race, for a system that has rules of its own. A hold stops one request before
  * one of its statements while the other request runs, as in "book and cancel at once: book is held at UPDATE seats".
- * Each of the two requests first runs alone to record its statements, and plan/holds.ts chooses among them.
+ * Each of the two requests first runs alone to record its statements (steps), and `planHolds` chooses among them.
+ *
+ * A race names its two operations (`subjects`). Its `firstRace` has their requests (`together`), and the requests and waits that lead
+ * to their state (`preparing`). A step's `lagMs` is how long after its request it began.
  */
 
 export interface HeldRace {
@@ -22,14 +26,14 @@ export interface HeldRace {
   title: string;
   entries: object[];
   faults: FaultEntry[];
-  /** The first version of the suite that had this scenario. Holds came with version 2. See `DerivedScenario.since`. */
+  /** The first version of the suite that had this scenario. */
   since: number;
 }
 
 /**
  * Returns the scenarios for the races in which both operations use a store. If there are more holds than `maxSteps` allows, every race
  * gets its first hold before any gets a second. Statements in the middle iterations of a loop are held only if the user has set
- * `maxSteps`. `found` are the steps of all operations, and `trace` runs a further script without faults.
+ * `maxSteps`. `found` are the steps of all operations, and `trace` runs a further script without faults, or returns why it failed.
  */
 export async function holdEachRace(
   races: readonly RaceScript[],
@@ -44,41 +48,27 @@ export async function holdEachRace(
   const all: (HeldRace & { position: number })[] = [];
   const omissions: string[] = [];
 
-  /**
-   * Traces request `i` of a race alone, because it may take another path in the race's state than in its own script. `firstRace` has
-   * the two requests (`together`) and the entries before them (`preparing`). Returns a list with that one request, or an empty
-   * one if the trace fails, in which case `trace` returns the reason as a string.
-   */
-  async function traceAlone({ name, title, subjects, firstRace }: RaceScript, i: number) {
-    // The latest of the operation's statements began this long after its request. The trace waits more than twice as long.
-    const lagMs = storeStepsOf.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
-    const { preparing, together } = firstRace;
-    const entries = [
-      ...preparing,
-      together[i],
-      { wait: toDuration(2 * lagMs + serviceWaitsOf(idle.isRealTime).afterLastStep / 1e6) },
-    ];
-    const traced = await trace({
-      name,
-      title,
-      subjects: [subjects[i]],
-      entries,
-      preparingCount: preparing.length,
-      since: 2,
-    });
-    return typeof traced === 'string' ? [] : traced.requests.map(({ latencyMs }) => ({ ...traced, latencyMs }));
+  /** Request `i` may take another path in the race's state than in its own script, so it is traced again. Undefined if that fails. */
+  async function traceAlone({ title, subjects, firstRace: { preparing, together } }: RaceScript, i: number) {
+    const longestLagMs = storeStepsOf.get(subjects[i])!.reduce((most, step) => Math.max(most, step.lagMs), 0);
+    const wait = toDuration(2 * longestLagMs + serviceWaitsOf(idle.isRealTime).afterLastStep / 1e6);
+    const entries = [...preparing, together[i], { wait }];
+    const traced = await trace({ title, subjects: [subjects[i]], entries, preparingCount: preparing.length });
+    if (typeof traced === 'string' || traced.requests.length === 0) return undefined;
+    return { ...traced, latencyMs: traced.requests[0].latencyMs };
   }
 
   for (const race of races.filter(({ subjects }) => subjects.every((name) => storeStepsOf.has(name)))) {
-    const requests = [...(await traceAlone(race, 0)), ...(await traceAlone(race, 1))];
-    if (requests.length < 2) {
+    const first = await traceAlone(race, 0);
+    const second = await traceAlone(race, 1);
+    if (first === undefined || second === undefined) {
       omissions.push(`The holds of "${race.title}": one of its requests could not be traced.`);
       continue;
     }
     // If an operation races with itself, holding either request is the same test, so only the first is held.
     const heldIndexes = race.subjects[0] === race.subjects[1] ? [0] : [0, 1];
     for (const held of heldIndexes) {
-      const points = findHoldPoints(requests[held], requests[1 - held]);
+      const points = held === 0 ? findHoldPoints(first, second) : findHoldPoints(second, first);
       const wanted = points.filter(({ step }) => step.effect !== 'repeated' || maxSteps !== undefined);
       if (wanted.some(({ endsEarly }) => endsEarly))
         omissions.push(`In "${race.title}": background work that outlasts a hold in real time.`);
@@ -87,7 +77,7 @@ export async function holdEachRace(
   }
   const limit = maxSteps ?? DEFAULT_MAX_STEPS;
   const beyond = new Set(all.toSorted((a, b) => a.position - b.position).slice(limit));
-  const titles = all.flatMap((one) => (beyond.has(one) ? one.title : []));
+  const titles = all.filter((one) => beyond.has(one)).map(({ title }) => title);
   if (titles.length > 0)
     omissions.push(
       `${pluralize(titles.length, 'hold')} beyond the limit of ${limit} (raise --max-steps): ${titles.join('; ')}.`,
@@ -111,7 +101,7 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
       race.entries.at(-1)!,
     ],
     faults: [fault],
-    since: Math.max(2, race.since),
+    since: Math.max(INTRODUCED_IN.holds, race.since),
   };
 }
 
@@ -128,14 +118,14 @@ interface HoldPoint {
 }
 
 /**
- * Turns the planned holds of the request `held` into faults. Two kinds are left out: a hold that only makes `other` queue on the same
- * connection, and in real time a step that was not decoded, because it could not be recognized again.
+ * Turns the planned holds of the request `held` into faults. Two kinds of step are left out. One is the first conflict with `other`,
+ * where a hold only makes `other` queue behind it. The other is an undecoded step in real time, which could not be recognized again.
  */
 export function findHoldPoints(held: LoneRequest & { trace: ConnectedTraffic }, other: LoneRequest): HoldPoint[] {
   const { isRealTime } = held.trace;
   const waits = serviceWaitsOf(isRealTime);
   return planHolds(held, other, waits)
-    .filter(({ step, isOnSharedConnection }) => !isOnSharedConnection && (!isRealTime || step.exchange.message))
+    .filter(({ step, isFirstConflict }) => !isFirstConflict && (!isRealTime || step.exchange.message))
     .map(({ step, kind, limitMs, endsEarly }) => {
       const limit = toDuration(limitMs);
       const { from, to, message, start } = step.exchange;

@@ -88,9 +88,7 @@ export function listSpecialRaces(
   const [first] = usual;
   const own = model.found.filter(({ operation }) => operation === name);
   const writes = own.flatMap(({ accesses }) => accesses).filter(mayWrite);
-  /**
-   * The usual scripts that start from the same state as the first. They differ in their arguments or in the members that they call.
-   */
+  // These differ only in their arguments or in the members that they call.
   const inFirstState = usual.filter(({ preparing }) => isDeepStrictEqual(preparing, first.preparing));
   const races: SpecialRace[] = [];
   function add(kind: SpecialRace['kind'], together: object[] | undefined): void {
@@ -129,9 +127,9 @@ function withArguments(requests: readonly object[], name: string, all: readonly 
 }
 
 /**
- * Returns the two requests with two arguments exchanged in the second, because opposite transfers may deadlock. Returns undefined if
- * no two arguments seem to name the same kind of thing. They do if both come from the same field of an earlier result, if both have
- * the same range, or if both are constants of one type and the request writes a table twice.
+ * Returns the two requests with two arguments exchanged in the second, as in `{from: 1, to: 2}` and `{from: 2, to: 1}`, which may
+ * deadlock. Returns undefined if no two arguments seem to name the same kind of thing. They do if both come from the same field of an
+ * earlier result, if both have the same range, or if both are constants of one type and the request writes a table twice.
  */
 function swapArguments(
   inputs: ScriptInputs,
@@ -161,8 +159,7 @@ function swapArguments(
     for (const b of keys.slice(i + 1).filter((key) => areAlike(a, key))) {
       // Exchanging equal values would change nothing, so the two ends of the range are used instead.
       const areEqual = isDeepStrictEqual(drawn[a], drawn[b]);
-      const x = areEqual ? lowest[a] : drawn[a];
-      const y = areEqual ? highest[b] : drawn[b];
+      const [x, y] = areEqual ? [lowest[a], highest[b]] : [drawn[a], drawn[b]];
       if (isDeepStrictEqual(x, y)) continue;
       const second = argumentsOf(together[1], name);
       return withArguments(together, name, [

@@ -5,6 +5,7 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { hasFinalRead } from '../../explore/generate/load.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import type { StepFault } from '../model/step-faults.js';
+import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { createGroupLookup } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
@@ -101,7 +102,7 @@ export function faultEachStep(
       const distinctTitle = makeDistinct(`${operation}: ${title}`);
       const fields = { steps, faults: [toFaultEntry()] };
       const created = createSuiteScenario(inputs, `${kind} ${name}`, distinctTitle, fields, model.leaseMs);
-      return { ...created, step: id, since: mayBeNew ? 2 : 1 };
+      return { ...created, step: id, since: mayBeNew ? INTRODUCED_IN.furtherSteps : INTRODUCED_IN.firstSuite };
     });
   });
   return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };

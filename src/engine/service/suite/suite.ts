@@ -93,14 +93,14 @@ export const MAX_DERIVED_TITLE = 200;
 
 /**
  * Returns a scenario with the settings of the pilot, a fixed seed, and `fields`, which are keys of a scenario file such as `steps` and
- * `faults`. `detectionMs` is added to its patience, the time that the service may take to recover.
+ * `faults`. Its patience is the time that the service may take to recover.
  */
 export function createSuiteScenario(
   inputs: SuiteInputs,
   name: string,
   title: string,
   fields: object,
-  detectionMs = 0,
+  extraPatienceMs = 0,
 ): DerivedScenario {
   const { pilot, setup } = inputs;
   const scenario = deriveScenario(pilot, setup.nodes, {
@@ -108,7 +108,8 @@ export function createSuiteScenario(
     seed: 1,
     config: setup.config,
     ...fields,
-    ...chooseRequirements(inputs, 0, undefined, detectionMs),
+    // The keys `limits` and `checks`.
+    ...chooseRequirements(inputs, { backoffMs: extraPatienceMs }),
   });
   return { name, scenario };
 }

@@ -11,7 +11,7 @@ import type { EventRange } from '../trial/excerpt.js';
 import { awaitCallback, type TrialTask } from '../trial/task.js';
 import { readStoreChanges, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
 import { repeatUntilServed } from '../trial/unserved-requests.js';
-import { createStoreMarks, type StoreMarks, UnusableMembersError } from './store-marks.js';
+import { createStoreMarks, type GivenRenewal, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import {
   addWitness,
   findFailingWitness,
@@ -54,8 +54,8 @@ interface SharedState {
   /** What the trials of all scenarios share. Its `usedSerialRuns` are those that the current scenario has performed or reused. */
   crossTrial: CrossTrialState;
   /**
-   * Keeps copies of the stores from before and after `given`. `rewind()` restores the second, or, if `given` is old, restores the first
-   * and sends `given` again. `rewind(true)` always sends it again. `areUsed()` says whether a scenario has run on these members.
+   * Keeps copies of the stores from before and after `given`. `rewind('keep')` restores the second. `rewind('renew')` restores the
+   * first, and sends `given` again. `areUsed()` says whether a scenario has run on these members.
    */
   marks: StoreMarks;
   /** The witness of each operation that has ever worked (`byOperation`), and the `suspects` of the current scenario. */
@@ -100,7 +100,11 @@ export function shareMembers(ports: TrialPorts) {
 }
 
 /** Runs `trace` or `compare`, and makes sure that no earlier scenario has spoiled it. Throws UnusableMembersError. */
-function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRepeat = true): TrialTask<SharedOutcome> {
+function* serve(
+  shared: SharedState,
+  task: () => TrialTask<SharedOutcome>,
+  { mayRepeat = true } = {},
+): TrialTask<SharedOutcome> {
   const { ports, marks, witnesses } = shared;
   const wereUsed = marks.areUsed();
   witnesses.suspects.clear();
@@ -115,10 +119,10 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
   // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
   const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
   // `failing` is the first operation whose witness no longer works. That witness gets a second try after a new `given`.
-  const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, false));
+  const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, 'keep'));
   let hasGivenExpired = false;
   if (failing !== undefined && mayRepeat && ports.run.scenario.given !== undefined) {
-    const stillFailing = yield* findFailingWitness(witnesses, [failing], createWitnessPorts(shared, true));
+    const stillFailing = yield* findFailingWitness(witnesses, [failing], createWitnessPorts(shared, 'renew'));
     hasGivenExpired = stillFailing === undefined;
   }
   beginNextExcerpt(shared);
@@ -128,14 +132,13 @@ function* serve(shared: SharedState, task: () => TrialTask<SharedOutcome>, mayRe
     throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
   marks.renewGivenSooner(ageOfGiven);
-  return yield* serve(shared, task, false);
+  return yield* serve(shared, task, { mayRepeat: false });
 }
 
-/** With `renewsGiven`, each replay of a witness first sends `given` again. */
-function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean): WitnessPorts {
+function createWitnessPorts({ ports, marks }: SharedState, renewal: GivenRenewal): WitnessPorts {
   return {
     *replay(script) {
-      yield* marks.rewind(renewsGiven);
+      yield* marks.rewind(renewal);
       return yield* sendScript(ports, script);
     },
     *hasChangedState() {
@@ -152,7 +155,7 @@ function createWitnessPorts({ ports, marks }: SharedState, renewsGiven: boolean)
 function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
   const { ports, witnesses } = shared;
   const hasPreparation = changesFrom > 0;
-  const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script);
+  const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script, 'renew-if-old');
   if (sent === undefined) return { isLast: true };
   const before = hasPreparation ? yield* readStoreChanges(ports, UnusableMembersError) : [];
   const acknowledged = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.acknowledged;
@@ -229,17 +232,17 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
   // If the previous scenario had the same script, the state that it prepared is used again.
   const key = canonicalJson(Object(scenario.source).steps ?? []);
   const wereUsed = marks.areUsed();
-  function* prepare(mustRenewGiven?: boolean): TrialTask<boolean> {
-    const sent = yield* rewindAndSend(shared, script, mustRenewGiven);
+  function* prepare(renewal: GivenRenewal): TrialTask<boolean> {
+    const sent = yield* rewindAndSend(shared, script, renewal);
     if (sent !== undefined) marks.rememberScript(key, sent.firstEvent);
     return sent !== undefined;
   }
   function* prepareAnew(): TrialTask {
-    yield* prepare(true);
+    yield* prepare('renew');
   }
 
   ports.members.settling.setPatience(limits.patience ?? limits.settle);
-  const isPrepared = marks.reuseScript(key) || (yield* prepare());
+  const isPrepared = marks.reuseScript(key) || (yield* prepare('renew-if-old'));
   if (!isPrepared) return undefined;
   // If the trials prove unusable on used members, they call `prepareAnew` and try again from a new `given`.
   const scenarioPorts = { ...ports, run: { ...ports.run, scenario }, prepareAnew: wereUsed ? prepareAnew : undefined };
@@ -250,14 +253,14 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
  * Sends the script from the state after `given`, and repeats it while the service is starting. Returns undefined if `given` has
  * failed.
  */
-function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], mustRenewGiven?: boolean) {
+function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], renewal: GivenRenewal) {
   const { ports, marks } = shared;
-  if (!(yield* marks.rewind(mustRenewGiven))) return undefined;
+  if (!(yield* marks.rewind(renewal))) return undefined;
   return yield* repeatUntilServed(ports, function* (isRepeated) {
     if (isRepeated) {
       // The unserved attempt must not be in the scenario's excerpt.
       beginNextExcerpt(shared);
-      yield* marks.rewind(false);
+      yield* marks.rewind('keep');
     }
     const start = ports.context.now();
     const firstEvent = ports.context.eventCount();

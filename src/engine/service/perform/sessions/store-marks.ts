@@ -19,6 +19,9 @@ export class UnusableMembersError extends Error {}
 /** The adapter numbers the marks in the order in which they are set. A rewind discards the later ones, so the second is always 1. */
 const MARKS = { beforeGiven: 0, afterGiven: 1 };
 
+/** Whether a rewind sends `given` again. Even with 'keep' it must, if there is no second mark. */
+export type GivenRenewal = 'renew' | 'keep' | 'renew-if-old';
+
 /** Requests that have been sent, and on which later scenarios may build. */
 interface Preparation {
   /** The indexes of their events in the history. */
@@ -33,9 +36,7 @@ export type StoreMarks = ReturnType<typeof createStoreMarks>;
 export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run, context } = ports;
   const waits = serviceWaitsOf(context.isRealTime);
-  /**
-   * Later requests can refer to the results of earlier ones. `save` returns a function that takes those results back to this moment.
-   */
+  /** Later requests can refer to the results of earlier ones. `save` returns a function that takes those back to this moment. */
   const forgetAllResults = context.results!.save();
   /** The latest requests of `given`, and when they ended, in ns. Undefined until they have succeeded once. */
   let given: (Preparation & { time: number; freshStarts: number }) | undefined;
@@ -44,7 +45,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   let maxAgeOfGiven = waits.renewal;
 
   const ageOfGiven = () => context.now() - given!.time;
-  /** A fresh start sets the first mark again, but not the second. */
+  /** A trial may start the members afresh. That sets the first mark again, but not the second. */
   const isMarkLost = () => given!.freshStarts !== crossTrial.freshStarts;
   const isGivenOld = () => isMarkLost() || ageOfGiven() > maxAgeOfGiven;
 
@@ -52,15 +53,12 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     return { range: [firstEvent, context.eventCount()], forgetLaterResults: context.results!.save() };
   }
 
-  /**
-   * Brings the stores into the state after `given`. By default, the age of `given` decides whether it is sent again. Returns false if
-   * it has failed on new members, which the history then shows.
-   */
-  function* rewind(mustRenewGiven?: boolean): TrialTask<boolean> {
+  /** Brings the stores into the state after `given`. Returns false if that has failed on new members, which the history then shows. */
+  function* rewind(renewal: GivenRenewal): TrialTask<boolean> {
     steps = undefined;
     crossTrial.saved = undefined;
     const isFirst = given === undefined;
-    const sendsGiven = isFirst || isMarkLost() || (mustRenewGiven ?? isGivenOld());
+    const sendsGiven = isFirst || isMarkLost() || renewal === 'renew' || (renewal === 'renew-if-old' && isGivenOld());
     const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
     // New members are still in their initial state, so the first call sets the first mark instead of rewinding.
     yield* callStateHook(
@@ -74,11 +72,10 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     if (!sendsGiven) return true;
 
     const firstEvent = context.eventCount();
-    // `why` is the reason if `given` has failed.
-    const why = yield* sendGiven(ports);
-    if (why !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
-    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why });
-    if (why !== undefined) return false;
+    const failure = yield* sendGiven(ports);
+    if (failure !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
+    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why: failure });
+    if (failure !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state', idOffset: idOffsetOf(crossTrial) }, UnusableMembersError);
     given = { ...endPreparation(firstEvent), time: context.now(), freshStarts: crossTrial.freshStarts };
     return true;
