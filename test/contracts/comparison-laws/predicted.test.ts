@@ -1,0 +1,242 @@
+import { keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
+import {
+  add,
+  type FakeMember,
+  type FakeOperation,
+  type FakeService,
+  type FakeTask,
+  get,
+  post,
+  type StoreCommand,
+  set,
+  setIfAbsent,
+  setText,
+} from '../../support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../support/fake-service/run-fake.js';
+import { ALPHABETS, generateText, pickOne } from '../../support/fake-service/style.js';
+
+// Wrong verdicts that were predicted from the code. Each test asserts the right verdict. Where it has a plain twin, that comes first.
+
+const SEEDS = [1, 2, 3, 4, 5];
+const createRandom = (seed: number) => randomSequence(keyedRandom(seed, 'values', 'predicted'));
+const nameKey = (key: string) => key.replace(/:.*/, ':*');
+
+function expectVerdict(
+  verdict: 'pass' | 'fail',
+  service: FakeService,
+  ...scenario: Parameters<typeof createFakeScenario>
+): void {
+  const { text } = compareFakeService({ nameKey, ...service }, createFakeScenario(...scenario));
+  expect(text).toMatch(new RegExp(`^${verdict}`));
+}
+
+const RACE: FakeOperation[] = ['pay', 'pay'];
+
+describe('predictions', () => {
+  test.each(['paid', 'the ID of the charge'])('1: a race that overwrites %s with "pending" fails', (form) => {
+    const service: FakeService = {
+      *pay() {
+        if (yield* get('started')) return 409;
+        yield* setText('payment', 'pending');
+        if (!(yield* setIfAbsent('started', 1))) return 409;
+        const charge = yield* post('/charges', { amount: 25 });
+        yield* setText('payment', form === 'paid' ? form : `${charge}`);
+        return 201;
+      },
+    };
+    expectVerdict('fail', service, RACE);
+  });
+
+  test.each([
+    ['headers', {}],
+    ['bodies', { client_id: 'shop', secret: 'sandbox' }],
+  ])('2: a new token after a lost connection passes, with credentials in the %s', (_place, credentials) => {
+    const charge = () => post('/charges', { ...credentials, amount: 25 }, 'cart-1');
+    const service: FakeService = {
+      *pay() {
+        try {
+          yield* charge();
+        } catch {
+          yield* post('/token', { ...credentials, grant_type: 'client_credentials' });
+          yield* charge();
+        }
+        yield* set('paid', 1);
+      },
+    };
+    expectVerdict('pass', service, ['pay']);
+  });
+
+  test.each([10, 36])('3: a gap in IDs from a stored counter passes, in base %d', (base) => {
+    const service: FakeService = {
+      *pay() {
+        if (yield* get('claimed')) return 409;
+        const id = yield* add('last-id', 1);
+        if (!(yield* setIfAbsent('claimed', 1))) return 409;
+        yield* setText(`link:${id.toString(base)}`, 'home');
+        return 201;
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test.each([...SEEDS, 6, 16])('4: a variant that one request in ten gets passes, with the seed %d', (seed) => {
+    const random = createRandom(seed);
+    const service: FakeService = {
+      *pay({ generateId }) {
+        yield* add('total', 5);
+        yield* setText(`order:${generateId()}`, random() < 0.1 ? 'canary' : 'control');
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test.each(['cancelled', 'cancelled, refund within 14 days'])('5: two cancellations that write "%s" pass', (text) => {
+    const service: FakeService = {
+      deposit: () => setText('status', 'open'),
+      *pay() {
+        if (`${yield* get('status')}` !== 'open') return 409;
+        yield* setText('status', text);
+        return 200;
+      },
+    };
+    expectVerdict('pass', service, RACE, {}, ['deposit']);
+  });
+});
+
+describe('further suspicions', () => {
+  test.each(SEEDS)('a: keys with a token in base 64 pass, with the seed %d', (seed) => {
+    const random = createRandom(seed);
+    const service: FakeService = {
+      *pay() {
+        yield* add('logins', 1);
+        yield* set(`session:${generateText(random, `${ALPHABETS.letters}${ALPHABETS.digits}+/`, 32)}`, 1);
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test('b: two operations that share a stored ID counter pass', () => {
+    const insertInto = (...tables: string[]) =>
+      function* () {
+        for (const table of tables) yield* set(`${table}:${yield* add('last-id', 1)}`, 25);
+      };
+    const service = { pay: insertInto('orders', 'lines'), cancel: insertInto('refunds', 'credits') };
+    expectVerdict('pass', service, ['pay', 'cancel']);
+  });
+
+  test('c: two tables that share an ID counter in memory pass', () => {
+    const service: FakeService = {
+      *pay({ memory }) {
+        for (const table of ['orders', 'lines']) {
+          memory.lastId = (memory.lastId ?? 0) + 1;
+          yield* set(`${table}:${memory.lastId}`, 25);
+        }
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test.each(['memory', 'the store'])('d: a loser that uses up an order number from %s passes', (source) => {
+    const service: FakeService = {
+      *pay({ memory, generateId }) {
+        if (yield* get('claimed')) return 409;
+        memory.last = (memory.last ?? 0) + 1;
+        const number = source === 'memory' ? memory.last : yield* add('last-number', 1);
+        if (!(yield* setIfAbsent('claimed', 1))) return 409;
+        yield* setText(`order:${generateId()}`, JSON.stringify({ number: `ORD-${number}` }));
+        return 201;
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test.each([2, 1])('e: a lost debit of %d credits fails, although a read costs one', (price) => {
+    const service: FakeService = {
+      deposit: () => set('credits', 1000),
+      *show() {
+        yield* add('credits', -1);
+      },
+      *pay() {
+        yield* set('credits', (yield* get('credits')) - price);
+        yield* add('jobs', 1);
+      },
+    };
+    expectVerdict('fail', service, RACE, { reads: ['show'] }, ['deposit']);
+  });
+
+  test.each([false, true])('f: a bonus that is booked twice fails (a read books a fee: %s)', (hasFee) => {
+    function* book(amount: number): FakeTask {
+      yield { command: 'RPUSH', key: 'ledger', value: 0, row: { value: JSON.stringify({ amount }) } };
+    }
+    const service: FakeService = {
+      *show() {
+        yield* hasFee ? book(-1) : get('granted');
+      },
+      *pay() {
+        if (!(yield* get('granted'))) yield* book(100);
+        yield* set('granted', 1);
+        yield* add('visits', 1);
+      },
+    };
+    expectVerdict('fail', service, RACE, { reads: ['show'] });
+  });
+
+  test('g: a lost update fails if its text also names a random agent', () => {
+    const random = createRandom(1);
+    const service: FakeService = {
+      *pay() {
+        const balance = Number.parseInt(`${yield* get('balance')}`, 10) + 10;
+        yield* setText('balance', `${balance} by ${pickOne(random, ['ada', 'ben', 'cleo'])}`);
+      },
+    };
+    expectVerdict('fail', service, RACE);
+  });
+
+  test.each(['hex', 'nanoid'] as const)('h: a lost update in memory fails beside a reference in %s', (alphabet) => {
+    for (const random of SEEDS.map(createRandom)) {
+      const changeBy = (amount: number, counter: string) =>
+        function* ({ memory }: FakeMember) {
+          const balance = (memory.balance ?? 1000) + amount;
+          yield* setText('balance', `${balance} ref ${generateText(random, ALPHABETS[alphabet], 21)}`);
+          memory.balance = balance;
+          yield* add(counter, 1);
+        };
+      expectVerdict('fail', { pay: changeBy(10, 'deposits'), cancel: changeBy(-3, 'withdrawals') }, ['pay', 'cancel']);
+    }
+  });
+
+  test('i: a correct race passes if each request leaves its request ID in two keys', () => {
+    const random = createRandom(1);
+    const service: FakeService = {
+      *pay() {
+        const requestId = generateText(random, ALPHABETS.hex, 16);
+        yield* setText('last-request-of-user', requestId);
+        yield* add('total', 5);
+        yield* setText('last-request-of-shop', requestId);
+      },
+    };
+    expectVerdict('pass', service, RACE);
+  });
+
+  test.each([250, 1000])('j: a lost update beside %d updated rows fails within ten seconds', (count) => {
+    function* setPrices(price: number): FakeTask {
+      const toCommand = (id: number): StoreCommand => ({
+        command: 'UPSERT',
+        key: 'items',
+        value: 0,
+        row: { id, price },
+      });
+      yield { ...toCommand(0), commits: Array.from({ length: count }, (_, id) => toCommand(id)) };
+    }
+    const service: FakeService = {
+      deposit: () => setPrices(5000),
+      *pay() {
+        yield* set('total', (yield* get('total')) + 5000);
+        yield* setPrices(6000);
+      },
+    };
+    const start = process.cpuUsage();
+    expectVerdict('fail', service, RACE, {}, ['deposit']);
+    expect(process.cpuUsage(start).user / 1e6).toBeLessThan(10);
+  });
+});
