@@ -148,7 +148,7 @@ function listPartlyCompared({ eventIndices, serial }: TrialResults): string[] {
   );
   return [
     ...serial.erratic.map((path) => `${path}, which differs between equal serial runs`),
-    ...serial.noise.choices.map((path) => `${path}, which gets one of a few values at random`),
+    ...new Set(serial.noise.choices.map(({ path }) => `the random choice in ${path}`)),
     ...(setsExpiry ? ['how long a key lasts before it expires'] : []),
   ];
 }
@@ -164,7 +164,7 @@ function listNotes(
   const notes: Record<string, string[]> = {};
   const add = (kind: string, subject: string) => (notes[kind] = [...new Set([...(notes[kind] ?? []), subject])]);
   if (restoreError !== undefined) add('failed-restore', restoreError);
-  for (const { place } of serial.noise.counters) add('id-gap', place.path);
+  for (const { name, column } of serial.noise.counters) add('id-gap', `${name}.${column}`);
   for (const result of tests) {
     const { anomaly, subject } = result;
     if (neededFreshMembers && restoreError === undefined) add('fresh-members', subject);

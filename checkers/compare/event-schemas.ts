@@ -33,9 +33,12 @@ export function trialEventSchemas(length: number) {
   const flag = { type: 'boolean' };
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
-  const place = closedRecord({ path: TEXT, word: COUNT });
-  const counter = closedRecord({ name: TEXT, row: TEXT, place, holders: listOf(place), isAhead: flag });
-  const noise = closedRecord({ choices: listOf(TEXT), numbered: listOf(TEXT), counters: listOf(counter) });
+  const holders = listOf(closedRecord({ column: TEXT, word: COUNT }));
+  const noise = closedRecord({
+    choices: listOf(closedRecord({ path: TEXT }, { word: COUNT })),
+    numbered: listOf(TEXT),
+    counters: listOf(closedRecord({ name: TEXT, row: TEXT, column: TEXT, holders })),
+  });
   return {
     trial: {
       // The first form is a serial run. The second, which has a `test`, is a trial with a race or a fault.

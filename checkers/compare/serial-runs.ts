@@ -225,8 +225,7 @@ function createStateReader(
     rowsOf(trial).filter((row) => isStoredRow(row) && !caches.has(row.table));
   const linksOf = learnIdLinks(settled, primaryRowsOf, { mask, listIds });
   const maskOf = learnFutureTimes(settled, rowsOf, mask);
-  const numbered = [...noise.numbered, ...noise.counters.flatMap(({ holders }) => holders.map(({ path }) => path))];
-  const duplicatesOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask, numbered);
+  const duplicatesOf = learnCounterDuplicates(settled.flat(), primaryRowsOf, mask, noise);
 
   function readState(trial: TrialEvent): NetState {
     const usualMask = maskOf(trial);

@@ -64,8 +64,8 @@ export interface TrialEvent {
 
 /** What control runs have shown about the data that differs between equal runs. A column is named with its table, as in `orders.id`. */
 export interface KnownNoise {
-  /** The columns that get one of a few values at random. */
-  choices: string[];
+  /** The columns that get one of a few values at random. With `word`, only the word at that index does. */
+  choices: { path: string; word?: number }[];
   /** The columns in which each new row gets the next number of a counter that no restore resets. */
   numbered: string[];
   counters: IdCounter[];
@@ -73,21 +73,12 @@ export interface KnownNoise {
 
 /** A stored number from which the service takes the IDs of new rows. */
 export interface IdCounter {
-  /** The name of its table or key, and the values of its row's primary key. */
+  /** The name of its table or key, the values of its row's primary key, and its column. */
   name: string;
   row: string;
-  /** Where its number is. */
-  place: NumberPlace;
-  /** Where the IDs are stored. */
-  holders: NumberPlace[];
-  /** Whether it holds the next ID, and not the latest. */
-  isAhead: boolean;
-}
-
-/** A column, and the index of the word within its values. */
-export interface NumberPlace {
-  path: string;
-  word: number;
+  column: string;
+  /** Where the IDs are stored: a column as `nameColumn` names it, and the index of the word within its values. */
+  holders: { column: string; word: number }[];
 }
 
 /** Returns whether both requests of a race were in progress at some moment. */

@@ -57,7 +57,7 @@ export function listNeedlessCompensations(
     const calls = listCalls(trial, isUsual);
     const serialCells = listCalls(run, isUsual).flatMap(({ cells }) => cells);
     const referring = listCalls(trial, (name) => name === route)
-      .filter((later) => calls.some((call) => refersToCall(later, call, serialCells)))
+      .filter((later) => calls.some((call) => refersToCall(later, call, serialCells, trial.requests.length > 1)))
       .map((later) => ({ ...later, cells: listSentCells(later) }));
     // The service may have sent one refund twice.
     const distinct = [...new Map(referring.map((later) => [JSON.stringify(later.cells), later])).values()];
@@ -115,7 +115,7 @@ function findCommonValues(later: ChangedRow, call: ChangedRow, serialCells: read
     fromReply: sentLater.filter((value) => !sentFirst.includes(value) && listValues(call.cells).includes(value)),
     sharesLongValue: longValues.length > 0,
     sharesGeneratedValue: longValues.some(isNew),
-    sharedFields: fields.filter(isShared).length,
+    sharedFields: fields.filter(isShared),
     hasOtherFields: !fields.every(isShared),
   };
 }
@@ -132,13 +132,18 @@ function identifiesCall(
 ): boolean {
   const { fromReply, sharesLongValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
   if (fromReply.length > 0) return !fromReply.some((value) => idsInUse.has(value));
-  return sharesLongValue || (sharedFields > 1 && !hasOtherFields);
+  return sharesLongValue || (sharedFields.length > 1 && !hasOtherFields);
 }
 
-/** Returns whether `later` is about `call`. One constant among other fields does not show that, because it may be an API key. */
-function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
+/**
+ * Returns whether `later` is about `call`. Constants may be the credentials that every call has, and a fault may cause a request for a new
+ * token. So after a fault, one of them must be a number, such as an amount.
+ */
+function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[], isRace: boolean): boolean {
   const { fromReply, sharesGeneratedValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
-  return fromReply.length > 0 || sharesGeneratedValue || sharedFields > (hasOtherFields ? 1 : 0);
+  const sharesConstants = sharedFields.length > (hasOtherFields ? 1 : 0);
+  const sharesNumber = sharedFields.some(({ value }) => Number.isFinite(Number(value)));
+  return fromReply.length > 0 || sharesGeneratedValue || (sharesConstants && (isRace || sharesNumber));
 }
 
 /**

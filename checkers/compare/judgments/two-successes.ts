@@ -2,9 +2,8 @@ import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
-import { listWords } from '../noise/words.js';
 import type { SerialRuns } from '../serial-runs.js';
-import { type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from '../state/rows.js';
+import { type Cell, type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from '../state/rows.js';
 import { listChangedCells, listRowsOfState } from '../state/states.js';
 
 /**
@@ -54,14 +53,18 @@ function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
   return [...tables.values()].filter((rows) => sum(rows.map(({ sign }) => sign)) === 0);
 }
 
-/** Such as 5, `1,010.00` or `5 points`. A masked value has no digits, and a name such as `v2` is no amount. */
-function isAmount(value: CellValue): boolean {
-  return listWords(value).some((word) => /^\d[\d.,]*$/.test(word));
-}
-
-/** Returns whether a run changes a number in an existing row. */
+/** Returns whether a run sets a number in an existing row, or changes only the number in a text such as `5 points`. */
 function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
-  return listUpdatedTables(run, serial).some((rows) => listChangedCells(rows).some(({ value }) => isAmount(value)));
+  const shapeOf = ({ column, value }: Cell) => `${column} ${String(value).replace(/-?\d[\d.,']*/g, '#')}`;
+  return listUpdatedTables(run, serial).some((rows) => {
+    const cells = listChangedCells(rows);
+    const oldShapes = new Set(cells.filter(({ count }) => count < 0).map(shapeOf));
+    return cells.some(
+      (cell) =>
+        shapeOf(cell) === `${cell.column} #` ||
+        (cell.count > 0 && shapeOf(cell).includes('#') && oldShapes.has(shapeOf(cell))),
+    );
+  });
 }
 
 /**

@@ -131,7 +131,7 @@ function listCandidates(
 }
 
 /**
- * Returns whether an update always changes a column by one amount, and each of the reads by another. `usual` has the runs of each read
+ * Returns whether an update always changes a column, or the total of a table, by one amount, and each of the reads by another. `usual` has the runs of each read
  * that changes it. The amount by which a timer changes it depends on the length of a run, and so proves nothing here.
  */
 function changesDifferently(
@@ -141,12 +141,19 @@ function changesDifferently(
   rowsOf: RowsOf,
 ): boolean {
   if (usual.some(([run]) => run.requests.length === 0)) return false;
-  function findSteadyChange(runs: readonly TrialEvent[]): number | undefined {
-    const [first, ...others] = runs.map((run) => measureChange(run, path, rowsOf)?.amount);
+  function findSteadyChange(runs: readonly TrialEvent[], column: string): number | undefined {
+    const [first, ...others] = runs.map((run) => measureChange(run, column, rowsOf)?.amount);
     return others.length > 0 && others.every((amount) => amount === first) ? first : undefined;
   }
-  const own = findSteadyChange(update);
-  return own !== undefined && usual.map(findSteadyChange).every((amount) => amount !== undefined && amount !== own);
+  // The numbers in a log differ too, such as a status or a size, but they are never negative. A table with a debit is a ledger.
+  const columns = rowsOf(update[0]).flatMap((row) =>
+    row.table === path ? row.cells.map((cell) => pathOfCell(row, cell)) : [],
+  );
+  return [path, ...new Set(columns)].some((column) => {
+    const [own, ...others] = [update, ...usual].map((runs) => findSteadyChange(runs, column));
+    const mayBeData = column === path || [own, ...others].some((amount) => Number(amount) < 0);
+    return mayBeData && own !== undefined && others.every((amount) => amount !== undefined && amount !== own);
+  });
 }
 
 /** Returns whether each run of an update has changed a number in another direction than the timer does, or by far more. */

@@ -1,10 +1,11 @@
-import type { TrialEvent } from '../../../src/history/trials.js';
-import { type ChangedRow, omitPaths } from '../state/rows.js';
+import type { KnownNoise, TrialEvent } from '../../../src/history/trials.js';
+import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedPaths, subtractStates, toNetState } from '../state/states.js';
 import { findDurations, maskDurations } from './durations.js';
 import { learnIdBlocks } from './id-blocks.js';
-import { learnVariation, type Mask, type Repetitions, type Variation } from './variation.js';
+import { learnVariation, type Mask, type Repetitions, VALUE_MASK, type Variation } from './variation.js';
+import { splitAtWords } from './words.js';
 
 /**
  * Learns from the serial runs which of the changed rows can be compared, and which of their values need a mask. For example,
@@ -21,7 +22,7 @@ export interface ComparedRows extends Omit<Variation, 'unsteady'> {
 }
 
 /**
- * First removes the bookkeeping and the counters from which an ORM reserves blocks of IDs, and masks stored durations. Then learns
+ * First removes the bookkeeping and the counters from which an ORM reserves blocks of IDs, and masks stored durations and random choices. Then learns
  * the other masks from what is left, and finds the calls and replies that differ despite them.
  *
  * `index` groups the serial runs by their requests. Its `settled` runs were read when the background work had ended, the `late` ones
@@ -40,12 +41,12 @@ export function learnComparedRows(
 
   function readDataRows(trial: TrialEvent): ChangedRow[] {
     const rows = omitPaths(omitIdBlocks(readRows(trial)), (path) => bookkeeping.has(path));
-    return maskDurations(rows, durations);
+    return maskChoices(maskDurations(rows, durations), index.noise.choices);
   }
 
   const settled = index.settled.map((runs) => runs.map(readDataRows));
   const late = index.late.map((runs) => runs.map(readDataRows));
-  const { mask, listIds, varying } = learnVariation(settled, late, index.noise);
+  const { mask, listIds, varying } = learnVariation(settled, late, index.noise.numbered);
   const erratic = findErraticPaths(settled, mask);
   const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
   const routes = new Set(calls.map(({ name }) => name));
@@ -58,10 +59,21 @@ export function learnComparedRows(
       omitPaths(readDataRows(trial), (path) => erratic.has(path)).filter((row) => !isOnUnusedRoute(row)),
     mask,
     listIds,
-    varying: [...varying, ...durations],
+    varying: [...new Set([...varying, ...durations, ...index.noise.choices.map(({ path }) => path)])],
     erratic: [...erratic],
     routes,
   };
+}
+
+function maskChoices(rows: ChangedRow[], choices: KnownNoise['choices']): ChangedRow[] {
+  if (choices.length === 0) return rows;
+  function maskCell(row: ChangedRow, cell: Cell): Cell {
+    const words = choices.filter(({ path }) => path === pathOfCell(row, cell)).map(({ word }) => word);
+    if (words.length === 0) return cell;
+    const parts = splitAtWords(cell.value).map((part, i) => (words.includes((i - 1) / 2) ? VALUE_MASK : part));
+    return { ...cell, value: words.includes(undefined) ? VALUE_MASK : parts.join('') };
+  }
+  return rows.map((row) => ({ ...row, cells: row.cells.map((cell) => maskCell(row, cell)) }));
 }
 
 /** Returns whether a row is in a store. The others stand for a call to a stub, or for the reply of a read. */

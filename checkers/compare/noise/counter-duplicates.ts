@@ -1,6 +1,7 @@
-import type { TrialEvent } from '../../../src/history/trials.js';
+import type { KnownNoise, TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
+import { type CellValue, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
+import { nameColumn } from './id-counters.js';
 import { type Mask, TIME_MASK } from './variation.js';
 
 /**
@@ -35,15 +36,23 @@ export function learnCounterDuplicates(
   serialRuns: readonly TrialEvent[],
   rowsOf: (trial: TrialEvent) => readonly ChangedRow[],
   mask: Mask,
-  known: readonly string[],
+  noise: KnownNoise,
 ): (trial: TrialEvent) => IsDuplicate {
   const columns = new Map<string, ColumnRun[]>();
   for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
     for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
       getOrCreate(columns, path, () => []).push({ run, values });
-  // A reference to a numbered row is known too, and several rows may rightly share that.
+  const holders = new Set(noise.counters.flatMap((counter) => counter.holders.map(({ column }) => column)));
+  const rows = holders.size > 0 ? serialRuns.flatMap(rowsOf) : [];
+  const keysFromCounters = rows.flatMap((row) =>
+    row.cells.flatMap((cell) =>
+      isKeyCell(row, cell) && holders.has(nameColumn(row, cell.column)) ? pathOfCell(row, cell) : [],
+    ),
+  );
+  const known = new Set([...noise.numbered, ...keysFromCounters]);
+  // A column that refers to a numbered row counts up too, but the rows of one request may share its value.
   const isUnique = (path: string, runs: readonly ColumnRun[]) =>
-    known.includes(path) ? runs.every(({ values }) => findDuplicates(values).size === 0) : isCounter(runs);
+    known.has(path) ? runs.every(({ values }) => findDuplicates(values).size === 0) : isCounter(runs);
   const counters = new Set([...columns].filter(([path, runs]) => isUnique(path, runs)).map(([path]) => path));
 
   return (trial) => {
@@ -71,6 +80,8 @@ function groupMaskedValues(rows: readonly ChangedRow[], mask: Mask): Map<string,
 function isCounter(runs: readonly ColumnRun[]): boolean {
   if (runs.length < MIN_RUNS || !runs.some(({ run, values }) => run.requests.length > 1 && values.length > 1))
     return false;
+  // Bare numbers may be references to new rows. If they come from a counter instead, a control run has shown that.
+  if (runs.every(({ values }) => values.every((value) => /^\d+$/.test(value)))) return false;
   const position = findVaryingPart(runs.flatMap(({ values }) => values));
   if (position === undefined) return false;
   const numbersByRun = runs.map(({ values }) =>

@@ -43,7 +43,7 @@ interface Name {
 }
 
 function nameKey({ source, table }: ChangedRow): Name[] {
-  return source.kind === 'key' ? [{ full: source.name, parts: table.split(/([\s/:.{}])/), scope: 0 }] : [];
+  return source.kind === 'key' ? [{ full: source.name, parts: table.split(/([\s:.{}])/), scope: 0 }] : [];
 }
 
 /** The columns of a table are not a map, so their names are never IDs. */
@@ -88,12 +88,17 @@ function learnPatterns(groups: readonly Name[][][]): (name: Name) => string | un
         else getOrCreate(patterns, text, () => ({ parts, length: name.full.length }));
       }
   }
-  const mostSpecificFirst = [...patterns].sort(([a], [b]) => b.length - a.length);
+  // Of `token:*` and `token:*/*`, the first takes all tokens, however many slashes they have.
+  const countFixed = (text: string) => text.replace(/\*[*/]*/g, '').length;
+  const mostSpecificFirst = [...patterns].sort(([a], [b]) => countFixed(b) - countFixed(a) || a.length - b.length);
   return (name) => {
-    if (fixed.has(name.full) || patterns.has(name.parts.join(''))) return undefined;
-    return mostSpecificFirst.find(
-      ([, { parts, length = name.full.length }]) => length === name.full.length && matches(name, parts),
-    )?.[0];
+    if (fixed.has(name.full)) return undefined;
+    const own = name.parts.join('');
+    const found = mostSpecificFirst.find(
+      ([text, { parts, length }]) =>
+        text === own || ((length ?? name.full.length) === name.full.length && matches(name, parts)),
+    );
+    return found?.[0] === own ? undefined : found?.[0];
   };
 }
 
@@ -119,7 +124,7 @@ function findCommonPattern({ parts, scope }: Name, others: readonly Name[]): str
 
 /** Such as `note-` for `note-kqzb` and `note-hvpe`. */
 function findCommonPrefix(a: string, b: string): string {
-  const prefix = /^[a-z]+[-_]/.exec(a)?.[0] ?? '';
+  const prefix = /^(?:[a-z]+[-_/])+/.exec(a)?.[0] ?? '';
   return b.startsWith(prefix) ? prefix : '';
 }
 

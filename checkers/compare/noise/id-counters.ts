@@ -1,20 +1,24 @@
-import type { IdCounter, NumberPlace } from '../../../src/history/trials.js';
-import { type Cell, type ChangedRow, extractFieldNames, KEY_COLUMN, pathOfCell } from '../state/rows.js';
-import { listWords, splitAtWords } from './words.js';
+import type { IdCounter } from '../../../src/history/trials.js';
+import { type Cell, type ChangedRow, extractFieldNames, KEY_COLUMN, nameKeyTable } from '../state/rows.js';
+import { splitAtWords } from './words.js';
 
 /**
  * A service may take its IDs from a counter in a store, as with `INCR next-id` and then `SET note:7`. A restore resets that counter, so
  * all equal runs get the same IDs, and nothing reveals them. Yet a crash may skip an ID, and a race may swap two, as with any sequence.
  *
- * The engine recognizes such a counter by an experiment. This file then makes it look like a sequence: it removes the counter from the
- * rows, and replaces each ID that it has given out by one that no other run has. Masks and links treat those like all generated IDs.
+ * The engine recognizes such a counter by an experiment, which also finds its *holders*: the places where its IDs are stored. This file
+ * then makes it look like a sequence. It removes the counter from the rows, and gives each new ID a prefix that no other run has, so that
+ * `note:7` becomes `note:n0r00127` in run 12. Masks and links treat such IDs like all generated ones.
  */
 
 /** `runNumber` is the number of the trial or serial run that has changed these rows. */
 export function renumberIds(rows: ChangedRow[], counters: readonly IdCounter[], runNumber: number): ChangedRow[] {
-  // The leading 9 keeps a new ID from looking like a timestamp.
-  const prefixOf = (index: number) => `9${index}${String(runNumber).padStart(6, '0')}`;
+  const prefixOf = (index: number) => `n${index}r${String(runNumber).padStart(4, '0')}`;
   return counters.reduce((current, counter, i) => renumber(current, counter, prefixOf(i)), rows);
+}
+
+export function isRenumberedId(word: string): boolean {
+  return /^n\d+r\d{4}/.test(word);
 }
 
 /** Returns the values of a row's primary key, as one text. */
@@ -22,50 +26,68 @@ export function identifyRow({ source: { primaryKey = [] }, cells }: ChangedRow):
   return JSON.stringify(cells.flatMap(({ column, value }) => (primaryKey.includes(column) ? value : [])));
 }
 
-/** Returns the number within a word such as `17` or `n17`. */
-export function readNumberInWord(word = ''): number | undefined {
-  const digits = /^\D*(\d+)\D*$/.exec(word)?.[1];
-  return digits === undefined ? undefined : Number(digits);
+/**
+ * Names a column in a way that does not depend on the ID in a key's name, whatever its form. The keys `note:7` and `note:k` both begin with
+ * `note` and have two words, so their values are in `note/2.value`.
+ */
+export function nameColumn({ source, table }: ChangedRow, column: string): string {
+  if (source.kind !== 'key') return `${table}.${column}`;
+  const words = splitAtWords(source.name).filter((_, i) => i % 2 === 1);
+  return `${words.length > 1 ? words[0].replace(/\d+/, '') : ''}/${words.length}.${column}`;
 }
 
-function renumber(
-  rows: ChangedRow[],
-  { name, row: key, place, holders, isAhead }: IdCounter,
-  prefix: string,
-): ChangedRow[] {
-  const isAt = (row: ChangedRow, cell: Cell, { path }: NumberPlace) => pathOfCell(row, cell) === path;
-  const versions = rows.filter((row) => row.source.name === name && identifyRow(row) === key);
-  const [before = 0, after] = [-1, 1].map((sign) => {
-    const row = versions.find((one) => one.sign === sign);
-    const cell = row?.cells.find((one) => isAt(row, one, place));
-    return cell && readNumberInWord(listWords(cell.value)[place.word]);
-  });
-  if (after === undefined) return rows;
+function renumber(rows: ChangedRow[], counter: IdCounter, prefix: string): ChangedRow[] {
+  const isCounterRow = (row: ChangedRow) => row.source.name === counter.name && identifyRow(row) === counter.row;
+  if (!rows.some(isCounterRow)) return rows;
+  // An updated row repeats the IDs that it had before.
+  const oldIds = new Set(rows.filter(({ sign }) => sign < 0).flatMap((row) => listOldIds(row, counter)));
 
-  function replace(word: string): string {
-    const id = readNumberInWord(word) ?? Number.NaN;
-    const isGivenOut = isAhead ? id >= before && id < after! : id > before && id <= after!;
-    return isGivenOut ? word.replace(/\d+/, prefix + id) : word;
+  function prefixIds(row: ChangedRow, cell: Cell): Cell {
+    const parts = splitAtWords(cell.value);
+    const place = nameColumn(row, cell.column);
+    const indexes = listIdIndexes(place, parts, counter).filter((i) => !oldIds.has(`${place} ${parts[i]}`));
+    if (indexes.length === 0) return cell;
+    return { ...cell, value: parts.map((part, i) => (indexes.includes(i) ? prefix + part : part)).join('') };
   }
 
-  function replaceInCell(row: ChangedRow, cell: Cell): Cell {
-    const words = holders.filter((holder) => isAt(row, cell, holder)).map(({ word }) => 2 * word + 1);
-    const text = splitAtWords(cell.value)
-      .map((part, i) => (words.includes(i) ? replace(part) : part))
-      .join('');
-    return text === String(cell.value) ? cell : { ...cell, value: text };
+  function prefixRow(given: ChangedRow): ChangedRow {
+    const row = extractFieldNames(given, (parent, field) => {
+      const place = nameColumn(given, `${parent}*.${KEY_COLUMN}`);
+      const isNewId = counter.holders.some((one) => one.column === place) && !oldIds.has(`${place} ${field}`);
+      return isNewId && /\d/.test(field) ? field : undefined;
+    });
+    const cells = row.cells.map((cell) => prefixIds(row, cell));
+    const name = cells.find(({ column }) => column === KEY_COLUMN)?.value;
+    if (name === undefined || name === row.source.name) return { ...row, cells };
+    return { ...row, table: nameKeyTable(String(name)), source: { ...row.source, name: String(name) }, cells };
   }
 
-  return rows.flatMap((given) => {
-    const isMap = (parent: string) => holders.some(({ path }) => path === `${given.table}.${parent}*.${KEY_COLUMN}`);
-    // The old version of a map keeps its older fields, so it needs no change.
-    const row = extractFieldNames(given, (parent, field) =>
-      isMap(parent) && replace(field) !== field ? field : undefined,
-    );
-    const cells = row.sign > 0 ? row.cells.map((cell) => replaceInCell(row, cell)) : row.cells;
-    if (!versions.includes(given)) return { ...row, cells };
-    const others = cells.filter((cell) => !isAt(row, cell, place));
-    const identifies = ({ column }: Cell) => column === KEY_COLUMN || row.source.primaryKey?.includes(column);
-    return others.every(identifies) ? [] : { ...row, cells: others };
+  return rows.flatMap((row) => {
+    const renumbered = row.sign > 0 ? prefixRow(row) : row;
+    return isCounterRow(row) ? omitCounter(renumbered, counter) : renumbered;
   });
+}
+
+/** `parts` is a value that `splitAtWords` has split. */
+function listIdIndexes(place: string, parts: readonly string[], { holders }: IdCounter): number[] {
+  return holders.flatMap(({ column, word }) => (column === place && 2 * word + 1 < parts.length ? 2 * word + 1 : []));
+}
+
+/** Returns each ID in a row, and each name of a field, together with its place. */
+function listOldIds(given: ChangedRow, counter: IdCounter): string[] {
+  const withFieldNames = extractFieldNames(given, (_, field) => (/\d/.test(field) ? field : undefined));
+  return [given, withFieldNames].flatMap((row) =>
+    row.cells.flatMap(({ column, value }) => {
+      const parts = splitAtWords(value);
+      const place = nameColumn(row, column);
+      return [value, ...listIdIndexes(place, parts, counter).map((i) => parts[i])].map((id) => `${place} ${id}`);
+    }),
+  );
+}
+
+/** The counter's row stays only if it has other data. */
+function omitCounter(row: ChangedRow, counter: IdCounter): ChangedRow[] {
+  const cells = row.cells.filter(({ column }) => column !== counter.column);
+  const identifies = ({ column }: Cell) => column === KEY_COLUMN || row.source.primaryKey?.includes(column);
+  return cells.every(identifies) ? [] : [{ ...row, cells }];
 }

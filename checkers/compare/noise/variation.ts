@@ -14,8 +14,9 @@ import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, splitAtWords } 
  * 2. Hide the values that are not stable.
  * 3. Hide all values, so that it only counts whether the column has one.
  *
- * The first two apply only if what they hide is new in each run. A column that goes back and forth between a few values may show work that
- * had not finished, so it gets no mask unless control runs have shown a harmless cause. Such a column is *unsteady*.
+ * The first two hide only what resembles the texts in which the runs differ, and those must be new in each run. A column that goes back and
+ * forth between a few values may show work that had not finished. Unless it holds tokens or a counter's numbers, it gets no mask, and is
+ * *unsteady*.
  *
  * Masks would also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. The engine rules that out
  * with control runs before it relies on a mask. A path names a column with its table, as in `bookings.ticket`.
@@ -35,12 +36,6 @@ export interface Variation {
   varying: string[];
   /** The columns that differ between equal runs, and have no mask. */
   unsteady: string[];
-}
-
-/** The columns whose values may repeat, according to control runs. */
-export interface RepeatingColumns {
-  choices: readonly string[];
-  numbered: readonly string[];
 }
 
 export const ID_MASK = '<id>';
@@ -82,18 +77,18 @@ const HOLE = '\0';
  * Chooses the mask of each column. If different requests need different masks for one column, it gets the strongest.
  *
  * Each element of `settled` has the runs of one order of requests. `late` has further observations of some of those runs, after a
- * long wait. They may add masks, but never make a column unsteady.
+ * long wait. They may add masks, but never make a column unsteady. Control runs have shown that a counter fills the `numbered` columns.
  */
 export function learnVariation(
   settled: readonly Repetitions[],
   late: readonly Repetitions[] = [],
-  { choices, numbered }: RepeatingColumns = { choices: [], numbered: [] },
+  numbered: readonly string[] = [],
 ): Variation {
-  const masks = new Map<string, { column: Column; level: Level; label: string }>();
+  const masks = new Map<string, { column: Column; level: Level; label: string; fits(text: string): boolean }>();
   const unsteady: string[] = [];
   for (const [path, groups] of groupByColumn([...settled, ...late])) {
     const differing = [...groups].filter(([, runs]) => !agree(runs, String));
-    if (differing.length === 0 || choices.includes(path)) continue;
+    if (differing.length === 0) continue;
     const column = studyColumn([...groups.values()]);
     const levels = differing.map(([, runs]) => findWeakestLevel(runs, column, numbered.includes(path)));
     const level = LEVELS.findLast((one) => levels.includes(one));
@@ -101,22 +96,21 @@ export function learnVariation(
       const hidden = differing
         .flatMap(([, runs]) => runs.flat())
         .flatMap(({ value }) => hide(value, column, level).hidden);
-      masks.set(path, { column, level, label: hidden.some(canIdentify) ? ID_MASK : VALUE_MASK });
+      const label = hidden.some(canIdentify) ? ID_MASK : VALUE_MASK;
+      masks.set(path, { column, level, label, fits: level === 'all' ? () => true : learnResemblance(hidden) });
     } else if (differing.some(([group]) => settled.includes(group))) unsteady.push(path);
   }
-  for (const path of choices)
-    masks.set(path, { column: { stable: new Set(), hasTimestamps: false }, level: 'all', label: VALUE_MASK });
 
   return {
     mask(path, value) {
       const known = masks.get(path);
       if (known === undefined) return value;
-      const { text } = hide(value, known.column, known.level);
-      return text === String(value) ? value : text.replaceAll(HOLE, known.label);
+      const { text, hidden } = hide(value, known.column, known.level);
+      return text === String(value) || !hidden.every(known.fits) ? value : text.replaceAll(HOLE, known.label);
     },
     listIds(path, value) {
       const known = masks.get(path);
-      return known?.label === ID_MASK ? hide(value, known.column, known.level).hidden : [];
+      return known?.label === ID_MASK ? hide(value, known.column, known.level).hidden.filter(known.fits) : [];
     },
     varying: [...masks.keys()],
     unsteady,
@@ -179,6 +173,26 @@ function holdsTokens(runs: ColumnRuns): boolean {
     texts.flatMap((own) => [...own].filter((text) => texts.some((run) => !run.has(text)))),
   );
   return others.length > 0 && others.every((other) => areUnrelated(first, other));
+}
+
+/** The signs that a random ID may begin or end with are not part of the hidden text, so its length varies by this much. */
+const LENGTH_TOLERANCE = 2;
+
+/**
+ * Returns a test of whether a text could come from the same source as these. The placeholder `pending` in a column of UUIDs could not. If
+ * a generated text fails the test, the trial differs, and the further serial runs that follow widen it.
+ */
+function learnResemblance(samples: readonly string[]): (text: string) => boolean {
+  const hasLetter = (text: string) => /\p{L}/u.test(text);
+  const mayHaveLetters = samples.some(hasLetter);
+  const lengths = [...new Set(samples.map(({ length }) => length))];
+  const shortest = Math.min(...lengths);
+  const longest = Math.max(...lengths);
+  const hasOneLength = longest - shortest <= LENGTH_TOLERANCE;
+  const [min, max] = hasOneLength
+    ? [shortest - LENGTH_TOLERANCE, longest + LENGTH_TOLERANCE]
+    : [shortest / 2, 2 * longest];
+  return (text) => (mayHaveLetters || !hasLetter(text)) && text.length >= min && text.length <= max;
 }
 
 function canIdentify(text: string): boolean {

@@ -45,12 +45,18 @@ const MIN_UNRELATED_CHARACTERS = 8;
 
 /**
  * Returns whether two texts are as different as two hashes or UUIDs. No arithmetic turns an amount into such a text, and a status has no
- * digits. This only saves control runs: a value that fails the test is examined by those.
+ * digits, so such texts count as random without control runs. Any other random text is recognized by those runs.
  */
 export function areUnrelated(a: string, b: string): boolean {
   const differing = [...a].filter((character, i) => character !== b[i]).length;
   const hasLettersAndDigits = (text: string) => /\d/.test(text) && /[a-z]/i.test(text);
   return differing >= MIN_UNRELATED_CHARACTERS && hasLettersAndDigits(a) && hasLettersAndDigits(b);
+}
+
+/** Returns the number within a word such as `17` or `n17`. */
+export function readNumberInWord(word = ''): number | undefined {
+  const digits = /^\D*(\d+)\D*$/.exec(word)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 /** Reads the number in a value such as `-1,010.00 EUR`. Two values of one format keep their order and their difference, up to a factor. */

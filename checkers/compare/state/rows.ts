@@ -44,7 +44,7 @@ export const KEY_COLUMN = '(key)';
 export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
   return changes.flatMap(({ added, removed, ...source }) => {
     const isKey = source.kind === 'key';
-    const table = isKey ? generalizeIds(source.name, isIdInKey) : source.name;
+    const table = isKey ? nameKeyTable(source.name) : source.name;
     const toRow = (sign: number) => (row: object) => ({
       table,
       source,
@@ -53,6 +53,11 @@ export function flattenChanges(changes: readonly StoreChange[]): ChangedRow[] {
     });
     return [...removed.map(toRow(-1)), ...added.map(toRow(1))];
   });
+}
+
+/** Returns the table of a key, such as `cart:*` for `cart:7`. */
+export function nameKeyTable(key: string): string {
+  return generalizeIds(key, isIdInKey);
 }
 
 /** Returns whether a part of a key's name looks like an ID, an email address or a token. */

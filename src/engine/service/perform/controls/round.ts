@@ -101,7 +101,14 @@ export function addNoise(round: Round, found: Partial<KnownNoise>): void {
   const { noise } = round.runner.crossTrial;
   noise.choices.push(...(found.choices ?? []));
   noise.numbered.push(...(found.numbered ?? []));
-  noise.counters.push(...(found.counters ?? []));
+  for (const counter of found.counters ?? []) {
+    // Several operations may take their IDs from one counter.
+    const known = noise.counters.find(
+      ({ name, row, column }) => `${name} ${row} ${column}` === `${counter.name} ${counter.row} ${counter.column}`,
+    );
+    if (known) known.holders.push(...counter.holders);
+    else noise.counters.push(counter);
+  }
   recordNoise(round);
 }
 

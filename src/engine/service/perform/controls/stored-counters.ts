@@ -1,17 +1,16 @@
 import { isStoredRow } from '../../../../../checkers/compare/noise/compared-rows.js';
-import { identifyRow, readNumberInWord } from '../../../../../checkers/compare/noise/id-counters.js';
-import { listWords, splitAtWords } from '../../../../../checkers/compare/noise/words.js';
+import { identifyRow, nameColumn } from '../../../../../checkers/compare/noise/id-counters.js';
+import { listWords, readNumberInWord, splitAtWords } from '../../../../../checkers/compare/noise/words.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import {
   type ChangedRow,
   extractFieldNames,
   flattenChanges,
   isKeyCell,
-  pathOfCell,
 } from '../../../../../checkers/compare/state/rows.js';
 import type { StoreChange, StoredRow } from '../../../../history/store-changes.js';
-import type { IdCounter, NumberPlace } from '../../../../history/trials.js';
-import { addIfAbsent } from '../../../../support/collections.js';
+import type { IdCounter } from '../../../../history/trials.js';
+import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
@@ -20,126 +19,162 @@ import { addNoise, findSerialRuns, type Round } from './round.js';
 
 /**
  * Recognizes a stored ID counter by an experiment. Suppose that a request raises `next-id` and `note-count` from 0 to 1, and adds the key
- * `note:1`. Each number is moved far ahead in turn, and the request is sent again. A number is an ID counter if the request still succeeds,
- * does the same, and gives a new row the moved number as its key. Here that holds for `next-id`, so a gap in it is no finding.
+ * `note:1`. Each number in turn is moved far ahead, and the request is sent again, for two neighbouring values of the number. It is an ID
+ * counter if the request still succeeds, adds as many rows, and gives a new row another key each time. Here that holds for `next-id`.
  *
  * A balance fails the test because it keys no row, and a count of sold seats because the request is refused.
  */
 
 /** It has eight digits, like the IDs from the databases' sequences, but none of those gets so far. */
 const FAR_AHEAD = 17_654_000;
+/** The most numbers that are tested for one request. */
 const MAX_EXPERIMENTS = 6;
 
-/** A number that a request raises. */
-interface RaisedNumber {
-  /** The change that has this one row. */
+/** A word that a run has written. */
+interface StoredWord {
+  row: ChangedRow;
+  column: string;
+  /** Its index among the words of its value. */
+  word: number;
+  text: string;
+  isKey: boolean;
+}
+
+/** A number that a request raises. `change` has only its row. */
+interface RaisedNumber extends Pick<StoredWord, 'column' | 'word'> {
   change: StoreChange;
-  place: NumberPlace;
   before: number;
   after: number;
 }
 
+/** The words of a run by their place, as in `{'note/2.(key) 1': [a word with the text '7']}`. */
+type WordsByPlace = Map<string, StoredWord[]>;
+
 /** Tests the numbers that a request raises, once for each request. */
 export function* findStoredCounters(round: Round, request: OperationStep): TrialTask {
-  const { crossTrial } = round.runner;
-  const [alone] = findSerialRuns(round, [request]);
-  if (!isAcknowledged(alone.requests[0]) || !addIfAbsent(round.searchedForCounters, crossTrial.idOf(request))) return;
-  const keys = listNumbers(listNewRows(alone.changes)).filter(({ isKey }) => isKey);
-  const mayBeSource = ({ before, after, change }: RaisedNumber) =>
-    keys.some(({ number, row }) => {
-      const isOwnKey = change.removed.length === 0 && row.source.name === change.name;
-      return number >= before && number <= after && !isOwnKey;
-    });
-  const isKnown = ({ change, place }: RaisedNumber) =>
-    crossTrial.noise.counters.some(
-      (one) => one.name === change.name && one.place.path === place.path && one.row === identifyChange(change),
-    );
-  const candidates = alone.changes.flatMap(listRaisedNumbers).filter((one) => mayBeSource(one) && !isKnown(one));
-  for (const candidate of candidates.slice(0, MAX_EXPERIMENTS)) {
-    const counter = yield* moveAndRepeat(round, request, candidate, alone.changes);
-    if (counter !== undefined) addNoise(round, { counters: [counter] });
+  const [first, second] = findSerialRuns(round, [request]);
+  const isFirstSearch = addIfAbsent(round.searchedForCounters, round.runner.crossTrial.idOf(request));
+  if (!isFirstSearch || !isAcknowledged(first.requests[0])) return;
+  // A restore resets the counter, so its IDs are among the words that equal runs agree on.
+  const again = groupNewWords(second.changes);
+  const steady = new Map(
+    [...groupNewWords(first.changes)].filter(([place, words]) => textOf(words) === textOf(again.get(place))),
+  );
+  const keys = [...steady.values()].flat().filter(({ isKey }) => isKey);
+  const keyNumbers = keys.flatMap(({ text }) => readNumberInWord(text) ?? []);
+  const isNearKey = ({ before, after }: RaisedNumber) => keyNumbers.some((key) => key >= before && key <= after);
+  const candidates = first.changes
+    .flatMap(listRaisedNumbers)
+    .filter(({ change }) => keys.some(({ row }) => row.source.name !== change.name || change.removed.length > 0))
+    .sort((a, b) => Number(isNearKey(b)) - Number(isNearKey(a)));
+  for (const raised of candidates.slice(0, MAX_EXPERIMENTS)) {
+    const holders = yield* findHolders(round, request, raised, steady);
+    const { change, column } = raised;
+    if (holders.length > 0)
+      addNoise(round, { counters: [{ name: change.name, row: identifyChange(change), column, holders }] });
   }
 }
 
-function* moveAndRepeat(
-  { runner }: Round,
+/** Returns the places whose words follow the number, or none if it is no ID counter. `steady` has the words of the usual runs. */
+function* findHolders(
+  round: Round,
   request: OperationStep,
   raised: RaisedNumber,
-  usual: readonly StoreChange[],
-): TrialTask<IdCounter | undefined> {
-  const { change, place, before, after } = raised;
+  steady: WordsByPlace,
+): TrialTask<IdCounter['holders']> {
+  const { change, before, after } = raised;
+  const isCounter = ({ row, column }: StoredWord) =>
+    row.source.name === change.name && column === raised.column && identifyRow(row) === identifyChange(change);
   const start = FAR_AHEAD + 2 * before;
-  const end = start + after - before;
-  const source = runner.crossTrial.sources.get(change.name);
+  let places = [...steady.keys()];
+  let previous = steady;
+  for (const number of [start, start + after - before]) {
+    const current = yield* runWithNumber(round, request, raised, number);
+    const textAt = (words: WordsByPlace, place: string) => textOf(words.get(place)?.filter((one) => !isCounter(one)));
+    places = places.filter((place) => current.has(place) && textAt(current, place) !== textAt(previous, place));
+    if (!places.some((place) => steady.get(place)![0].isKey)) return [];
+    previous = current;
+  }
+  return places
+    .map((place) => steady.get(place)![0])
+    .map(({ row, column, word }) => ({ column: nameColumn(row, column), word }));
+}
+
+/** Sets the number, and sends the request. Returns no words if the store refuses the number, or if the request does something else. */
+function* runWithNumber(
+  round: Round,
+  request: OperationStep,
+  raised: RaisedNumber,
+  number: number,
+): TrialTask<WordsByPlace> {
+  const { runner } = round;
+  const source = runner.crossTrial.sources.get(raised.change.name);
   const group = typeof source === 'object' ? source.group : undefined;
   yield* runner.begin();
   try {
-    yield* callStateHook(runner.ports, { hook: 'write-state', group, change: moveNumber(raised, start) });
+    yield* callStateHook(runner.ports, { hook: 'write-state', group, change: moveNumber(raised, number) });
   } catch (error) {
-    // The store cannot take the number, so nothing is known about it.
-    if (error instanceof TrialError) return undefined;
+    if (error instanceof TrialError) return new Map();
     throw error;
   }
   const reply = yield* runner.send(request);
   yield* runner.settle();
   const changes = yield* runner.state.read();
-  if (!isAcknowledged(reply) || countRows(changes) !== countRows(usual)) return undefined;
-
-  const row = identifyChange(change);
-  const isCounter = (one: StoredNumber) =>
-    one.row.source.name === change.name && identifyRow(one.row) === row && one.place.path === place.path;
-  const moved = listNumbers(flattenChanges(changes).filter(({ sign }) => sign > 0)).filter(
-    (one) => one.number >= start && one.number <= end && !isCounter(one),
-  );
-  if (!moved.some(({ isKey }) => isKey)) return undefined;
-  const holders = [...new Map(moved.map((one) => [JSON.stringify(one.place), one.place])).values()];
-  return { name: change.name, row, place, holders, isAhead: moved.some(({ number }) => number === start) };
+  const [usual] = findSerialRuns(round, [request]);
+  return isAcknowledged(reply) && countRows(changes) === countRows(usual.changes) ? groupNewWords(changes) : new Map();
 }
 
-interface StoredNumber {
-  row: ChangedRow;
-  place: NumberPlace;
-  number: number;
-  isKey: boolean;
-}
-
-function listNumbers(rows: readonly ChangedRow[]): StoredNumber[] {
-  return rows.flatMap((row) =>
-    row.cells.flatMap((cell) =>
-      listWords(cell.value).flatMap((text, word) => {
-        const number = readNumberInWord(text);
-        const place = { path: pathOfCell(row, cell), word };
-        return number === undefined ? [] : { row, place, number, isKey: isKeyCell(row, cell) };
-      }),
-    ),
+function listStoredWords(row: ChangedRow): StoredWord[] {
+  return row.cells.flatMap((cell) =>
+    listWords(cell.value).map((text, word) => ({ row, column: cell.column, word, text, isKey: isKeyCell(row, cell) })),
   );
 }
 
-/** Returns the added rows of the stores. The name of a field that is a number becomes a key, as it does once the number is long. */
-function listNewRows(changes: readonly StoreChange[]): ChangedRow[] {
-  const rows = flattenChanges(changes).filter((row) => row.sign > 0 && isStoredRow(row));
-  return rows.map((row) => extractFieldNames(row, (_, field) => (/\d/.test(field) ? field : undefined)));
+/** Returns the words that a run has written to the stores, except those that were in their place before. */
+function groupNewWords(changes: readonly StoreChange[]): WordsByPlace {
+  // The fields of a map may be named by IDs.
+  const rows = flattenChanges(changes)
+    .filter(isStoredRow)
+    .map((row) => extractFieldNames(row, (_, field) => (/\d/.test(field) ? field : undefined)));
+  const placeOf = ({ row, column, word }: StoredWord) => `${nameColumn(row, column)} ${word}`;
+  const words = rows.flatMap(listStoredWords);
+  const old = new Set(words.filter(({ row }) => row.sign < 0).map((one) => `${placeOf(one)} ${one.text}`));
+  const byPlace: WordsByPlace = new Map();
+  for (const one of words)
+    if (!old.has(`${placeOf(one)} ${one.text}`)) getOrCreate(byPlace, placeOf(one), () => []).push(one);
+  return byPlace;
 }
 
+function textOf(words: readonly StoredWord[] = []): string {
+  return words
+    .map(({ text }) => text)
+    .sort()
+    .join();
+}
+
+/** A number in a row that did not exist counts as raised from 0. */
 function listRaisedNumbers({ added, removed, ...source }: StoreChange): RaisedNumber[] {
   if (source.kind !== 'table' && source.kind !== 'key') return [];
+  const toChange = (row: StoredRow): StoreChange => ({ ...source, added: [row], removed: [] });
+  const oldRows = new Map(removed.map((row) => [identifyChange(toChange(row)), row]));
   return added.flatMap((row) => {
-    const own = { ...source, added: [row], removed: [] };
-    const old = removed.filter((one) => identifyChange({ ...own, added: [one] }) === identifyChange(own));
-    const change = { ...own, removed: old.slice(0, 1) };
-    const numbers = listNumbers(flattenChanges([change])).filter(({ isKey }) => !isKey);
-    return numbers.flatMap(({ row: { sign }, place, number: after }) => {
-      const previous = numbers.find(
-        (one) => one.row.sign < 0 && `${one.place.path} ${one.place.word}` === `${place.path} ${place.word}`,
-      );
-      const before = previous?.number ?? 0;
-      return sign > 0 && after > before ? { change, place, before, after } : [];
+    const old = oldRows.get(identifyChange(toChange(row)));
+    const change = { ...toChange(row), removed: old === undefined ? [] : [old] };
+    return listWordsOf(toChange(row)).flatMap(({ column, word, text, isKey }) => {
+      const before = (old && findNumber(toChange(old), column, word)) ?? 0;
+      const after = readNumberInWord(text) ?? 0;
+      return !isKey && after > before ? { change, column, word, before, after } : [];
     });
   });
 }
 
-function identifyChange(change: StoreChange): string {
-  return identifyRow(flattenChanges([{ ...change, removed: [] }])[0]);
+/** These take a change with one added row. */
+const flattenRow = (change: StoreChange) => flattenChanges([{ ...change, removed: [] }])[0];
+const identifyChange = (change: StoreChange) => identifyRow(flattenRow(change));
+const listWordsOf = (change: StoreChange) => listStoredWords(flattenRow(change));
+
+function findNumber(change: StoreChange, column: string, word: number): number | undefined {
+  return readNumberInWord(listWordsOf(change).find((one) => one.column === column && one.word === word)?.text);
 }
 
 function countRows(changes: readonly StoreChange[]): number {
@@ -147,21 +182,17 @@ function countRows(changes: readonly StoreChange[]): number {
 }
 
 /** Returns a change that leaves the row as it was before the request, but with another number. */
-function moveNumber({ change, place, after }: RaisedNumber, number: number): StoreChange {
+function moveNumber({ change, column, word, after }: RaisedNumber, number: number): StoreChange {
   const [written] = change.added;
-  const hasNumber = (row: StoredRow) =>
-    listNumbers(flattenChanges([{ ...change, removed: [], added: [row] }])).some(
-      (one) => one.place.path === place.path && one.place.word === place.word && one.number === number,
-    );
-  // The number may be anywhere within a field's text or JSON, so each place that has it is tried.
+  // The number may be anywhere within a field's text or JSON, so each word that has its value is tried.
   const variants = Object.entries(written).flatMap(([field, value]) => {
     const isText = typeof value === 'string';
     const parts = splitAtWords(isText ? value : JSON.stringify(value));
     return parts.flatMap((part, i) => {
       if (i % 2 === 0 || readNumberInWord(part) !== after) return [];
       const text = parts.with(i, part.replace(/\d+/, String(number))).join('');
-      return { ...(change.removed[0] ?? written), [field]: isText ? text : JSON.parse(text) };
+      return { ...change, added: [{ ...(change.removed[0] ?? written), [field]: isText ? text : JSON.parse(text) }] };
     });
   });
-  return { ...change, added: [variants.find(hasNumber) ?? written] };
+  return variants.find((variant) => findNumber(variant, column, word) === number) ?? change;
 }

@@ -1,8 +1,10 @@
+import { isRenumberedId } from '../../../../../checkers/compare/noise/id-counters.js';
 import { listWords } from '../../../../../checkers/compare/noise/words.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
-import type { TrialEvent } from '../../../../history/trials.js';
+import type { KnownNoise, TrialEvent } from '../../../../history/trials.js';
 import { getOrCreate } from '../../../../support/collections.js';
+import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
@@ -36,6 +38,10 @@ type Order = readonly OperationStep[];
 
 /** A choice between two values needs about nine runs to look random. */
 const MAX_REPETITIONS = 14;
+/** A value that one request in ten gets occurs twice in 99% of so many runs. */
+const MAX_REPETITIONS_FOR_RARE_VALUE = 64;
+/** Columns whose names change with each start would cause one control after another. */
+const LAST_ROUND_WITH_FRESH_STARTS = 6;
 /** A choice between two values has the same result in all of these runs once in 128 times. */
 const MAX_PATIENT_RUNS = 8;
 const RUNS_PER_FRESH_START = 3;
@@ -43,19 +49,16 @@ const RUNS_PER_FRESH_START = 3;
 /** Returns the columns that differ between the runs of this order for a reason that is not yet known. */
 export function listUnexplainedColumns(round: Round, order: Order): string[] {
   const { serial, runner } = round;
-  const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
-  if (runs.length < 2) return [];
-  const samples = runs.map((run) => toSample(round, order, run));
-  const { choices, numbered, counters } = serial.noise;
-  const holders = counters.flatMap((counter) => counter.holders.map(({ path }) => path));
-  const explained = new Set([...choices, ...numbered, ...holders]);
+  if (serial.varying.length === 0 && serial.unsteady === undefined) return [];
+  const samples = listSerialSamples(round, order);
+  if (samples.length < 2) return [];
   const unsteady = serial.unsteady?.rows?.flatMap((row) => row.cells.map((cell) => pathOfCell(row, cell))) ?? [];
   const isControlled = (path: string) =>
     order.some(({ operation }) => runner.crossTrial.generatedColumns.get(path)?.has(operation));
   return [...new Set([...serial.varying, ...unsteady])].filter((path) => {
-    if (explained.has(path) || (isControlled(path) && serial.varying.includes(path))) return false;
     const series = listSeries(samples, path);
-    return serial.varying.includes(path) ? !series.every(hasKnownSource) : series.length > 0;
+    if (!isMasked(round, path)) return series.length > 0;
+    return !serial.noise.numbered.includes(path) && !isControlled(path) && !series.every(hasKnownSource);
   });
 }
 
@@ -64,16 +67,19 @@ export function listUnexplainedColumns(round: Round, order: Order): string[] {
  * Throws RememberedError if one comes from memory, and NewRoundError after fresh starts.
  */
 export function* controlVariation(round: Round, order: Order): TrialTask {
-  const isMasked = (path: string) => round.serial.varying.includes(path);
   const paths = listUnexplainedColumns(round, order);
   if (round.usesFreshMembers) {
     // Fresh members remember nothing.
-    const unmasked = paths.filter((path) => !isMasked(path));
-    return addNoise(round, { choices: yield* listVaryingAfterWait(round, order, unmasked) });
+    const unmasked = paths.filter((path) => !isMasked(round, path));
+    const confirmed = yield* listVaryingAfterWait(round, order, unmasked);
+    return addNoise(round, {
+      choices: confirmed.flatMap((path) => listChoices(round, listSerialSamples(round, order), path)),
+    });
   }
   if (paths.length === 0) return;
 
   const { generatedColumns } = round.runner.crossTrial;
+  const masked = paths.filter((path) => isMasked(round, path));
   const samples = yield* repeatUntilRandom(round, order, paths);
   const random = paths.filter((path) => isRandom(samples, path));
   const isFirstSeen = (path: string) => !generatedColumns.has(path);
@@ -81,11 +87,11 @@ export function* controlVariation(round: Round, order: Order): TrialTask {
     ...random.filter((path) => !isFirstSeen(path)),
     ...(yield* listVaryingAfterWait(round, order, random.filter(isFirstSeen))),
   ];
-  const choices = confirmed.filter((path) => !isMasked(path) || hasRepeatedValue(samples, path));
+  const choices = confirmed.flatMap((path) => listChoices(round, samples, path));
   const numbered = yield* listNumberedColumns(round, order, samples, paths);
   addNoise(round, { choices, numbered });
 
-  const ordered = paths.filter((path) => isMasked(path) && !confirmed.includes(path) && !numbered.includes(path));
+  const ordered = masked.filter((path) => !confirmed.includes(path) && !numbered.includes(path));
   const untested = ordered.filter((path) => !round.runner.crossTrial.freshlyTested.has(path));
   if (untested.length > 0) yield* ruleOutMemory(round, order, untested);
   for (const path of [...confirmed, ...ordered])
@@ -99,9 +105,25 @@ function isRandom(samples: readonly Sample[], path: string): boolean {
   return series.some(looksRandom) && series.every((one) => hasKnownSource(one) || looksRandom(one));
 }
 
-function hasRepeatedValue(samples: readonly Sample[], path: string): boolean {
-  const values = listDifferingValues(samples, path).flatMap((own) => [...new Set(own)]);
-  return new Set(values).size < values.length;
+/** Returns the words of a random column that repeat, and therefore get no mask of their own. */
+function listChoices(round: Round, samples: readonly Sample[], path: string): KnownNoise['choices'] {
+  const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
+  const repeating = series.filter((one) => new Set(one.map(({ word }) => word)).size < one.length);
+  const chosen = repeating.length > 0 || isMasked(round, path) ? repeating : series;
+  return [...new Set(chosen.map(([{ index }]) => index))].map((word) => ({
+    path,
+    ...(word !== undefined && { word }),
+  }));
+}
+
+/** A column may have a mask for some of its words, and still differ. */
+function isMasked({ serial }: Round, path: string): boolean {
+  return serial.varying.includes(path) && !serial.unsteady?.paths.includes(path);
+}
+
+function listSerialSamples(round: Round, order: Order): Sample[] {
+  const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
+  return runs.map((run) => toSample(round, order, run));
 }
 
 /** Repeats an order with nothing in between. One pause keeps the readings of a clock from rising in equal steps. */
@@ -109,10 +131,13 @@ function* repeatUntilRandom(round: Round, order: Order, paths: readonly string[]
   const { context } = round.runner.ports;
   const start = context.now();
   const samples: Sample[] = [];
+  // With short waits, a rare value more likely shows late work, which the next attempt rules out.
+  const mayBeRare = round.wait >= round.runner.pace.slowWait && !paths.every((path) => isMasked(round, path));
+  const maxRepetitions = mayBeRare ? MAX_REPETITIONS_FOR_RARE_VALUE : MAX_REPETITIONS;
   do {
     if (samples.length === 2) yield* round.runner.settle(context.now() - start);
     samples.push(yield* takeSample(round, order));
-  } while (samples.length < MAX_REPETITIONS && !paths.every((path) => isRandom(samples, path)));
+  } while (samples.length < maxRepetitions && !paths.every((path) => isRandom(samples, path)));
   return samples;
 }
 
@@ -134,11 +159,13 @@ function* listNumberedColumns(
   samples: readonly Sample[],
   paths: readonly string[],
 ): TrialTask<string[]> {
+  const countValues = (path: string) => listDifferingValues(samples, path)[0].length;
+  // One counter may number the rows of several tables.
+  const steps = Array.from({ length: sum(paths.map(countValues)) }, (_, i) => i + 1);
   const candidates = paths.filter((path) => {
     const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
-    const step = listDifferingValues(samples, path)[0].length;
     const isOverwritten = listValues(samples[0], path, -1).length > 0;
-    return !isOverwritten && series.length > 0 && series.every((one) => countsUp(one, step));
+    return !isOverwritten && series.length > 0 && steps.some((step) => series.every((one) => countsUp(one, step)));
   });
   if (candidates.length === 0) return [];
   const { run, sample } = yield* performSample(round, [...order, ...order]);
@@ -151,6 +178,7 @@ function* listNumberedColumns(
 /** Starts the members twice. Random numbers, the clock and the databases' sequences differ between two starts, but memory does not. */
 function* ruleOutMemory(round: Round, order: Order, paths: readonly string[]): TrialTask {
   const { runner } = round;
+  if (round.number > LAST_ROUND_WITH_FRESH_STARTS) throw new RememberedError({ paths: [...paths] });
   runner.ports.run.notify(`Note: the members start twice more, to see whether they remember ${paths.join(', ')}.`);
   const samples: Sample[] = [];
   for (const pause of [0, runner.pace.firstRecheck]) {
@@ -198,5 +226,8 @@ function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sam
   );
   const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
   const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
-  return { rows: serial.rowsOf(run), clock: run.clock!, knownIds: new Set(ids.flatMap(listWords)) };
+  const rows = serial.rowsOf(run);
+  // These are the IDs from stored counters, which the checker has made unique.
+  const renumbered = rows.flatMap(({ cells }) => cells.flatMap(({ value }) => listWords(value).filter(isRenumberedId)));
+  return { rows, clock: run.clock!, knownIds: new Set([...ids, ...renumbered].flatMap(listWords)) };
 }

@@ -1,6 +1,11 @@
 import { isStoredRow } from '../../../../../checkers/compare/noise/compared-rows.js';
-import { readNumberInWord } from '../../../../../checkers/compare/noise/id-counters.js';
-import { areUnrelated, isWrittenTime, listWords, parseTimeWord } from '../../../../../checkers/compare/noise/words.js';
+import {
+  areUnrelated,
+  isWrittenTime,
+  listWords,
+  parseTimeWord,
+  readNumberInWord,
+} from '../../../../../checkers/compare/noise/words.js';
 import { type ChangedRow, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 
 /**
@@ -17,8 +22,8 @@ export interface Sample {
   knownIds: ReadonlySet<string>;
 }
 
-/** One word, as each of the samples has it. */
-export type Series = { word: string; sample: Sample }[];
+/** One word, as each of the samples has it. `index` is its position in the value, if that is the same in all of them. */
+export type Series = { word: string; sample: Sample; index: number | undefined }[];
 
 /** Returns the values that a run has written to a column of a store, or with the sign -1, those that it has overwritten. */
 export function listValues({ rows }: Sample, path: string, sign = 1): string[] {
@@ -59,12 +64,24 @@ export function listSeries(samples: readonly Sample[], path: string): Series[] {
   const values = listDifferingValues(alike, path);
   const all = values[0].flatMap((_, position) => {
     const texts = values.map((own) => own[position]);
-    const words = texts.map(listWords);
-    const haveOneShape = words.every(({ length }) => length === words[0].length);
-    const columns = haveOneShape ? words[0].map((_word, i) => words.map((own) => own[i])) : [texts];
-    return columns.map((column) => column.map((word, i) => ({ word, sample: alike[i] })));
+    const byWord = align(texts, listWords);
+    // A random token may itself have any number of words. The values are then aligned at their spaces and colons first.
+    const columns =
+      byWord ??
+      (align(texts, (text) => text.split(/[\s:;|]+/)) ?? [texts]).flatMap((part) => align(part, listWords) ?? [part]);
+    return columns.map((column, index) =>
+      column.map((word, i) => ({ word, sample: alike[i], index: byWord && index })),
+    );
   });
   return all.filter((series) => series.some(({ word }) => word !== series[0].word));
+}
+
+/** Returns the first part of each text, then the second part of each, and so on, or undefined if their numbers of parts differ. */
+function align(texts: readonly string[], split: (text: string) => string[]): string[][] | undefined {
+  const parts = texts.map(split);
+  return parts.every(({ length }) => length === parts[0].length)
+    ? parts[0].map((_, i) => parts.map((own) => own[i]))
+    : undefined;
 }
 
 /** Returns whether a series needs no control: it has IDs from a known source, readings of the clock, or hashes. */

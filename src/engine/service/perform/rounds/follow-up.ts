@@ -9,6 +9,8 @@ import {
 } from '../../../../../checkers/compare/compare-trial.js';
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import type { ChangedRow } from '../../../../../checkers/compare/state/rows.js';
+import { listChangedPaths } from '../../../../../checkers/compare/state/states.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
@@ -156,20 +158,31 @@ function* findIdCounters(round: Round, { plan }: Investigation): TrialTask {
   for (const request of plan.requests) yield* findStoredCounters(round, request);
 }
 
-/** A random choice between two values is the same in the first two runs and in all of these once in 512 times. */
+/** A choice between two values is the same in the first two runs and in all of these once in 512 times. */
 const RUNS_BEFORE_ACCUSATION = 8;
+/** These runs show a value that one request in ten gets, in 97% of all cases. */
+const RUNS_FOR_RARE_VALUE = 32;
 
 /** A random value may have been equal in the serial runs by chance. So if only values differ, the serial runs must keep agreeing. */
 function* repeatSerialRuns(round: Round, { observations, plan }: Investigation): TrialTask {
   const sent = observations[0].requests;
-  for (let count = 0; count < RUNS_BEFORE_ACCUSATION && isFailingTrial(round, observations); count++) {
+  for (let count = 0; isFailingTrial(round, observations); count++) {
     const nearest = listNearestRuns(observations, round.serial).find(
-      ({ rows }) => rows.length > 0 && sum(rows.map(({ sign }) => sign)) === 0,
+      ({ run, rows }) => run.requests.length > 0 && rows.length > 0 && sum(rows.map(({ sign }) => sign)) === 0,
     );
-    if (nearest === undefined || nearest.run.requests.length === 0) return;
+    if (nearest === undefined) return;
+    const limit = differsOnlyInNewRows(round, nearest.run, nearest.rows) ? RUNS_FOR_RARE_VALUE : RUNS_BEFORE_ACCUSATION;
+    if (count >= limit) return;
     const order = nearest.run.requests.map(({ id }) => plan.requests[sent.findIndex((one) => one.id === id)]);
     yield* addSerialRun(round, order);
   }
+}
+
+/** A bug seldom changes only one column of new rows, but a random choice does. So the costly runs are spent on that case. */
+function differsOnlyInNewRows({ serial }: Round, run: TrialEvent, difference: readonly ChangedRow[]): boolean {
+  const [changed, ...others] = listChangedPaths(difference);
+  const isOverwritten = serial.rowsOf(run).some(({ table, sign }) => table === changed.row.table && sign < 0);
+  return others.length === 0 && !isOverwritten;
 }
 
 /**

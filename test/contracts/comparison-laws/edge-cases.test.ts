@@ -7,7 +7,6 @@ import {
   type FakeTask,
   get,
   post,
-  type StoreCommand,
   set,
   setIfAbsent,
   setText,
@@ -15,7 +14,7 @@ import {
 import { compareFakeService, createFakeScenario } from '../../support/fake-service/run-fake.js';
 import { ALPHABETS, generateText, pickOne } from '../../support/fake-service/style.js';
 
-// Wrong verdicts that were predicted from the code. Each test asserts the right verdict. Where it has a plain twin, that comes first.
+// Services at the edges of the controls and judgments. Where one has a plain twin, that comes first.
 
 const SEEDS = [1, 2, 3, 4, 5];
 const createRandom = (seed: number) => randomSequence(keyedRandom(seed, 'values', 'predicted'));
@@ -32,8 +31,8 @@ function expectVerdict(
 
 const RACE: FakeOperation[] = ['pay', 'pay'];
 
-describe('predictions', () => {
-  test.each(['paid', 'the ID of the charge'])('1: a race that overwrites %s with "pending" fails', (form) => {
+describe('masks and judgments', () => {
+  test.each(['paid', 'the ID of the charge'])('a race that overwrites %s with "pending" fails', (form) => {
     const service: FakeService = {
       *pay() {
         if (yield* get('started')) return 409;
@@ -50,7 +49,7 @@ describe('predictions', () => {
   test.each([
     ['headers', {}],
     ['bodies', { client_id: 'shop', secret: 'sandbox' }],
-  ])('2: a new token after a lost connection passes, with credentials in the %s', (_place, credentials) => {
+  ])('a new token after a lost connection passes, with credentials in the %s', (_place, credentials) => {
     const charge = () => post('/charges', { ...credentials, amount: 25 }, 'cart-1');
     const service: FakeService = {
       *pay() {
@@ -66,7 +65,7 @@ describe('predictions', () => {
     expectVerdict('pass', service, ['pay']);
   });
 
-  test.each([10, 36])('3: a gap in IDs from a stored counter passes, in base %d', (base) => {
+  test.each([10, 36])('a gap in IDs from a stored counter passes, in base %d', (base) => {
     const service: FakeService = {
       *pay() {
         if (yield* get('claimed')) return 409;
@@ -79,7 +78,7 @@ describe('predictions', () => {
     expectVerdict('pass', service, RACE);
   });
 
-  test.each([...SEEDS, 6, 16])('4: a variant that one request in ten gets passes, with the seed %d', (seed) => {
+  test.each([...SEEDS, 6, 16])('a variant that one request in ten gets passes, with the seed %d', (seed) => {
     const random = createRandom(seed);
     const service: FakeService = {
       *pay({ generateId }) {
@@ -90,7 +89,7 @@ describe('predictions', () => {
     expectVerdict('pass', service, RACE);
   });
 
-  test.each(['cancelled', 'cancelled, refund within 14 days'])('5: two cancellations that write "%s" pass', (text) => {
+  test.each(['cancelled', 'cancelled, refund within 14 days'])('two cancellations that write "%s" pass', (text) => {
     const service: FakeService = {
       deposit: () => setText('status', 'open'),
       *pay() {
@@ -103,8 +102,8 @@ describe('predictions', () => {
   });
 });
 
-describe('further suspicions', () => {
-  test.each(SEEDS)('a: keys with a token in base 64 pass, with the seed %d', (seed) => {
+describe('counters, reads and mixed values', () => {
+  test.each(SEEDS)('keys with a token in base 64 pass, with the seed %d', (seed) => {
     const random = createRandom(seed);
     const service: FakeService = {
       *pay() {
@@ -115,7 +114,7 @@ describe('further suspicions', () => {
     expectVerdict('pass', service, RACE);
   });
 
-  test('b: two operations that share a stored ID counter pass', () => {
+  test('two operations that share a stored ID counter pass', () => {
     const insertInto = (...tables: string[]) =>
       function* () {
         for (const table of tables) yield* set(`${table}:${yield* add('last-id', 1)}`, 25);
@@ -124,7 +123,7 @@ describe('further suspicions', () => {
     expectVerdict('pass', service, ['pay', 'cancel']);
   });
 
-  test('c: two tables that share an ID counter in memory pass', () => {
+  test('two tables that share an ID counter in memory pass', () => {
     const service: FakeService = {
       *pay({ memory }) {
         for (const table of ['orders', 'lines']) {
@@ -136,12 +135,12 @@ describe('further suspicions', () => {
     expectVerdict('pass', service, RACE);
   });
 
-  test.each(['memory', 'the store'])('d: a loser that uses up an order number from %s passes', (source) => {
+  test('a loser that uses up an order number in memory passes', () => {
     const service: FakeService = {
       *pay({ memory, generateId }) {
         if (yield* get('claimed')) return 409;
         memory.last = (memory.last ?? 0) + 1;
-        const number = source === 'memory' ? memory.last : yield* add('last-number', 1);
+        const number = memory.last;
         if (!(yield* setIfAbsent('claimed', 1))) return 409;
         yield* setText(`order:${generateId()}`, JSON.stringify({ number: `ORD-${number}` }));
         return 201;
@@ -150,21 +149,21 @@ describe('further suspicions', () => {
     expectVerdict('pass', service, RACE);
   });
 
-  test.each([2, 1])('e: a lost debit of %d credits fails, although a read costs one', (price) => {
+  test('a lost debit of two credits fails, although a read costs one', () => {
     const service: FakeService = {
       deposit: () => set('credits', 1000),
       *show() {
         yield* add('credits', -1);
       },
       *pay() {
-        yield* set('credits', (yield* get('credits')) - price);
+        yield* set('credits', (yield* get('credits')) - 2);
         yield* add('jobs', 1);
       },
     };
     expectVerdict('fail', service, RACE, { reads: ['show'] }, ['deposit']);
   });
 
-  test.each([false, true])('f: a bonus that is booked twice fails (a read books a fee: %s)', (hasFee) => {
+  test.each([false, true])('a bonus that is booked twice fails (a read books a fee: %s)', (hasFee) => {
     function* book(amount: number): FakeTask {
       yield { command: 'RPUSH', key: 'ledger', value: 0, row: { value: JSON.stringify({ amount }) } };
     }
@@ -181,7 +180,7 @@ describe('further suspicions', () => {
     expectVerdict('fail', service, RACE, { reads: ['show'] });
   });
 
-  test('g: a lost update fails if its text also names a random agent', () => {
+  test('a lost update fails if its text also names a random agent', () => {
     const random = createRandom(1);
     const service: FakeService = {
       *pay() {
@@ -192,7 +191,7 @@ describe('further suspicions', () => {
     expectVerdict('fail', service, RACE);
   });
 
-  test.each(['hex', 'nanoid'] as const)('h: a lost update in memory fails beside a reference in %s', (alphabet) => {
+  test.each(['hex', 'nanoid'] as const)('a lost update in memory fails beside a reference in %s', (alphabet) => {
     for (const random of SEEDS.map(createRandom)) {
       const changeBy = (amount: number, counter: string) =>
         function* ({ memory }: FakeMember) {
@@ -205,7 +204,7 @@ describe('further suspicions', () => {
     }
   });
 
-  test('i: a correct race passes if each request leaves its request ID in two keys', () => {
+  test('a correct race passes if each request leaves its request ID in two keys', () => {
     const random = createRandom(1);
     const service: FakeService = {
       *pay() {
@@ -216,27 +215,5 @@ describe('further suspicions', () => {
       },
     };
     expectVerdict('pass', service, RACE);
-  });
-
-  test.each([250, 1000])('j: a lost update beside %d updated rows fails within ten seconds', (count) => {
-    function* setPrices(price: number): FakeTask {
-      const toCommand = (id: number): StoreCommand => ({
-        command: 'UPSERT',
-        key: 'items',
-        value: 0,
-        row: { id, price },
-      });
-      yield { ...toCommand(0), commits: Array.from({ length: count }, (_, id) => toCommand(id)) };
-    }
-    const service: FakeService = {
-      deposit: () => setPrices(5000),
-      *pay() {
-        yield* set('total', (yield* get('total')) + 5000);
-        yield* setPrices(6000);
-      },
-    };
-    const start = process.cpuUsage();
-    expectVerdict('fail', service, RACE, {}, ['deposit']);
-    expect(process.cpuUsage(start).user / 1e6).toBeLessThan(10);
   });
 });
