@@ -11,6 +11,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { findExceededLimit, findGivenFailure } from '../analysis/operations.js';
 import { type MergedObligations, mergeObligations } from '../core/obligations/merge.js';
 import { type Obligation, obligate } from '../core/obligations/obligation.js';
+import { RUNS_TO_CONTEST } from './noise/bookkeeping.js';
 import { isUpdateRequest } from './serial-runs.js';
 import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-results.js';
 
@@ -113,9 +114,6 @@ function requireEffects(history: History): Obligation[] {
     isCompared ? COMPARES_CHANGE.met() : COMPARES_CHANGE.open(why, { cause: 'chance' }),
   ];
 }
-
-/** A number that drifts at random, such as a load, may look contested in fewer runs. */
-export const RUNS_TO_CONTEST = 5;
 
 /** A column that both a timer and an update change is not compared, although the update's change may matter. */
 function requireSeparableChanges(history: History): Obligation[] {

@@ -19,6 +19,7 @@ import { learnFutureTimes } from './noise/future-times.js';
 import { learnGeneratedNames } from './noise/generated-names.js';
 import { renumberIds } from './noise/id-counters.js';
 import { learnIdLinks } from './noise/id-links.js';
+import { listUncomparedPaths, type UncomparedPath } from './noise/uncompared.js';
 import { learnVariation, type Mask } from './noise/variation.js';
 import { createRowReader } from './state/row-reader.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './state/rows.js';
@@ -80,6 +81,8 @@ export interface SerialRuns {
    * omitted.
    */
   erratic: string[];
+  /** Returns the tables and columns whose values are not compared, each with its reason. */
+  listUncompared(): UncomparedPath[];
   /** Returns the entries of `ignore` and `repeatable` that have matched so far. */
   listUsedWaivers(): string[];
 }
@@ -175,6 +178,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     varying: compared.varying,
     noise: index.noise,
     erratic: compared.erratic,
+    listUncompared: () => listUncomparedPaths(index, bookkeeping, compared, settings),
     listUsedWaivers: () => [
       ...reader.listUsedPatterns(),
       ...repeatable.filter((pattern) => [...routes].some((route) => matchesIgnored(pattern, route))),

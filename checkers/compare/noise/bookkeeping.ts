@@ -30,7 +30,12 @@ export interface Bookkeeping {
   isAlwaysChanged(path: string): boolean;
   /** Returns the contested columns, as far as this many runs of the update and of the idle members show them. */
   listContested(minRuns: number): string[];
+  /** Returns the reads that make a path bookkeeping, or none if it also changes without a request. */
+  listReads(path: string): string[];
 }
+
+/** A number that drifts at random, such as a load, may look contested in fewer runs. */
+export const RUNS_TO_CONTEST = 5;
 
 type RowsOf = (run: TrialEvent) => readonly ChangedRow[];
 
@@ -80,7 +85,11 @@ export function learnBookkeeping(
   const isAlwaysChanged = createAlwaysChangedTest(loneUpdates, rowsOf);
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
   for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
-  return { paths, usedTables, isAlwaysChanged, listContested };
+  function listReads(path: string): string[] {
+    const requests = sources.filter((source) => source.path === path).map(({ runs }) => runs[0].requests);
+    return requests.some(({ length }) => length === 0) ? [] : [...new Set(requests.map(([read]) => read.operation))];
+  }
+  return { paths, usedTables, isAlwaysChanged, listContested, listReads };
 }
 
 /** `runs` have all sent the same read, or no request. Returns the paths that each of them changes, except for real data. */

@@ -17,6 +17,8 @@ export interface ComparedRows extends Omit<Variation, 'unsteady'> {
   rowsOf(trial: TrialEvent): ChangedRow[];
   /** The calls to stubs and the replies of reads, or their fields, that differ between equal runs and are therefore omitted. */
   erratic: string[];
+  /** Those of the `varying` columns that grow with the network's delay. */
+  durations: string[];
   /** The routes of stubs that the serial runs call, even if `compare.ignore` names them. */
   routes: ReadonlySet<string>;
 }
@@ -60,6 +62,7 @@ export function learnComparedRows(
     mask,
     listIds,
     varying: [...new Set([...varying, ...durations, ...index.noise.choices.map(({ path }) => path)])],
+    durations: [...durations],
     erratic: [...erratic],
     routes,
   };

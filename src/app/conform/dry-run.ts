@@ -1,11 +1,12 @@
 /**
  * `conform --dry-run` sends each operation of a service without faults and derives the suite, but runs none of its scenarios. It
- * shows whether the requests work, and gives no verdict on the service.
+ * shows whether the requests work and which data the comparison will leave out, and gives no verdict on the service.
  */
 
 import { join } from 'node:path';
 import { writeNodeOutput } from '../../engine/run/run.js';
-import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import type { ComparisonPreview } from '../../engine/service/perform/rounds/preview.js';
+import { createSessionPool, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { maskReportText } from '../../history/output-masking.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { AppContext } from '../context.js';
@@ -16,7 +17,7 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import { type DerivationObserver, type FinishedTrace, nameSuiteFile } from './derived-scenarios.js';
 import type { ShownOperation } from './operation-table.js';
-import { planSuite } from './plan-suite.js';
+import { type PlannedSuite, planSuite } from './plan-suite.js';
 import { estimateSuiteSeconds } from './time-estimate.js';
 
 export interface DryRunOutcome {
@@ -26,6 +27,8 @@ export interface DryRunOutcome {
   stopped?: string | undefined;
   /** Absent if no suite could be derived. */
   suite?: { scenarios: string[]; seconds: number } | undefined;
+  /** What the comparison will leave out. Absent if no scenario has trials. */
+  uncompared?: ComparisonPreview | undefined;
   /** The folder with what the members have printed. */
   logs?: string | undefined;
   code: number;
@@ -59,11 +62,13 @@ export async function performDryRun(
     },
   };
   const sessions = createSessionPool();
-  const { suite, isInterrupted } = await context
-    .interruptible(async (signal) => ({
-      suite: await planSuite(system, request, context, { signal, sessions, isOnWorkers: false, observer }),
-      isInterrupted: signal.aborted,
-    }))
+  const { suite, uncompared, isInterrupted } = await context
+    .interruptible(async (signal) => {
+      const suite = await planSuite(system, request, context, { signal, sessions, isOnWorkers: false, observer });
+      const hasStopped = signal.aborted || traces.some(({ failure }) => failure !== undefined);
+      const uncompared = hasStopped ? undefined : await findUncompared(suite, sessions, context, signal);
+      return { suite, uncompared, isInterrupted: signal.aborted };
+    })
     .finally(sessions.close);
 
   const logs = printed.size > 0 ? join(request.out, `${nameSuiteFile(system.name)}-dry-run`) : undefined;
@@ -87,5 +92,26 @@ export async function performDryRun(
     traces.map((one) => one.seconds),
   );
   const code = hasProblem || stopped !== undefined ? EXIT.undecided : EXIT.asExpected;
-  return { ...outcome, stopped, suite: { scenarios, seconds }, code };
+  return { ...outcome, stopped, suite: { scenarios, seconds }, uncompared, code };
+}
+
+/** Performs serial runs on the members that have served the traces. The result has no secrets. */
+async function findUncompared(
+  { selected }: PlannedSuite,
+  sessions: SessionPool,
+  context: AppContext,
+  signal: AbortSignal,
+): Promise<ComparisonPreview | undefined> {
+  const runs = selected.filter(({ scenario, isDerived }) => isDerived && scenario.trials !== undefined);
+  if (runs.length === 0) return undefined;
+  const progress = context.openProgress();
+  progress.show('finding the noise', 'serial runs of each request');
+  const scenarios = runs.map(({ scenario }) => scenario);
+  const { paths, incomplete } = await sessions
+    .preview(scenarios, { host: runs[0].hostChoice, signal })
+    .finally(progress.clear);
+  return {
+    paths: paths.map((one) => ({ ...one, path: maskReportText(one.path) })),
+    ...(incomplete !== undefined && { incomplete: maskReportText(incomplete) }),
+  };
 }

@@ -82,7 +82,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('out', 'the directory in which each run gets a subdirectory'),
     'baseline',
   ])
-    .option('--dry-run', 'start a service once, show what each operation answers and writes, and give no verdict')
+    .option(
+      '--dry-run',
+      "start a service once, show each operation's reply and writes and what is ignored, and give no verdict",
+    )
     .option(...HTML_OPTION)
     .option('--badge <file>', 'write an SVG badge with the number of scenarios that passed');
   addReportFlags(addRequirementFlags(addWorkersFlags(command)))

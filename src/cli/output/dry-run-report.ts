@@ -7,6 +7,7 @@ import {
 } from '../../app/conform/operation-table.js';
 import { reportOnDryRun } from '../../app/conform/suite-report.js';
 import { formatEstimate } from '../../app/conform/time-estimate.js';
+import { formatUncompared } from '../../app/conform/uncompared-list.js';
 import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { asPathArgument } from '../../app/options/command-line.js';
 import { formatOptions, type RunRequest } from '../../app/options/run-request.js';
@@ -59,7 +60,7 @@ export async function printDryRun(
 }
 
 function formatEnding(outcome: DryRunOutcome, layout: TextLayout): string {
-  const { stopped, suite, logs, code } = outcome;
+  const { stopped, suite, uncompared, logs, code } = outcome;
   const sentences = [
     suite &&
       `${code === EXIT.asExpected ? 'The' : 'For now, the'} suite has ${pluralize(suite.scenarios.length, 'scenario')}, which will take about ${formatEstimate(suite.seconds)} if nothing is found.`,
@@ -68,7 +69,8 @@ function formatEnding(outcome: DryRunOutcome, layout: TextLayout): string {
   ];
   const lines = sentences.flatMap((text) => (text ? wrapText('', 0, text, layout) : []));
   const why = stopped === undefined ? [] : `The dry run is incomplete: ${stopped}`.split('\n').map(escapeTerminal);
-  return `${[...why, ...lines].join('\n')}\n`;
+  const list = uncompared === undefined ? [] : formatUncompared(uncompared, layout);
+  return `${[...list, ...why, ...lines].join('\n')}\n`;
 }
 
 function summarize({ operations, code }: DryRunOutcome): string {

@@ -131,6 +131,8 @@ export function limitTimerWatch(trace: {
 export interface TrialPace extends ServiceWaits {
   isRealTime: boolean;
   isHurried: boolean;
+  /** Set in a dry run, which neither starts the members again nor watches them for slow timers. */
+  isDryRun?: boolean;
   /** The wait after each request. */
   wait: number;
   /** The longer wait that is tried if equal serial runs leave different states, perhaps because work was still going on. */
@@ -167,4 +169,15 @@ export function chooseTrialPace(scenario: Scenario, host: string): TrialPace {
     watch: isHurried ? { foreground: brief, background: brief } : { foreground: statedPatience, background: patience },
     retry: Math.min(statedPatience, waits.retry),
   };
+}
+
+/**
+ * Returns the waits for the serial runs of a dry run. In real time they are as short as those of its scripts. `isQuiet` means that an
+ * earlier idle run has changed nothing, so that a further one may be brief.
+ */
+export function toDryRunPace(pace: TrialPace, isQuiet: boolean): TrialPace {
+  if (!pace.isRealTime) return { ...pace, isDryRun: true };
+  const [between, last] = [DRY_RUN_WAITS.between, DRY_RUN_WAITS.last].map((text) => parseDuration(text)!);
+  const wait = Math.min(pace.wait, last);
+  return { ...pace, isDryRun: true, wait, slowWait: wait + between, idle: isQuiet ? pace.shortest : last };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { useServices } from '../../support/examples/compared-services.js';
+import { BIKES, MEMORY_WALLET, useServices } from '../../support/examples/compared-services.js';
 
 const locate = (name: string) => join(PACKAGE_ROOT, `test/contracts/first-run/testdata/gateway/${name}.yaml`);
 const BOOKINGS = join(PACKAGE_ROOT, 'examples/bookings/system.yaml');
@@ -13,11 +13,34 @@ testWith(BOOKINGS)('a dry run shows each reply and its writes, and no report say
   const [code, text] = await conform(BOOKINGS, '--dry-run', '--json', ...files.flat());
   expect(code).toBe(0);
   expect(text).toContain('login (given) 200 {"token":"***"} INSERT sessions book 201 {"id":1} INSERT bookings');
-  expect(text).toContain('cancel 204 DELETE bookings The suite has 9 scenarios, which will take about');
+  expect(text).toContain('cancel 204 DELETE bookings The comparison will not compare these values: IDs and tokens');
+  expect(text).toContain('equal runs: bookings.id The suite has 9 scenarios, which will take about');
   // The page's style sheet has a color for a pass.
   const reports = files.map(([, file]) => readFileSync(file, 'utf8').replace(/<style>.*<\/style>/s, ''));
   for (const report of [text, ...reports]) expect(report).not.toMatch(/\bpass/i);
   expect(reports[0]).toContain('<skipped message="a dry run gives no verdict"/>');
+});
+
+testWith(BIKES)('a dry run lists what the comparison will leave out, with the reasons', async () => {
+  const { code, out: json, err } = await runCli(['conform', BIKES, '--sim', '--dry-run', '--json', '--out', out]);
+  const { paths, incomplete } = JSON.parse(json).dryRun.uncompared;
+  expect([code, incomplete]).toEqual([0, undefined]);
+  expect(paths).toEqual(
+    expect.arrayContaining([
+      { path: 'request_log', reason: 'ignored' },
+      { path: 'rentals.code', reason: 'id' },
+      { path: 'rentals.began', reason: 'time' },
+    ]),
+  );
+  expect(err).toContain('  named by compare.ignore: outbox.attempts, request_log\n');
+  expect(err).not.toMatch(/members start (again|twice)/);
+});
+
+testWith(MEMORY_WALLET)('a dry run without a saved store says why it has no such list', async () => {
+  expect(await conform(MEMORY_WALLET, '--dry-run')).toEqual([
+    0,
+    expect.stringContaining('The ignored data is not listed: without a saved store'),
+  ]);
 });
 
 testWith(locate('system'))('an operation that did nothing gets its reply, the last error and advice', async () => {

@@ -12,6 +12,7 @@ import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import type { RunResult } from '../../../src/engine/run/result.js';
 import { parseScenario } from '../../../src/engine/scenario/parse.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
+import type { ComparisonPreview } from '../../../src/engine/service/perform/rounds/preview.js';
 import { runTrials } from '../../../src/engine/service/perform/rounds/run-trials.js';
 import { shareMembers } from '../../../src/engine/service/perform/sessions/shared-members.js';
 import { type EventRange, type TimedEvent, writeExcerpt } from '../../../src/engine/service/perform/trial/excerpt.js';
@@ -82,9 +83,9 @@ export function runFakeService(service: FakeService, scenario: Scenario, host: R
   );
 }
 
-/** Starts the service once. `compare` then runs a scenario on it as `conform` does, and checks its excerpt. */
-export function shareFakeService(service: FakeService, first: Scenario) {
-  const { ports, header, events, runUntil, notices } = deployFakeService(service, first, 'sim');
+/** Starts the service once. `compare` then runs a scenario on it as `conform` does, and checks its excerpt. `preview` is a dry run. */
+export function shareFakeService(service: FakeService, first: Scenario, host: RunResult['host'] = 'sim') {
+  const { ports, header, events, runUntil, notices } = deployFakeService(service, first, host);
   const shared = shareMembers(ports);
   function compare(scenario: Scenario): RunResult {
     let ranges: EventRange[] = [];
@@ -99,8 +100,19 @@ export function shareFakeService(service: FakeService, first: Scenario) {
       parseHistory(writeExcerpt({ ...own, clients: CLIENTS }, events, ranges, true), 'fake'),
     );
   }
+  function preview(...scenarios: Scenario[]): ComparisonPreview {
+    let result: ComparisonPreview;
+    function* task(done: () => void): TrialTask {
+      result = yield* shared.preview(scenarios);
+      done();
+    }
+    runUntil((done) => startTask(ports, task(done)));
+    return result!;
+  }
   return {
     compare,
+    preview,
+    now: ports.context.now,
     notices,
     sleep: (ns: number) => runUntil((done) => ports.context.schedule(ports.context.now() + ns, done)),
   };

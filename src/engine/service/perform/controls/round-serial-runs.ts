@@ -156,13 +156,13 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
  * in that run too. Recording it makes the table count as bookkeeping, and `crossTrial.timers` keeps the result for later scenarios.
  *
  * A caller that suspects a timer because of the traffic passes no `paths`.
- * There is no watch with fresh members, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
+ * There is no watch with fresh members, in a dry run, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
  */
 export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask {
   const { runner } = round;
   const { crossTrial } = runner;
   const { scenario, host } = runner.ports.run;
-  const canWatch = !round.usesFreshMembers && scenario.trials!.first === undefined;
+  const canWatch = !round.usesFreshMembers && !runner.pace.isDryRun && scenario.trials!.first === undefined;
   if (!canWatch || paths?.every(round.serial.isAlwaysChanged)) return;
   const age = host.now();
   const longestWatch = limitTimerWatch(tracesOf(round, [])[0]);

@@ -46,6 +46,8 @@ export interface Round extends TrialMode {
   slowedRequests: Set<number>;
   /** The IDs of the requests whose numbers have been tested for being ID counters. */
   searchedForCounters: Set<number>;
+  /** The columns that need two fresh starts, if this is a dry run, which makes none. */
+  postponedColumns: Set<string>;
   /**
    * Whether a serial run that times out is repeated, because in real time that may be chance. It becomes false at the first test, which
    * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
@@ -82,6 +84,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     watchedFor: new Map(),
     slowedRequests: new Set(),
     searchedForCounters: new Set(),
+    postponedColumns: new Set(),
     repeatsTimeouts: runner.pace.isRealTime,
     lastEvent: 0,
   };

@@ -1,4 +1,4 @@
-import { RUNS_TO_CONTEST } from '../../../../../checkers/compare/obligations.js';
+import { RUNS_TO_CONTEST } from '../../../../../checkers/compare/noise/bookkeeping.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import { pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { listRowsOfState } from '../../../../../checkers/compare/state/states.js';
@@ -46,9 +46,6 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
   const tested = [...races.flat(), ...faulted];
   yield* runEachAlone(round, reads, tested);
-  // Further runs show whether a number really changes with both a timer and a request, or merely drifts.
-  for (let count = 2; count < RUNS_TO_CONTEST && round.serial.listContested(count).length > 0; count++)
-    for (const order of [[], ...tested.map((request) => [request])]) yield* ensureSerialRun(round, order, count + 1);
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
   // So if a step comes long after the reply, the idle members are watched, and `study` then omits the work of their timers.
@@ -70,7 +67,11 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
 }
 
 /** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
-function* runEachAlone(round: Round, reads: readonly OperationStep[], tested: readonly OperationStep[]): TrialTask {
+export function* runEachAlone(
+  round: Round,
+  reads: readonly OperationStep[],
+  tested: readonly OperationStep[],
+): TrialTask {
   const { header } = round.runner.ports.run;
   const requests = [...reads, ...tested];
   const orders = [[], ...requests.map((request) => [request])];
@@ -87,6 +88,9 @@ function* runEachAlone(round: Round, reads: readonly OperationStep[], tested: re
     const isTested = tested.includes(read);
     if (isTested && !round.usesFreshMembers) for (const count of [3, 4]) yield* ensureSerialRun(round, [read], count);
   }
+  // Further runs show whether a number really changes with both a timer and a request, or merely drifts.
+  for (let count = 2; count < RUNS_TO_CONTEST && round.serial.listContested(count).length > 0; count++)
+    for (const order of [[], ...tested.map((request) => [request])]) yield* ensureSerialRun(round, order, count + 1);
 }
 
 /** Finds the steps of a request in the traces of its serial runs. */

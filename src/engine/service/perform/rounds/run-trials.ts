@@ -4,7 +4,7 @@ import type { TrialsEvent } from '../../../../history/trials.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
-import { chooseTrialPace, type TrialPace } from '../../waits.js';
+import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
 import { beginRound, NewRoundError, RememberedError, UnsteadyError } from '../controls/round.js';
 import { addSerialRun, ensureTwoSerialRuns } from '../controls/round-serial-runs.js';
@@ -105,7 +105,12 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     return progress.attempt.usesFreshMembers ? 'in trials, each with fresh members' : 'in trials and serial runs';
   }
 
-  return { perform, watchSerialRuns: () => watchSerialRuns(runner), describeStage };
+  function createDryRunner(isQuiet: boolean): TrialRunner {
+    const dryPace = toDryRunPace(pace, isQuiet);
+    return createTrialRunner(ports, crossTrial, dryPace, () => ({ usesFreshMembers: false, wait: dryPace.wait }));
+  }
+
+  return { perform, watchSerialRuns: () => watchSerialRuns(runner), createDryRunner, describeStage };
 }
 
 /**

@@ -4,6 +4,7 @@ import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
+import type { ComparisonPreview } from '../rounds/preview.js';
 import { type MemberSessionOptions, openSession, type Session } from './session.js';
 import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
 import { UnusableMembersError } from './store-marks.js';
@@ -17,6 +18,8 @@ import { UnusableMembersError } from './store-marks.js';
  * 1. `trace`, for each script from which the suite is derived. A script is a scenario that only sends requests, without faults.
  * 2. `compare`, for each derived scenario that `canShareMembers` accepts. It runs the scenario's trials.
  * 3. `watchSerialRuns`, in real time, while fresh members confirm the finding of a fault.
+ *
+ * A dry run calls `preview` instead of the last two.
  *
  * The pool also remembers the first simulated scripts and their history. `repeatFirstTraces` runs them again on new members, and its
  * caller compares the two histories to test whether the simulation is deterministic.
@@ -126,6 +129,25 @@ export function createSessionPool() {
     async watchSerialRuns(scenario: Scenario, options: MemberSessionOptions): Promise<boolean> {
       const watch = (session: Session) => session.perform((shared) => shared.watchSerialRuns(scenario), options);
       return (await withSession(scenario, options, watch)) === true;
+    },
+
+    /** Returns what the comparison will leave out in these scenarios. It uses the members that are running, and then stops them. */
+    async preview(scenarios: readonly Scenario[], options: MemberSessionOptions): Promise<ComparisonPreview> {
+      const fail = (incomplete: string) => ({ paths: [], incomplete });
+      if (!scenarios.some(hasSavedStore)) return fail('without a saved store, each serial run needs fresh members');
+      const shareable = scenarios.filter(canShareMembers);
+      const session = free.at(-1);
+      if (session === undefined || shareable.length === 0) return fail('the serial runs need fresh members');
+      try {
+        const preview = await session.perform((shared) => shared.preview(shareable), options);
+        const { broken, silent } = session.stopped();
+        return preview ?? fail(broken ?? silent ?? 'the members stopped');
+      } catch (error) {
+        if (error instanceof UnusableMembersError) return fail(error.message);
+        throw error;
+      } finally {
+        await close();
+      }
     },
 
     /** Repeats the first traces on new members, once. Returns both histories, or undefined if there were no traces. */

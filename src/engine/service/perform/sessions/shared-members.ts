@@ -5,11 +5,12 @@ import { groupByKey } from '../../../../support/collections.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../run/drivers/steps.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/scenario.js';
 import { serviceWaitsOf } from '../../waits.js';
+import { previewComparison } from '../rounds/preview.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
 import type { EventRange } from '../trial/excerpt.js';
 import { awaitCallback, type TrialTask } from '../trial/task.js';
-import { readStoreChanges, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
+import { readStoreChanges, TrialError, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
 import { repeatUntilServed } from '../trial/unserved-requests.js';
 import { createStoreMarks, type GivenRenewal, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import {
@@ -94,6 +95,13 @@ export function shareMembers(ports: TrialPorts) {
       beginNextExcerpt(shared);
       return isSteady;
     },
+    /** Returns what the comparison will leave out in these scenarios. The members must not serve another scenario afterwards. */
+    preview: (scenarios: readonly Scenario[]) =>
+      previewComparison(scenarios, function* (scenario, isQuiet) {
+        const trials = yield* prepareTrials(shared, scenario);
+        if (trials === undefined) throw new TrialError('a request of "given" has failed');
+        return trials.createDryRunner(isQuiet);
+      }),
     listEventRanges: () => listExcerptRanges(shared),
     describeStage: () => shared.describeStage(),
   };
