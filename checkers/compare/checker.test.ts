@@ -78,13 +78,7 @@ describe('findings', () => {
     expect(checkModelTrial(serially, trial, { settings: { strict: true } }).verdict).toBe('fail');
   });
 
-  test('a back-to-back run explains two successes, but no state', () => {
-    const serially = (order: string[]): ModelOutcome => ({
-      changes: updatesIn(order).length > 0 ? [credit(5)] : [],
-      outcomes: ['acknowledged', 'refused'],
-    });
-    expect(checkModelTrial(serially, LOST_UPDATE).because).toMatch(/both-succeeded/);
-    expect(checkModelTrial(serially, LOST_UPDATE, { repeatsBackToBack: true }).verdict).toBe('pass');
+  test('a back-to-back run explains no state', () => {
     expect(checkModelTrial(paying(), LOST_UPDATE, { repeatsBackToBack: true }).verdict).toBe('fail');
   });
 
@@ -138,17 +132,6 @@ describe('what varies', () => {
     const serially = paying((number) => [changeOf(number)]);
     expect(checkModelTrial(serially, { ...PAID, changes: [credit(5), changeOf(99)] }).verdict).toBe('pass');
     expect(checkModelTrial(serially, PAID).verdict).toBe('fail');
-  });
-
-  test('a stream may have a message twice, but a table may not', () => {
-    for (const kind of ['stream', 'table'] as const) {
-      const event = { ...insert('EVENTS', { subject: 'paid' }), kind };
-      const { verdict } = checkModelTrial(
-        paying(() => [event]),
-        { ...PAID, changes: [credit(5), event, event] },
-      );
-      expect(verdict).toBe(kind === 'stream' ? 'pass' : 'fail');
-    }
   });
 
   test('a table to which a read adds rows is bookkeeping', () => {

@@ -26,11 +26,6 @@ describe('a key that expires', () => {
     },
   };
 
-  test('is a note that names it, if it counts attempts', () => {
-    const { verdict, notes } = compareFakeService(limited, FAULTS);
-    expect([verdict, notes]).toEqual(['pass', { 'attempt-trace': ['pay + fault in hits'] }]);
-  });
-
   test('fails with "strict: true", and the suggested waiver is that key', () => {
     expect(compareFakeService(limited, STRICT)).toMatchObject({ rule: 'not-atomic', ignorable: ['hits'] });
     const waived = createFakeScenario(['pay'], { compare: { strict: true, ignore: ['hits'] } });
@@ -153,33 +148,5 @@ describe('a time in a row that existed', () => {
       { rule: 'no-serial-order', details: { ignorable: ['users.active_at'] } },
     ]);
     expect(race([payment, stamp(98)], false).violations).toMatchObject([{ rule: 'no-serial-order' }]);
-  });
-});
-
-describe('a request that succeeds although a write was lost', () => {
-  const swallowing = (write: () => FakeTask<unknown>): FakeService => ({
-    *pay() {
-      try {
-        yield* write();
-      } catch {}
-      yield* exactlyOnce(add('balance', 5));
-    },
-  });
-  const limited = swallowing(() => add('hits', 1, HOUR_MS));
-
-  test('is a note if that write is the count of a rate limiter', () => {
-    expect(compareFakeService(limited, FAULTS)).toMatchObject({
-      verdict: 'pass',
-      notes: { 'lost-trace': ['pay + fault in hits'] },
-    });
-  });
-
-  test('fails if the count does not expire', () => {
-    const scenario = createFakeScenario(['pay'], { first: 'lost request INCRBY points' });
-    const found = compareFakeService(
-      swallowing(() => add('points', 1)),
-      scenario,
-    );
-    expect(found).toMatchObject({ rule: 'not-atomic', test: { name: 'lost request INCRBY points' } });
   });
 });

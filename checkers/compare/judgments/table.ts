@@ -29,7 +29,7 @@ export const JUDGMENTS = {
     note: 'the named route was called, which no serial run does. The call was not compared',
   },
   'idempotent-call': {
-    rule: 'Calls with one `Idempotency-Key`, as a header or a field, count once. So does a repeated PUT or DELETE',
+    rule: 'Calls on one route with one `Idempotency-Key`, as a header or a field, count once. So do equal PUTs or DELETEs',
     spares: 'A retried charge',
     hides: 'A provider that ignores the key',
   },
@@ -40,7 +40,7 @@ export const JUDGMENTS = {
     note: 'the named number gives new rows their IDs, so it may skip some and was not compared',
   },
   'id-block': {
-    rule: 'A number that only some requests raise, by ten or more and near the new keys, is not compared',
+    rule: 'A number in a table of at most two columns is not compared if it rises by ten or more, lies near the new keys, and no request raises it in every run',
     spares: 'An ORM reserves IDs in blocks',
     hides: 'A small table whose only change is wrong',
   },
@@ -50,9 +50,24 @@ export const JUDGMENTS = {
     hides: 'A gap in invoice numbers',
   },
   'correlation-id': {
-    rule: 'After a fault, rows need not share an ID that is the key of none of them',
+    rule: 'After a fault, or after a request was sent again, rows need not share an ID that is the key of none of them',
     spares: 'Each attempt has its own request ID',
     hides: 'A wrong reference between two lists',
+  },
+  'member-name': {
+    rule: 'A value that is the name of a member equals the name of any other',
+    spares: 'A job records which worker has taken it',
+    hides: 'A row that names the wrong owner',
+  },
+  'row-order': {
+    rule: 'The order of rows, of the elements of a Redis list, of messages and of calls does not count',
+    spares: 'Two requests append to one log in turns',
+    hides: 'Events that are published in the wrong order',
+  },
+  'future-time': {
+    rule: "Times in the future are equal if their distances from their trials' starts differ by at most five minutes",
+    spares: 'A retry renews a subscription a minute later',
+    hides: 'A lost extension by a few minutes',
   },
   'missing-cache-entry': {
     rule: 'A key that only reads add may be missing',
@@ -70,25 +85,25 @@ export const JUDGMENTS = {
     hides: 'A duplicate whose consumer does not run',
   },
   'needs-retry': {
-    rule: 'A request may stay half done if sending it again completes it',
+    rule: 'After a fault, a request may stay half done if sending it again completes it',
     spares: 'Idempotent steps without a transaction',
     hides: 'A client that never retries',
     note: 'a fault left a request half done, and only sending it again completed it',
   },
   'attempt-trace': {
-    rule: 'A failed request may leave the current time in an existing row, or raise a counter that expires, if a further attempt does all of its work',
+    rule: 'A failed attempt may leave the current time in an existing row, or add a count or an entry to a key that expires, if a further attempt does all of the work. The request must also write something else',
     spares: 'A last-seen time, or a rate limiter',
     hides: 'Paid credits in a key that expires',
     note: 'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
   },
   'lost-trace': {
-    rule: 'A request may succeed although such a write was lost',
+    rule: 'A request may succeed although such a write was lost, if it was waiting for that write',
     spares: 'A rate limiter that fails open',
     hides: 'A lost `shipped_at`',
     note: 'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
   },
   'second-success': {
-    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`',
+    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`. If the refusal is "not found", only the IDs and the number count',
     spares: 'Two cancellations',
     hides: 'Two winners of a prize that is only a flag',
   },
@@ -103,7 +118,7 @@ export const JUDGMENTS = {
     hides: 'A success with a warning, whose write is lost',
   },
   'expired-lock': {
-    rule: 'If a hold has outlasted a lock, only the state and two successes count',
+    rule: 'If a hold may have outlasted a lock, only the state and two successes count',
     spares: 'The holder of an expired lock gives up',
     hides: 'A server error at that moment',
   },

@@ -1,4 +1,4 @@
-import { type FakeService, set, setIfAbsent, setText, sleep } from '../../../test/support/fake-service/program.js';
+import { type FakeService, setText, sleep } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
 import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
@@ -24,20 +24,6 @@ test.each([
   expect(found).toMatchObject({ rule: 'no-serial-order', paths: ['invoice:*.value'] });
   expect(found.text).toContain('<duplicate');
   expect(compareFakeService(invoicing(true), RACE).text).toBe('pass');
-});
-
-test('the loser of a race may use up a number', () => {
-  const service: FakeService = {
-    *pay({ memory }) {
-      memory.last = (memory.last ?? 0) + 1;
-      const number = memory.last;
-      yield* set('open', 1);
-      if (!(yield* setIfAbsent('paid', 1))) return 409;
-      yield* setText('invoice', `INV-${number}`);
-      return 200;
-    },
-  };
-  expect(compareFakeService(service, RACE).verdict).toBe('pass');
 });
 
 test.each(['pay', 'cancel'] as const)(

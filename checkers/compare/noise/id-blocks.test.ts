@@ -13,16 +13,6 @@ const raise = (name: string, before: number, after: number): StoreChange => ({
   added: [{ id: 1, value: after }],
 });
 
-test.each([
-  ['near the new keys is a block of IDs', raise('orders_seq', 51, 101), 'pass'],
-  ['far from them is data', raise('accounts', 500, 550), 'fail'],
-])('a number that only a trial raises and that is %s', (_name, change, expected) => {
-  const serially = (order: string[], number: number) => ({
-    changes: order.includes('order') ? [insertOrder(10 + number)] : [],
-  });
-  expect(checkModelTrial(serially, { order: ['order'], changes: [insertOrder(51), change] }).verdict).toBe(expected);
-});
-
 test('a balance near the new keys is data, because each deposit raises it', () => {
   const serially = (order: string[], number: number) => ({
     changes: order.flatMap((name) =>

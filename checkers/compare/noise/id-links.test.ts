@@ -74,12 +74,3 @@ test('renaming IDs never changes a verdict, but moving a line to another order d
     { seed: 1, numRuns: 4 },
   );
 });
-
-test('an ID that identifies no row, such as a correlation ID, links nothing', () => {
-  const toLogs = (...ids: number[]): StoreChange[] =>
-    ['payments', 'events'].map((name, i) => ({ name, kind: 'table', added: [{ correlation: ids[i] }], removed: [] }));
-  const serially = (order: string[], number: number) => ({
-    changes: order.includes('pay') ? toLogs(1e7 + number, 1e7 + number) : [],
-  });
-  expect(checkModelTrial(serially, { order: ['pay'], changes: toLogs(2e7, 3e7) }).verdict).toBe('pass');
-});

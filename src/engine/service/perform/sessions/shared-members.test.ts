@@ -64,6 +64,33 @@ test('each starting state is prepared from the first, whatever came between', ()
   expect(verdicts).toEqual(['pass', 'pass', 'pass', 'unknown']);
 });
 
+test('a later scenario works after the two fresh starts of a control, and does not repeat them', () => {
+  let starts = 0;
+  const service: FakeService = {
+    *pay(member) {
+      yield* LOST_UPDATE.pay(member);
+      // The value rises with each run, like a balance in memory, but it is no time.
+      yield* set('version', 4096 * member.readClock());
+    },
+    *cancel({ readClock }) {
+      yield* subtract();
+      yield* set('version', 4096 * readClock());
+    },
+    *start() {
+      starts++;
+      yield* sleep(1);
+    },
+  };
+  const { compare, notices } = shareFakeService(service, CANCEL_TWICE);
+  expect([describeFakeRun(compare(CANCEL_TWICE)), starts]).toEqual(['pass', 3]);
+  const afterPayment = createFakeScenario(['cancel', 'cancel'], {}, ['pay']);
+  expect([afterPayment, PAY_TWICE].map((one) => describeFakeRun(compare(one)))).toEqual([
+    'pass',
+    expect.stringMatching(/^fail: .*pay and pay.*is 5 instead of 10/),
+  ]);
+  expect([starts, notices]).toEqual([3, [expect.stringMatching(/start twice more.*version\.value/)]]);
+});
+
 describe('members that refuse a request', () => {
   /** It serves `limit` requests in each incarnation, and never a cancellation before a payment. */
   const limitedTo = (limit: number): FakeService => ({

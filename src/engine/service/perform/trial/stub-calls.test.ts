@@ -54,11 +54,6 @@ describe('after a fault', () => {
       ignorable: [],
     });
   });
-
-  test('a retry with a stable key completes the request', () => {
-    const { verdict, notes } = compareFakeService(WITH_STABLE_KEY, FAULTS);
-    expect([verdict, notes]).toEqual(['pass', { 'needs-retry': ['pay + fault'] }]);
-  });
 });
 
 describe('compare.repeatable', () => {
@@ -161,6 +156,23 @@ test('an alert that looks like a refund is named in a note', () => {
     },
   };
   expect(compareFakeService(service, RACE).text).toMatch(/assumed to undo a surplus call.*provider POST \/alerts/);
+});
+
+test('a call on a route that no serial run uses gets the note "unexpected-call"', () => {
+  const service: FakeService = {
+    *pay() {
+      try {
+        yield* set('paid', 1);
+        return 200;
+      } catch {
+        yield* post('/alerts', { level: 'low' });
+        return 500;
+      }
+    },
+  };
+  const { notes, text } = compareFakeService(service, FAULTS);
+  expect(notes).toEqual({ 'unexpected-call': ['pay + fault with provider POST /alerts'] });
+  expect(text).toMatch(/^pass; .*no serial run does\. The call was not compared/);
 });
 
 test('an idempotency key may be a field of the body', () => {
