@@ -79,7 +79,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     usesFreshMembers,
     wait,
     references: [],
-    serial: studySerialRuns([], runner.ports.run.header),
+    serial: studyReferences(runner, []),
     traces: new Map(),
     watchedFor: new Map(),
     slowedRequests: new Set(),
@@ -157,7 +157,12 @@ function record(round: Round, observation: TrialEvent): TrialEvent {
 /** Adds a reference without recording an event, and repeats the checker's analysis with it. */
 export function addReference(round: Round, observation: TrialEvent): void {
   round.references.push(observation);
-  round.serial = studySerialRuns(round.references, round.runner.ports.run.header);
+  round.serial = studyReferences(round.runner, round.references);
+}
+
+/** Shared members have the header of their first scenario, but the checker will get that of the current one. */
+function studyReferences({ ports: { run } }: TrialRunner, references: readonly TrialEvent[]) {
+  return studySerialRuns(references, { ...run.header, scenario: run.scenario.source });
 }
 
 export function markRefusalsInBody(round: Round, requests: readonly TrialRequest[]): TrialRequest[] {

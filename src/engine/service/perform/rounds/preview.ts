@@ -1,5 +1,4 @@
 import { UNCOMPARED_REASONS, type UncomparedPath } from '../../../../../checkers/compare/noise/uncompared.js';
-import { studySerialRuns } from '../../../../../checkers/compare/serial-runs.js';
 import { listChangedPaths, listRowsOfState } from '../../../../../checkers/compare/state/states.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import { groupByKey } from '../../../../support/collections.js';
@@ -72,9 +71,8 @@ export function* previewComparison(
       return { paths: mergePaths(found, compared), incomplete: error.message };
     }
     const { round, open } = result;
-    // Shared members have the header of their first scenario, but the checker will get that of this one.
     const { header } = round.runner.ports.run;
-    const serial = studySerialRuns(round.references, { ...header, scenario: scenario.source });
+    const { serial } = round;
     found.push(...open, ...serial.listUncompared());
     for (const request of [...reads, ...tested]) {
       const runs = findSerialRuns(round, [request]);
