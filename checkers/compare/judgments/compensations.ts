@@ -142,7 +142,7 @@ function identifiesCall(
 function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[], isRace: boolean): boolean {
   const { fromReply, sharesGeneratedValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
   const sharesConstants = sharedFields.length > (hasOtherFields ? 1 : 0);
-  const sharesNumber = sharedFields.some(({ value }) => Number.isFinite(Number(value)));
+  const sharesNumber = sharedFields.some(({ value }) => /\d/.test(String(value)) && Number.isFinite(Number(value)));
   return fromReply.length > 0 || sharesGeneratedValue || (sharesConstants && (isRace || sharesNumber));
 }
 

@@ -49,6 +49,7 @@ describe('masks and judgments', () => {
   test.each([
     ['headers', {}],
     ['bodies', { client_id: 'shop', secret: 'sandbox' }],
+    ['bodies, beside an empty text and a flag', { client_id: 'shop', secret: 'sandbox', scope: '', sandbox: true }],
   ])('a new token after a lost connection passes, with credentials in the %s', (_place, credentials) => {
     const charge = () => post('/charges', { ...credentials, amount: 25 }, 'cart-1');
     const service: FakeService = {
