@@ -312,7 +312,7 @@ function revisionsPage(): string[] {
     `A scenario without the key \`revision\` runs on the latest, which is ${WORKLOAD_REVISION}. The exception is a scenario ` +
       'without members that has the title and keys of one that revision 2 generated or shrank: it runs on revision 2. ' +
       '`run` prints the revision if it is not the latest.',
-    'Trials are the exception: a release keeps the meaning of a comparison, but not its sequence of trials. `replay` of a ' +
+    'A release keeps the meaning of a comparison, but not its sequence of trials. `replay` of a ' +
       'history with trials from an older revision runs them anew, and compares the verdicts instead of the events. A kept ' +
       'finding still fails until its bug is fixed.',
     "Up to revision 3, a cluster's adapter runs on a native machine. Its timing then also depends on the release of " +

@@ -59,11 +59,9 @@ function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
   return listUpdatedTables(run, serial).some((rows) => {
     const cells = listChangedCells(rows);
     const oldShapes = new Set(cells.filter(({ count }) => count < 0).map(shapeOf));
-    return cells.some(
-      (cell) =>
-        shapeOf(cell) === `${cell.column} #` ||
-        (cell.count > 0 && shapeOf(cell).includes('#') && oldShapes.has(shapeOf(cell))),
-    );
+    const isNumber = (cell: Cell) => shapeOf(cell) === `${cell.column} #`;
+    const keepsTextAroundNumber = (cell: Cell) => shapeOf(cell).includes('#') && oldShapes.has(shapeOf(cell));
+    return cells.some((cell) => isNumber(cell) || (cell.count > 0 && keepsTextAroundNumber(cell)));
   });
 }
 

@@ -86,8 +86,9 @@ export function learnBookkeeping(
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
   for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
   function listReads(path: string): string[] {
-    const requests = sources.filter((source) => source.path === path).map(({ runs }) => runs[0].requests);
-    return requests.some(({ length }) => length === 0) ? [] : [...new Set(requests.map(([read]) => read.operation))];
+    const orders = sources.filter((source) => source.path === path).map(({ runs }) => runs[0].requests);
+    const changesWhileIdle = orders.some((requests) => requests.length === 0);
+    return changesWhileIdle ? [] : [...new Set(orders.map(([read]) => read.operation))];
   }
   return { paths, usedTables, isAlwaysChanged, listContested, listReads };
 }
@@ -140,8 +141,8 @@ function listCandidates(
 }
 
 /**
- * Returns whether an update always changes a column, or the total of a table, by one amount, and each of the reads by another. `usual` has the runs of each read
- * that changes it. The amount by which a timer changes it depends on the length of a run, and so proves nothing here.
+ * Returns whether an update always changes a column, or the total of a table, by one amount, and each of the reads by another. `usual`
+ * has the runs of each read that changes it. A timer's amount depends on the length of a run, and so proves nothing here.
  */
 function changesDifferently(
   update: readonly TrialEvent[],
@@ -154,12 +155,11 @@ function changesDifferently(
     const [first, ...others] = runs.map((run) => measureChange(run, column, rowsOf)?.amount);
     return others.length > 0 && others.every((amount) => amount === first) ? first : undefined;
   }
-  // The numbers in a log differ too, such as a status or a size, but they are never negative. A table with a debit is a ledger.
-  const columns = rowsOf(update[0]).flatMap((row) =>
-    row.table === path ? row.cells.map((cell) => pathOfCell(row, cell)) : [],
-  );
+  const rowsOfTable = rowsOf(update[0]).filter(({ table }) => table === path);
+  const columns = rowsOfTable.flatMap((row) => row.cells.map((cell) => pathOfCell(row, cell)));
   return [path, ...new Set(columns)].some((column) => {
     const [own, ...others] = [update, ...usual].map((runs) => findSteadyChange(runs, column));
+    // The numbers in a log differ too, such as a status or a size, but they are never negative. A table with a debit is a ledger.
     const mayBeData = column === path || [own, ...others].some((amount) => Number(amount) < 0);
     return mayBeData && own !== undefined && others.every((amount) => amount !== undefined && amount !== own);
   });

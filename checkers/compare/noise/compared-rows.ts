@@ -5,7 +5,7 @@ import { listChangedPaths, subtractStates, toNetState } from '../state/states.js
 import { findDurations, maskDurations } from './durations.js';
 import { learnIdBlocks } from './id-blocks.js';
 import { learnVariation, type Mask, type Repetitions, VALUE_MASK, type Variation } from './variation.js';
-import { splitAtWords } from './words.js';
+import { indexOfWord, splitAtWords } from './words.js';
 
 /**
  * Learns from the serial runs which of the changed rows can be compared, and which of their values need a mask. For example,
@@ -24,8 +24,8 @@ export interface ComparedRows extends Omit<Variation, 'unsteady'> {
 }
 
 /**
- * First removes the bookkeeping and the counters from which an ORM reserves blocks of IDs, and masks stored durations and random choices. Then learns
- * the other masks from what is left, and finds the calls and replies that differ despite them.
+ * First removes the bookkeeping and the counters from which an ORM reserves blocks of IDs, and masks stored durations and random
+ * choices. Then learns the other masks from what is left, and finds the calls and replies that differ despite them.
  *
  * `index` groups the serial runs by their requests. Its `settled` runs were read when the background work had ended, the `late` ones
  * after a long wait, and the `slowed` ones had a delayed network. `bookkeeping` has paths, which are names of tables or columns.
@@ -71,10 +71,12 @@ export function learnComparedRows(
 function maskChoices(rows: ChangedRow[], choices: KnownNoise['choices']): ChangedRow[] {
   if (choices.length === 0) return rows;
   function maskCell(row: ChangedRow, cell: Cell): Cell {
-    const words = choices.filter(({ path }) => path === pathOfCell(row, cell)).map(({ word }) => word);
-    if (words.length === 0) return cell;
-    const parts = splitAtWords(cell.value).map((part, i) => (words.includes((i - 1) / 2) ? VALUE_MASK : part));
-    return { ...cell, value: words.includes(undefined) ? VALUE_MASK : parts.join('') };
+    const own = choices.filter(({ path }) => path === pathOfCell(row, cell));
+    if (own.length === 0) return cell;
+    if (own.some(({ word }) => word === undefined)) return { ...cell, value: VALUE_MASK };
+    const indexes = own.map(({ word }) => indexOfWord(word!));
+    const parts = splitAtWords(cell.value).map((part, i) => (indexes.includes(i) ? VALUE_MASK : part));
+    return { ...cell, value: parts.join('') };
   }
   return rows.map((row) => ({ ...row, cells: row.cells.map((cell) => maskCell(row, cell)) }));
 }

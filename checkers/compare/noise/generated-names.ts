@@ -94,11 +94,12 @@ function learnPatterns(groups: readonly Name[][][]): (name: Name) => string | un
   return (name) => {
     if (fixed.has(name.full)) return undefined;
     const own = name.parts.join('');
-    const found = mostSpecificFirst.find(
-      ([text, { parts, length }]) =>
-        text === own || ((length ?? name.full.length) === name.full.length && matches(name, parts)),
-    );
-    return found?.[0] === own ? undefined : found?.[0];
+    const hasLength = (length: number | undefined) => length === undefined || length === name.full.length;
+    const [pattern] =
+      mostSpecificFirst.find(
+        ([text, { parts, length }]) => text === own || (hasLength(length) && matches(name, parts)),
+      ) ?? [];
+    return pattern === own ? undefined : pattern;
   };
 }
 

@@ -1,6 +1,6 @@
 import type { IdCounter } from '../../../src/history/trials.js';
 import { type Cell, type ChangedRow, extractFieldNames, KEY_COLUMN, nameKeyTable } from '../state/rows.js';
-import { splitAtWords } from './words.js';
+import { indexOfWord, listWords, splitAtWords } from './words.js';
 
 /**
  * A service may take its IDs from a counter in a store, as with `INCR next-id` and then `SET note:7`. A restore resets that counter, so
@@ -32,8 +32,10 @@ export function identifyRow({ source: { primaryKey = [] }, cells }: ChangedRow):
  */
 export function nameColumn({ source, table }: ChangedRow, column: string): string {
   if (source.kind !== 'key') return `${table}.${column}`;
-  const words = splitAtWords(source.name).filter((_, i) => i % 2 === 1);
-  return `${words.length > 1 ? words[0].replace(/\d+/, '') : ''}/${words.length}.${column}`;
+  const words = listWords(source.name);
+  // A name with only one word may be the ID itself.
+  const firstWord = words.length > 1 ? words[0].replace(/\d+/, '') : '';
+  return `${firstWord}/${words.length}.${column}`;
 }
 
 function renumber(rows: ChangedRow[], counter: IdCounter, prefix: string): ChangedRow[] {
@@ -70,7 +72,8 @@ function renumber(rows: ChangedRow[], counter: IdCounter, prefix: string): Chang
 
 /** `parts` is a value that `splitAtWords` has split. */
 function listIdIndexes(place: string, parts: readonly string[], { holders }: IdCounter): number[] {
-  return holders.flatMap(({ column, word }) => (column === place && 2 * word + 1 < parts.length ? 2 * word + 1 : []));
+  const indexes = holders.filter(({ column }) => column === place).map(({ word }) => indexOfWord(word));
+  return indexes.filter((i) => i < parts.length);
 }
 
 /** Returns each ID in a row, and each name of a field, together with its place. */

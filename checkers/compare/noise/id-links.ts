@@ -99,7 +99,7 @@ function groupMentions(rows: readonly ChangedRow[], { mask, listIds }: Masks): M
   return [...byId.values()];
 }
 
-/** Of the columns that share an ID, all refer to one: a key if there is one, and otherwise the first by name. The result is by `from`. */
+/** Of the columns that share an ID, all refer to one: a key if there is one, and otherwise the first by name. Keyed by `from`. */
 function findReferences(byId: readonly Mention[][]): Map<string, Reference> {
   const references = new Map<string, Reference>();
   for (const mentions of byId) {

@@ -19,6 +19,11 @@ export function splitAtWords(value: CellValue): string[] {
   return String(value).split(WORD);
 }
 
+/** Returns where `splitAtWords` puts the word that has this index in `listWords`. */
+export function indexOfWord(word: number): number {
+  return 2 * word + 1;
+}
+
 export function listWords(value: CellValue): string[] {
   return splitAtWords(value).filter((_, i) => i % 2 === 1);
 }

@@ -34,7 +34,7 @@ export interface ScriptInputs {
   /** The operations whose steps are needed. By default, all. */
   observed?: readonly string[] | undefined;
   /**
-   * Set if the system has no rules, which might see an effect that no store or read shows. An update without a visible effect then gets
+   * Set if the system has no rules, so that only the stores and the reads can show an effect. An update without a visible effect then gets
    * a problem in its row, even without a store. It is not listed as `ineffective`, because the serial runs show that themselves.
    */
   isComparedOnly?: boolean;

@@ -10,15 +10,14 @@ type Fields = Record<string, unknown>;
  * Sends a request, and repeats it while `send` throws. All attempts together count as one request, whose outcome must
  * be true for all of them. Suppose that a DELETE times out and its retry gets a 404. The first attempt may have deleted
  * the row, so the outcome is unknown, and the timeout is thrown. After such an attempt, only a success is returned.
- * An error in the body of a reply, as in GraphQL, is no success.
+ * With `retriedBodyErrors`, an error in the body of a reply, as in GraphQL, is no success.
  *
  * If `spread` is set, the retries are spread over the request's timeout. Otherwise they follow each other closely.
  */
 export async function sendWithRetries(
   { retries, timeoutMs }: DeclaredRequest,
-  { totalMs, spread }: { totalMs: number; spread: boolean },
+  { totalMs, spread, retriedBodyErrors }: { totalMs: number; spread: boolean; retriedBodyErrors: boolean },
   send: (signal: AbortSignal) => Promise<Fields>,
-  { retriedBodyErrors } = { retriedBodyErrors: true },
 ): Promise<Fields> {
   const start = performance.now();
   const deadline = start + totalMs;

@@ -93,8 +93,8 @@ export function createDeclaredAdapter(
     }
 
     // A probe is repeated anyway, and long pauses would delay the start.
-    const schedule = { totalMs: timeoutMs, spread: spreadRetries && client !== undefined };
-    return sendWithRetries(declared, schedule, method === undefined ? sendOnNats : sendOnHttp, { retriedBodyErrors });
+    const settings = { totalMs: timeoutMs, spread: spreadRetries && client !== undefined, retriedBodyErrors };
+    return sendWithRetries(declared, settings, method === undefined ? sendOnNats : sendOnHttp);
   }
 
   function remember({ client }: AdapterRoute, { type: operation }: AdapterRequest, result: unknown): void {

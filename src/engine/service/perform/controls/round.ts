@@ -107,7 +107,7 @@ export function addNoise(round: Round, found: Partial<KnownNoise>): void {
   for (const counter of found.counters ?? []) {
     // Several operations may take their IDs from one counter.
     const known = noise.counters.find(
-      ({ name, row, column }) => `${name} ${row} ${column}` === `${counter.name} ${counter.row} ${counter.column}`,
+      ({ name, row, column }) => name === counter.name && row === counter.row && column === counter.column,
     );
     if (known) known.holders.push(...counter.holders);
     else noise.counters.push(counter);

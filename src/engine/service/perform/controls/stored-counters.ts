@@ -63,9 +63,12 @@ export function* findStoredCounters(round: Round, request: OperationStep): Trial
   const keys = [...steady.values()].flat().filter(({ isKey }) => isKey);
   const keyNumbers = keys.flatMap(({ text }) => readNumberInWord(text) ?? []);
   const isNearKey = ({ before, after }: RaisedNumber) => keyNumbers.some((key) => key >= before && key <= after);
+  // A number in a new row is not the source of the keys of its own table.
+  const mayBeSource = ({ change }: RaisedNumber) =>
+    keys.some(({ row }) => row.source.name !== change.name || change.removed.length > 0);
   const candidates = first.changes
     .flatMap(listRaisedNumbers)
-    .filter(({ change }) => keys.some(({ row }) => row.source.name !== change.name || change.removed.length > 0))
+    .filter(mayBeSource)
     .sort((a, b) => Number(isNearKey(b)) - Number(isNearKey(a)));
   for (const raised of candidates.slice(0, MAX_EXPERIMENTS)) {
     const holders = yield* findHolders(round, request, raised, steady);
@@ -86,11 +89,11 @@ function* findHolders(
   const isCounter = ({ row, column }: StoredWord) =>
     row.source.name === change.name && column === raised.column && identifyRow(row) === identifyChange(change);
   const start = FAR_AHEAD + 2 * before;
+  const textAt = (words: WordsByPlace, place: string) => textOf(words.get(place)?.filter((one) => !isCounter(one)));
   let places = [...steady.keys()];
   let previous = steady;
   for (const number of [start, start + after - before]) {
     const current = yield* runWithNumber(round, request, raised, number);
-    const textAt = (words: WordsByPlace, place: string) => textOf(words.get(place)?.filter((one) => !isCounter(one)));
     places = places.filter((place) => current.has(place) && textAt(current, place) !== textAt(previous, place));
     if (!places.some((place) => steady.get(place)![0].isKey)) return [];
     previous = current;

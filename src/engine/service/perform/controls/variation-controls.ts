@@ -93,8 +93,8 @@ export function* controlVariation(round: Round, order: Order): TrialTask {
 
   const ordered = masked.filter((path) => !confirmed.includes(path) && !numbered.includes(path));
   const untested = ordered.filter((path) => !round.runner.crossTrial.freshlyTested.has(path));
-  if (round.runner.pace.isDryRun) for (const path of untested.splice(0)) round.postponedColumns.add(path);
-  if (untested.length > 0) yield* ruleOutMemory(round, order, untested);
+  if (round.runner.pace.isDryRun) for (const path of untested) round.postponedColumns.add(path);
+  else if (untested.length > 0) yield* ruleOutMemory(round, order, untested);
   for (const path of [...confirmed, ...ordered])
     for (const { operation } of order) getOrCreate(generatedColumns, path, () => new Set()).add(operation);
   // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.

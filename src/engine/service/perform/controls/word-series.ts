@@ -65,15 +65,17 @@ export function listSeries(samples: readonly Sample[], path: string): Series[] {
   const all = values[0].flatMap((_, position) => {
     const texts = values.map((own) => own[position]);
     const byWord = align(texts, listWords);
-    // A random token may itself have any number of words. The values are then aligned at their spaces and colons first.
-    const columns =
-      byWord ??
-      (align(texts, (text) => text.split(/[\s:;|]+/)) ?? [texts]).flatMap((part) => align(part, listWords) ?? [part]);
-    return columns.map((column, index) =>
+    return (byWord ?? alignByField(texts)).map((column, index) =>
       column.map((word, i) => ({ word, sample: alike[i], index: byWord && index })),
     );
   });
   return all.filter((series) => series.some(({ word }) => word !== series[0].word));
+}
+
+/** A random token may itself have any number of words. So the texts are split at their spaces and colons, and then each field into words. */
+function alignByField(texts: readonly string[]): (readonly string[])[] {
+  const fields = align(texts, (text) => text.split(/[\s:;|]+/)) ?? [texts];
+  return fields.flatMap((field) => align(field, listWords) ?? [field]);
 }
 
 /** Returns the first part of each text, then the second part of each, and so on, or undefined if their numbers of parts differ. */
