@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run as runInLibrary } from '../../../src/api/run.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { testUnlessMissing } from '../../support/external-programs.js';
@@ -15,6 +16,7 @@ function write(name: string, text: string): string {
   return join(project, name);
 }
 
+/** A command keeps its simulated processes until this process exits, so each version of a node needs its own file. */
 const run = (scenario: string, node: string, ...flags: string[]) =>
   runCli(['run', scenario, '--node', node, '--out', join(project, 'runs'), ...flags]);
 
@@ -92,6 +94,17 @@ describe.each(HOSTS)('in $host', ({ host, flags, test }) => {
       const result = await run(ping, node, ...flags, '--transport', index % 2 === 0 ? 'nats' : 'stdio');
       expect(result).toMatchObject(failedWith(/died: .*\(code 1: Error: my mistake at failing-\d\.mts:5\)/));
     });
+});
+
+test.each([
+  ['node', 'rewritten.mjs'],
+  ['node --import tsx', 'rewritten.mts'],
+])('the library simulates the current code of a node that "%s" starts', async (command, name) => {
+  for (const text of ['first', 'other']) {
+    const file = write(name, `${SERVE} serve(() => ({ ping() { throw new Error('${text}'); } }));`);
+    const result = await runInLibrary(ping, { node: `${command} ${file}`, sim: true, out: join(project, 'runs') });
+    expect(result.explain()).toMatch(new RegExp(`Error:\\s+${text}`));
+  }
 });
 
 /** Starts a node as n3 without Touchstone, and gives it init and these messages. */
