@@ -24,6 +24,7 @@ export function readCollected(analysis: SnapshotAnalysis): void {
       snapshot!.collected.push({ row, part, balance, channels });
       counts.told++;
     }
+    // Only the completions of an imported history have a code. In a run, `collect` is required, so error 10 withholds the snapshot.
     const isUnsupported = isRefused && history.body(row).code === ERROR_CODES.notSupported.code;
     const nodeIndex = nodes.findIndex(({ name }) => name === history.participants[at[operation]]);
     if (nodeIndex >= 0 && !isUnsupported) noteWithheld(analysis, operation, nodeIndex, snapshot);
