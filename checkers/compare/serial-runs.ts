@@ -75,6 +75,7 @@ export interface SerialRuns {
   listContested(minRuns: number): string[];
   /** The columns that have a mask. */
   varying: string[];
+  /** The columns that the engine's experiments have shown to hold random choices or a counter's numbers. */
   noise: KnownNoise;
   /**
    * The calls to stubs and the replies of reads, or their fields, that differ between equal runs and are therefore
@@ -123,7 +124,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const repeatable = settings.repeatable ?? [];
   const index = indexRuns(events);
   const reader = createRowReader(system.nodes, system.spec);
-  const readRows = learnNames(index, reader.readRows);
+  const readRows = createIdAwareReader(index, reader.readRows);
   const hasUpdate = ({ requests }: TrialEvent) => requests.some((request) => isUpdateRequest(system, request));
   const bookkeeping = learnBookkeeping(index, readRows, hasUpdate, listSelfRaced(system));
   const compared = learnComparedRows(index, readRows, bookkeeping.paths);
@@ -158,6 +159,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     listUnexpectedRoutes,
     listCompensatingRoutes(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
+      // Everything but compensations is excused here, so that the surplus calls remain. The calls that undo them are then looked up.
       const unexcused = omitHarmlessRows(difference, trial, run, { caches, mayCompensate: () => false, repeatable });
       const surplus = unexcused.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
       const surplusRoutes = [...new Set(surplus.map(({ table }) => table))];
@@ -187,7 +189,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
 }
 
 /** Builds `readRows`. IDs from a stored counter get numbers that no other run has, so that equal runs reveal them like any other ID. */
-function learnNames(index: RunIndex, readPlainRows: (trial: TrialEvent) => ChangedRow[]) {
+function createIdAwareReader(index: RunIndex, readPlainRows: (trial: TrialEvent) => ChangedRow[]) {
   const readRenumbered = (trial: TrialEvent) => renumberIds(readPlainRows(trial), index.noise.counters, trial.number);
   const generalizeNames = learnGeneratedNames(index.settled.map((runs) => runs.map(readRenumbered)));
   const rowsByTrial = new Map<TrialEvent, ChangedRow[]>();

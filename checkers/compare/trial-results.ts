@@ -75,14 +75,14 @@ export function hasTrials({ header }: History): boolean {
 
 /** Returns the result of each trial, computed once for each history. The overall `problem` is set if the run as a whole is undecided. */
 export const trialResultsOf = oncePerHistory((history): TrialResults => {
-  const observed = readEvents<TrialEvent>(history, 'trial');
-  const ended = readEvents<TrialsEvent>(history, 'trials');
-  const lastRound = observed.events.at(-1)?.body.series;
-  const inLastRound = observed.events.filter(({ body }) => body.series === lastRound);
+  const trialEvents = readEvents<TrialEvent>(history, 'trial');
+  const summaryEvents = readEvents<TrialsEvent>(history, 'trials');
+  const lastRound = trialEvents.events.at(-1)?.body.series;
+  const inLastRound = trialEvents.events.filter(({ body }) => body.series === lastRound);
   const eventIndices = new Map(inLastRound.map(({ body, row }) => [body, row]));
   const events = [...eventIndices.keys()];
   const serial = studySerialRuns(events, history.header);
-  const ending = ended.events[0]?.body ?? { omissions: [], problem: 'the trials did not finish' };
+  const summary = summaryEvents.events[0]?.body ?? { omissions: [], problem: 'the trials did not finish' };
   const round: Round = {
     serial,
     problem: serial.unsteady && explainUnsteadiness(serial.unsteady),
@@ -94,8 +94,9 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
     const subject = nameTrialSubject(observations[0].requests.map(({ operation }) => operation));
     return { subject, observations, ...decideTrial(observations, round) };
   });
-  const problem = ended.problem ?? observed.problem ?? ending.problem ?? round.problem;
-  return { eventIndices, serial, tests, ...ending, problem };
+  // A malformed event comes first, then the engine's reason for ending early, and then serial runs that disagree.
+  const problem = summaryEvents.problem ?? trialEvents.problem ?? summary.problem ?? round.problem;
+  return { eventIndices, serial, tests, ...summary, problem };
 });
 
 /** Returns the events of one kind with their indices, or only a problem if any of them is malformed. */
@@ -116,7 +117,7 @@ interface Round {
   problem: string | undefined;
   /** The `number` of the last serial run. */
   lastSerialNumber: number;
-  /** Whether the trials had short waits. */
+  /** Whether the trials had short waits. The engine repeats each finding of such a run in a *patient* one, with all of `limits.patience`. */
   isHurried: boolean;
 }
 

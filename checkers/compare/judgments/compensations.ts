@@ -13,6 +13,8 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../stat
  * A call on such a route may also refer to a call that is not surplus. The service has then probably refunded the only charge, so the
  * call is *needless* and counts against the trial. Any other call on such a route, such as a request for a new token, only gets a note.
  *
+ * So there are two tests. `identifiesCall` decides whether a later call excuses a surplus one, and `refersToCall` whether it may be needless.
+ *
  * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
  * the service has sent and those of the stub's reply.
  */
@@ -65,7 +67,9 @@ export function listNeedlessCompensations(
       ({ table, source, sign }) => source.kind === 'call' && isUsual(table) && sign > 0,
     );
     const countsByRoute = Array.from(groupByKey(surplus, ({ table }) => table).values(), ({ length }) => length);
-    return distinct.slice(Math.max(0, ...countsByRoute));
+    // One refund may undo one surplus call on each route, so the largest surplus is the number of justified refunds.
+    const justifiedCount = Math.max(0, ...countsByRoute);
+    return distinct.slice(justifiedCount);
   });
 }
 
@@ -136,14 +140,14 @@ function identifiesCall(
 }
 
 /**
- * Returns whether `later` is about `call`. Constants may be the credentials that every call has, and a fault may cause a request for a new
- * token. So after a fault, one of them must be a number, such as an amount.
+ * Returns whether `later` is about `call`: it sends an ID from the reply, shares a generated value, or repeats fields. One repeated field
+ * suffices if `later` has no others. After a fault, one must be a number, because a request for a new token repeats the credentials too.
  */
 function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[], isRace: boolean): boolean {
   const { fromReply, sharesGeneratedValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
-  const sharesConstants = sharedFields.length > (hasOtherFields ? 1 : 0);
+  const repeatsEnoughFields = sharedFields.length > (hasOtherFields ? 1 : 0);
   const sharesNumber = sharedFields.some(({ value }) => /\d/.test(String(value)) && Number.isFinite(Number(value)));
-  return fromReply.length > 0 || sharesGeneratedValue || (sharesConstants && (isRace || sharesNumber));
+  return fromReply.length > 0 || sharesGeneratedValue || (repeatsEnoughFields && (isRace || sharesNumber));
 }
 
 /**

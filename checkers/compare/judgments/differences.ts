@@ -13,6 +13,7 @@ import { listCompensations } from './compensations.js';
  * - A statement with SKIP LOCKED has taken another free row, such as seat 2 instead of seat 1.
  * - A fault has repeated a call to a stub, and `compare.repeatable` allows that.
  * - A surplus call to a stub was undone by a later call, as a charge is by a refund.
+ * - Two rows have different correlation IDs, because two attempts wrote them. Their link is *weak*: the ID is the key of neither.
  *
  * Keys and calls are represented as rows too. Their `table` is the pattern of the key, such as `cart:*`, or the route of the call,
  * such as `pay POST /charges`.

@@ -17,7 +17,7 @@ export interface Judgment {
 
 export const JUDGMENTS = {
   compensated: {
-    rule: 'A call on a route that no serial run uses takes back one surplus call on each route of its stub. It must name that call, and have the same amounts. If it names a call that is not surplus, that is a finding',
+    rule: 'A call on a route that no serial run uses takes back one surplus call on each route of its stub. It must name that call, and have the same amounts. If it names a call that is not surplus, by an ID or by repeating its fields, that is a finding',
     spares: 'The loser of a race refunds its charge',
     hides: 'An alert about the charge, sent to the same stub',
     note: 'a call on the named route was assumed to undo a surplus call, as a refund does (if it does not, the surplus call is a bug)',

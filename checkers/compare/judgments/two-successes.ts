@@ -55,6 +55,7 @@ function listUpdatedTables(run: TrialEvent, serial: SerialRuns) {
 
 /** Returns whether a run sets a number in an existing row, or changes only the number in a text such as `5 points`. */
 function changesNumber(run: TrialEvent, serial: SerialRuns): boolean {
+  // The shape of `5 points` in the column `note` is `note # points`. An old value has a negative `count`, and a new one a positive one.
   const shapeOf = ({ column, value }: Cell) => `${column} ${String(value).replace(/-?\d[\d.,']*/g, '#')}`;
   return listUpdatedTables(run, serial).some((rows) => {
     const cells = listChangedCells(rows);

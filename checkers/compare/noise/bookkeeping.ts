@@ -59,19 +59,20 @@ export function learnBookkeeping(
   const groups = [...index.settled, ...index.late];
   const withoutUpdates = groups.filter(([run]) => run.requests.length <= 1 && !hasUpdate(run));
   const loneUpdates = index.settled.filter(([run]) => run.requests.length === 1 && hasUpdate(run));
-  const sources = withoutUpdates.flatMap((runs) =>
+  // Each suspect is a path, with the runs of a read or of no request that change it.
+  const suspects = withoutUpdates.flatMap((runs) =>
     findCommonBookkeeping(runs, index, rowsOf, selfRaced).map((path) => ({ path, runs })),
   );
   const paths = new Set<string>();
-  for (const [path, own] of groupByKey(sources, (source) => source.path)) {
-    const usual = own.map(({ runs }) => runs);
-    if (!loneUpdates.some((runs) => changesDifferently(runs, usual, path, rowsOf))) paths.add(path);
+  for (const [path, suspectsOfPath] of groupByKey(suspects, (suspect) => suspect.path)) {
+    const readGroups = suspectsOfPath.map(({ runs }) => runs);
+    if (!loneUpdates.some((runs) => changesDifferently(runs, readGroups, path, rowsOf))) paths.add(path);
   }
-  const idleRuns = index.settled.find(([run]) => run.requests.length === 0) ?? [];
-  const ofTimers = sources.flatMap(({ path, runs }) => (runs === idleRuns ? path : []));
+  const runsWithoutRequests = index.settled.find(([run]) => run.requests.length === 0) ?? [];
+  const timerPaths = suspects.flatMap(({ path, runs }) => (runs === runsWithoutRequests ? path : []));
   const listContested = (minRuns: number) => {
-    const updates = loneUpdates.filter((runs) => Math.min(runs.length, idleRuns.length) >= minRuns);
-    return ofTimers.filter((path) => updates.some((runs) => outpacesTimer(runs, idleRuns, path, rowsOf)));
+    const updates = loneUpdates.filter((runs) => Math.min(runs.length, runsWithoutRequests.length) >= minRuns);
+    return timerPaths.filter((path) => updates.some((runs) => outpacesTimer(runs, runsWithoutRequests, path, rowsOf)));
   };
 
   const listDataChanges = (run: TrialEvent) => listNetRows(omitPaths(rowsOf(run), (path) => paths.has(path)));
@@ -86,7 +87,7 @@ export function learnBookkeeping(
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
   for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
   function listReads(path: string): string[] {
-    const orders = sources.filter((source) => source.path === path).map(({ runs }) => runs[0].requests);
+    const orders = suspects.filter((suspect) => suspect.path === path).map(({ runs }) => runs[0].requests);
     const changesWhileIdle = orders.some((requests) => requests.length === 0);
     return changesWhileIdle ? [] : [...new Set(orders.map(([read]) => read.operation))];
   }
@@ -141,29 +142,34 @@ function listCandidates(
 }
 
 /**
- * Returns whether an update always changes a column, or the total of a table, by one amount, and each of the reads by another. `usual`
+ * Returns whether an update always changes a column, or the total of a table, by one amount, and each of the reads by another. `readGroups`
  * has the runs of each read that changes it. A timer's amount depends on the length of a run, and so proves nothing here.
  */
 function changesDifferently(
   update: readonly TrialEvent[],
-  usual: readonly TrialEvent[][],
+  readGroups: readonly TrialEvent[][],
   path: string,
   rowsOf: RowsOf,
 ): boolean {
-  if (usual.some(([run]) => run.requests.length === 0)) return false;
+  if (readGroups.some(([run]) => run.requests.length === 0)) return false;
   function findSteadyChange(runs: readonly TrialEvent[], column: string): number | undefined {
     const [first, ...others] = runs.map((run) => measureChange(run, column, rowsOf)?.amount);
     return others.length > 0 && others.every((amount) => amount === first) ? first : undefined;
   }
+  // If `path` is a column, only it is tested. If it is a table, each of its columns is.
   const rowsOfTable = rowsOf(update[0]).filter(({ table }) => table === path);
   const columns = rowsOfTable.flatMap((row) => row.cells.map((cell) => pathOfCell(row, cell)));
   return [path, ...new Set(columns)].some((column) => {
-    const [own, ...others] = [update, ...usual].map((runs) => findSteadyChange(runs, column));
-    // The numbers in a log differ too, such as a status or a size, but they are never negative. A table with a debit is a ledger.
-    const mayBeData = column === path || [own, ...others].some((amount) => Number(amount) < 0);
-    return mayBeData && own !== undefined && others.every((amount) => amount !== undefined && amount !== own);
+    const amounts = [update, ...readGroups].map((runs) => findSteadyChange(runs, column));
+    // A log's status or size differs between requests too, but only a ledger has debits.
+    const mayBeData = column === path || amounts.some((amount) => Number(amount) < 0);
+    const [updateAmount, ...readAmounts] = amounts;
+    return mayBeData && !amounts.includes(undefined) && !readAmounts.includes(updateAmount);
   });
 }
+
+/** If a timer adds 3 in a run of 1 s, it explains a change from 0 to 12 in a run of 2 s. */
+const TIMER_MARGIN = 2;
 
 /** Returns whether each run of an update has changed a number in another direction than the timer does, or by far more. */
 function outpacesTimer(
@@ -178,8 +184,10 @@ function outpacesTimer(
     return change === undefined || change.isTime ? 0 : change.amount;
   };
   return update.every((run) => {
-    const possible = idle.map((other) => 2 * amountOf(other) * Math.max(1, lengthOf(run) / lengthOf(other)));
-    return amountOf(run) < Math.min(0, ...possible) || amountOf(run) > Math.max(0, ...possible);
+    const timerBounds = idle.map(
+      (other) => TIMER_MARGIN * amountOf(other) * Math.max(1, lengthOf(run) / lengthOf(other)),
+    );
+    return amountOf(run) < Math.min(0, ...timerBounds) || amountOf(run) > Math.max(0, ...timerBounds);
   });
 }
 

@@ -28,7 +28,7 @@ export interface ComparedRows extends Omit<Variation, 'unsteady'> {
  * choices. Then learns the other masks from what is left, and finds the calls and replies that differ despite them.
  *
  * `index` groups the serial runs by their requests. Its `settled` runs were read when the background work had ended, the `late` ones
- * after a long wait, and the `slowed` ones had a delayed network. `bookkeeping` has paths, which are names of tables or columns.
+ * after a long wait, and the `slowed` ones had a delayed network. `bookkeeping` names the tables and columns that change without any update.
  */
 export function learnComparedRows(
   index: RunIndex,
@@ -68,6 +68,7 @@ export function learnComparedRows(
   };
 }
 
+/** Masks what the service picks at random. `{path: 'jobs.note', word: 1}` turns `via eu` into `via <generated>`. */
 function maskChoices(rows: ChangedRow[], choices: KnownNoise['choices']): ChangedRow[] {
   if (choices.length === 0) return rows;
   function maskCell(row: ChangedRow, cell: Cell): Cell {

@@ -9,7 +9,7 @@ import { type Mask, TIME_MASK } from './variation.js';
  * that counter, so equal serial runs store `INV-1`, `INV-2` and `INV-3`, and the column is masked. The mask is needed, because a
  * refused request may use up a number. But it would also hide that two concurrent requests have both stored `INV-7`.
  *
- * A masked column is filled by a counter if control runs have shown that, or if the serial runs show all of this:
+ * A masked column is filled by a counter if the engine's experiments have shown that (`noise`), or if the serial runs show all of this:
  *
  * - Its values differ only in one number, which rises from run to run.
  * - The numbers within each run are consecutive, so none occurs twice.
@@ -42,6 +42,7 @@ export function learnCounterDuplicates(
   for (const run of serialRuns.toSorted((a, b) => a.number - b.number))
     for (const [path, values] of groupMaskedValues(rowsOf(run), mask))
       getOrCreate(columns, path, () => []).push({ run, values });
+  // `numbered` are the columns that a counter in memory fills. The `holders` of a stored counter are the columns that receive its IDs.
   const holders = new Set(noise.counters.flatMap((counter) => counter.holders.map(({ column }) => column)));
   const rows = holders.size > 0 ? serialRuns.flatMap(rowsOf) : [];
   const keysFromCounters = rows.flatMap((row) =>
@@ -93,7 +94,8 @@ function isCounter(runs: readonly ColumnRun[]): boolean {
     if (i === 0) return true;
     const step = numbers[0] - numbersByRun[i - 1].at(-1)!;
     const previous = runs[i - 1].run;
-    // Races follow the serial runs of their pair. After any other run, other scenarios may have used the members.
+    // Trials and serial runs are numbered together. If runs 4 and 7 follow each other here, and a run stores at most 2 numbers, the counter may
+    // have risen by 2 × 3. There is no limit after a run of one request, because other scenarios may have used the members since.
     const maxStep = previous.requests.length > 1 ? maxPerRun * (runs[i].run.number - previous.number) : Infinity;
     return step > 0 && step <= maxStep;
   }

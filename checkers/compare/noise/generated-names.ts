@@ -6,8 +6,10 @@ import type { Repetitions } from './variation.js';
  * Finds the IDs within names: those of keys, as in `note:kqzbwxtr`, and those of the fields of a map, as in `{kqzbwxtr: 'hello'}`. Keys
  * that differ only in an ID must form one table, and the fields of a map one column, or else their values could not be masked.
  *
- * Flattening does that for the names that look like IDs. This file does it for the rest, which equal runs reveal: if one adds
- * `note:kqzbwxtr` and the other `note:hvpemada`, the table is `note:*`. A name that all of some equal runs have is *fixed*, and stays.
+ * The rows arrive *flattened*, which has already replaced the parts that look like IDs. The key `note:7` is in the table `note:*`, and
+ * `{seats: {12345678: 'held'}}` has the cells `seats.*.(key)` = 12345678 and `seats.*` = held. This file replaces the other IDs, which equal
+ * runs reveal: if one adds `note:kqzbwxtr` and the other `note:hvpemada`, the table is `note:*` too. A name that every repetition of some
+ * requests has is *fixed*, and stays.
  *
  * A pattern is a name with `*` in place of an ID.
  */
@@ -53,53 +55,66 @@ function nameField({ source, table }: ChangedRow, parent: string, field: string,
   return { full: map + stored, parts: [map, field], scope: 1 };
 }
 
+/** Returns a name for each field that may be an ID. The cell `seats.kqzb` of `shows` gives the parts `shows seats.` and `kqzb`. */
 function nameFields(row: ChangedRow): Name[] {
   return row.cells.flatMap(({ column, value }) => {
     const fields = column.split('.');
-    const isFlattened = column.endsWith(`*.${KEY_COLUMN}`);
+    const holdsFieldName = column.endsWith(`*.${KEY_COLUMN}`);
     return fields.flatMap((field, i) => {
-      if (field === KEY_COLUMN || (field === '*' && !(isFlattened && i === fields.length - 2))) return [];
+      // Flattening has replaced this field by `*`, and the cell's value is its name.
+      const isReplacedField = holdsFieldName && i === fields.length - 2;
+      if (field === KEY_COLUMN || (field === '*' && !isReplacedField)) return [];
       const parent = fields.slice(0, i).map((one) => `${one}.`);
       return nameField(row, parent.join(''), field, field === '*' ? String(value) : field) ?? [];
     });
   });
 }
 
-/** Each group has the names of each of several equal runs. Returns a function that gives the pattern of a name with an ID. */
+interface Pattern {
+  parts: string[];
+  /**
+   * Set if flattening has found this pattern by itself. After `note:ab3dk` and `note:x7fpq`, it then also matches `note:kqzbw`, whose ID has
+   * no digit by chance, but not `note:settings`.
+   */
+  nameLength?: number;
+}
+
+/** Each group has the names of each of several equal runs. Returns a function that gives a name's pattern, if that changes the name. */
 function learnPatterns(groups: readonly Name[][][]): (name: Name) => string | undefined {
   const fixed = new Set<string>();
-  /** `length` is set if flattening has found every ID so far. The pattern then takes only further names of that length. */
-  const patterns = new Map<string, { parts: string[]; length?: number }>();
+  const patterns = new Map<string, Pattern>();
+
+  /** Pairs each of the names that are new in one run with the most similar of those in another. */
+  function addPatterns(names: readonly Name[], others: readonly Name[]): void {
+    for (const name of names) {
+      const parts = findCommonPattern(name, others);
+      if (parts === undefined) continue;
+      const text = parts.join('');
+      if (text !== name.parts.join('')) patterns.set(text, { parts });
+      else getOrCreate(patterns, text, () => ({ parts, nameLength: name.full.length }));
+    }
+  }
+
   for (const runs of groups) {
-    const sets = runs.map((names) => new Set(names.map(({ full }) => full)));
-    for (const full of sets[0]) if (sets.every((set) => set.has(full))) fixed.add(full);
-    const [first, ...others] = runs.map((names) =>
-      distinct(names.filter(({ full }) => sets.some((set) => !set.has(full)))),
-    );
-    for (const [own, other] of others.flatMap((names) => [
-      [first, names],
-      [names, first],
-    ]))
-      for (const name of own) {
-        const parts = findCommonPattern(name, other);
-        if (parts === undefined) continue;
-        const text = parts.join('');
-        if (text !== name.parts.join('')) patterns.set(text, { parts });
-        else getOrCreate(patterns, text, () => ({ parts, length: name.full.length }));
-      }
+    const namesByRun = runs.map((names) => new Set(names.map(({ full }) => full)));
+    const isInAllRuns = (full: string) => namesByRun.every((names) => names.has(full));
+    for (const full of namesByRun[0]) if (isInAllRuns(full)) fixed.add(full);
+    const [first, ...others] = runs.map((names) => distinct(names.filter(({ full }) => !isInAllRuns(full))));
+    for (const other of others) {
+      addPatterns(first, other);
+      addPatterns(other, first);
+    }
   }
   // Of `token:*` and `token:*/*`, the first takes all tokens, however many slashes they have.
-  const countFixed = (text: string) => text.replace(/\*[*/]*/g, '').length;
-  const mostSpecificFirst = [...patterns].sort(([a], [b]) => countFixed(b) - countFixed(a) || a.length - b.length);
+  const countLiterals = (text: string) => text.replace(/\*[*/]*/g, '').length;
+  const mostSpecificFirst = [...patterns].sort(
+    ([a], [b]) => countLiterals(b) - countLiterals(a) || a.length - b.length,
+  );
   return (name) => {
     if (fixed.has(name.full)) return undefined;
-    const own = name.parts.join('');
-    const hasLength = (length: number | undefined) => length === undefined || length === name.full.length;
-    const [pattern] =
-      mostSpecificFirst.find(
-        ([text, { parts, length }]) => text === own || (hasLength(length) && matches(name, parts)),
-      ) ?? [];
-    return pattern === own ? undefined : pattern;
+    const flattenedName = name.parts.join('');
+    const [text] = mostSpecificFirst.find(([one, pattern]) => one === flattenedName || matches(name, pattern)) ?? [];
+    return text === flattenedName ? undefined : text;
   };
 }
 
@@ -129,8 +144,8 @@ function findCommonPrefix(a: string, b: string): string {
   return b.startsWith(prefix) ? prefix : '';
 }
 
-function matches({ parts }: Name, pattern: readonly string[]): boolean {
+function matches({ full, parts }: Name, { parts: pattern, nameLength = full.length }: Pattern): boolean {
   const matchesPart = (wanted: string, i: number) =>
     wanted.endsWith('*') ? parts[i].startsWith(wanted.slice(0, -1)) : parts[i] === wanted;
-  return parts.length === pattern.length && pattern.every(matchesPart);
+  return full.length === nameLength && parts.length === pattern.length && pattern.every(matchesPart);
 }

@@ -9,6 +9,10 @@ import { indexOfWord, listWords, splitAtWords } from './words.js';
  * The engine recognizes such a counter by an experiment, which also finds its *holders*: the places where its IDs are stored. This file
  * then makes it look like a sequence. It removes the counter from the rows, and gives each new ID a prefix that no other run has, so that
  * `note:7` becomes `note:n0r00127` in run 12. Masks and links treat such IDs like all generated ones.
+ *
+ * That counter is `{name: 'next-id', row: '[]', column: 'value', holders: [{column: 'note/2.(key)', word: 1}]}`. `row` is its primary key as
+ * JSON. A holder is a column, as `nameColumn` names it, and the index of the word that is the ID. The column `(key)` holds a key's own name.
+ * A changed row has the `sign` 1 if the run has added it, and -1 if it has removed it.
  */
 
 /** `runNumber` is the number of the trial or serial run that has changed these rows. */
@@ -53,6 +57,7 @@ function renumber(rows: ChangedRow[], counter: IdCounter, prefix: string): Chang
   }
 
   function prefixRow(given: ChangedRow): ChangedRow {
+    // An ID may also be the name of a field, as in `{7: 'hello'}`. This moves it into a cell `*.(key)`, where `prefixIds` finds it.
     const row = extractFieldNames(given, (parent, field) => {
       const place = nameColumn(given, `${parent}*.${KEY_COLUMN}`);
       const isNewId = counter.holders.some((one) => one.column === place) && !oldIds.has(`${place} ${field}`);
@@ -70,7 +75,7 @@ function renumber(rows: ChangedRow[], counter: IdCounter, prefix: string): Chang
   });
 }
 
-/** `parts` is a value that `splitAtWords` has split. */
+/** Returns the indexes in `parts` that hold IDs. `splitAtWords` has made `parts` from a value, with its words and the text between them. */
 function listIdIndexes(place: string, parts: readonly string[], { holders }: IdCounter): number[] {
   const indexes = holders.filter(({ column }) => column === place).map(({ word }) => indexOfWord(word));
   return indexes.filter((i) => i < parts.length);

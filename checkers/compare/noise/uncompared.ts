@@ -5,7 +5,7 @@ import { type Bookkeeping, RUNS_TO_CONTEST } from './bookkeeping.js';
 import type { ComparedRows } from './compared-rows.js';
 import { ID_MASK, TIME_MASK } from './variation.js';
 
-/** A table or column whose values are not compared, with the control that justifies that. */
+/** A table or column whose values are not compared, and why, as in `{path: 'bookings.id', reason: 'id'}`. A dry run prints these. */
 export interface UncomparedPath {
   /** Such as `bookings.id`. With the reason `ignored`, it is the entry of `compare.ignore`. */
   path: string;
@@ -53,6 +53,7 @@ export function listUncomparedPaths(
   const listMaskedAs = (label: string) =>
     compared.varying.filter((path) => maskedCells.some((cell) => cell.path === path && cell.text.includes(label)));
   const { choices, numbered, counters } = index.noise;
+  // These lists overlap, and the order of the reasons decides. So `generated` gets only the masked columns that no other reason has.
   const pathsByReason: Record<UncomparedReason, readonly string[]> = {
     contested: bookkeeping.listContested(RUNS_TO_CONTEST),
     ignored: ignore,

@@ -6,17 +6,18 @@ import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, splitAtWords } 
  * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets a new ID and a
  * new time in each run. A mask replaces such a value by a constant, so that `ticket-17` becomes `ticket-<id>`.
  *
- * A column gets a mask only if it differs between equal runs. Its *stable* words and values are those that all of some equal runs have,
- * such as `ticket`, or the ID of a user that the setup has created. They are still compared. The column gets the weakest of these masks
+ * A column gets a mask only if it differs between equal runs. A word or value is *stable* if every repetition of some requests has it,
+ * such as `ticket`, or the ID of a user that the setup has created. It is still compared. The column gets the weakest of these masks
  * that makes the runs agree:
  *
  * 1. Hide the times, and the words that are not stable.
  * 2. Hide the values that are not stable.
  * 3. Hide all values, so that it only counts whether the column has one.
  *
- * The first two hide only what resembles the texts in which the runs differ, and those must be new in each run. A column that goes back and
- * forth between a few values may show work that had not finished. Unless it holds tokens or a counter's numbers, it gets no mask, and is
- * *unsteady*.
+ * Masks 1 and 2 hide only texts that resemble those seen in the runs, so `pending` stays visible in a column of UUIDs. The hidden texts
+ * must also be new in each run, because a column that alternates between a few values may show unfinished work. Such a column gets no mask,
+ * and is *unsteady*. Two kinds of column may repeat their values, and only they may get mask 3: those that a counter fills, and those with
+ * *tokens*, which are texts as different as two hashes.
  *
  * Masks would also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. The engine rules that out
  * with control runs before it relies on a mask. A path names a column with its table, as in `bookings.ticket`.
@@ -175,7 +176,7 @@ function holdsTokens(runs: ColumnRuns): boolean {
   return others.length > 0 && others.every((other) => areUnrelated(first, other));
 }
 
-/** The signs that a random ID may begin or end with are not part of the hidden text, so its length varies by this much. */
+/** The punctuation that a random ID may begin or end with is not part of the hidden text, so its length varies by this much. */
 const LENGTH_TOLERANCE = 2;
 
 /**
@@ -206,13 +207,16 @@ function hide(value: CellValue, column: Column, level: Level): Masked {
   return level === 'values' && column.stable.has(text) ? { text, hidden: [] } : { text: HOLE, hidden: [text] };
 }
 
-/** The signs that the alphabets of random IDs have besides letters and digits. */
-const ID_SIGNS = '[-_+/=.]';
-const ONLY_ID_SIGNS = new RegExp(`^${ID_SIGNS}*$`);
-/** Matches a hole with the signs around it, except for one on each side that separates it from a stable word. */
-const HOLE_WITH_SIGNS = new RegExp(`(?:(?<![\\p{L}\\d>])${ID_SIGNS})*${HOLE}(?:${ID_SIGNS}(?![\\p{L}\\d<]))*`, 'gu');
+/** The punctuation that the alphabets of random IDs have besides letters and digits. */
+const ID_PUNCTUATION = '[-_+/=.]';
+const ONLY_PUNCTUATION = new RegExp(`^${ID_PUNCTUATION}*$`);
+/** Matches a hole with the punctuation around it, except for what separates it from a stable word. `ticket--□_` becomes `ticket-□`. */
+const HOLE_WITH_PUNCTUATION = new RegExp(
+  `(?:(?<![\\p{L}\\d>])${ID_PUNCTUATION})*${HOLE}(?:${ID_PUNCTUATION}(?![\\p{L}\\d<]))*`,
+  'gu',
+);
 
-/** A random ID such as `x7-Kq_2` consists of several words, and may begin or end with a sign. All of that becomes one hole. */
+/** A random ID such as `x7-Kq_2` consists of several words, and may begin or end with punctuation. All of that becomes one hole. */
 function hideWords(value: CellValue, { stable, hasTimestamps }: Column): Masked {
   const parts = splitAtWords(value);
   const hidden: string[] = [];
@@ -222,11 +226,11 @@ function hideWords(value: CellValue, { stable, hasTimestamps }: Column): Masked 
     const word = parts[i];
     if (isWrittenTime(word) || (hasTimestamps && mayBeTimestamp(word))) text += gap + TIME_MASK;
     else if (stable.has(word)) text += gap + word;
-    else if (text.endsWith(HOLE) && ONLY_ID_SIGNS.test(gap)) hidden.push(hidden.pop() + gap + word);
+    else if (text.endsWith(HOLE) && ONLY_PUNCTUATION.test(gap)) hidden.push(hidden.pop() + gap + word);
     else {
       text += gap + HOLE;
       hidden.push(word);
     }
   }
-  return { text: (text + parts.at(-1)).replace(HOLE_WITH_SIGNS, HOLE), hidden };
+  return { text: (text + parts.at(-1)).replace(HOLE_WITH_PUNCTUATION, HOLE), hidden };
 }

@@ -50,7 +50,7 @@ const MIN_UNRELATED_CHARACTERS = 8;
 
 /**
  * Returns whether two texts are as different as two hashes or UUIDs. No arithmetic turns an amount into such a text, and a status has no
- * digits, so such texts count as random without control runs. Any other random text is recognized by those runs.
+ * digits, so such texts count as random at once. For any other text, the engine repeats the request to find out.
  */
 export function areUnrelated(a: string, b: string): boolean {
   const differing = [...a].filter((character, i) => character !== b[i]).length;
@@ -64,7 +64,7 @@ export function readNumberInWord(word = ''): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** Reads the number in a value such as `-1,010.00 EUR`. Two values of one format keep their order and their difference, up to a factor. */
+/** Reads the number in a value such as `-1,010.00 EUR`. `1.010,00` gives 101000, but values of one format are scaled alike. */
 export function readAmount(value: CellValue): number | undefined {
   if (typeof value === 'number') return value;
   const text = String(value);

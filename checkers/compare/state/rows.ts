@@ -112,8 +112,8 @@ function isRandomName(name: string): boolean {
 }
 
 /**
- * Treats further fields as flattening treats those with random names. `findId` gets each field of a row with the start of its column,
- * such as `seats.`, and returns its name as a value if it is an ID.
+ * Moves IDs from the names of fields into cells, so that they can be masked. If `findId('seats.', 'k7')` returns `k7`, the cell
+ * `seats.k7` = held becomes `seats.*.(key)` = k7 and `seats.*` = held. Only the first ID in each column is moved.
  */
 export function extractFieldNames(
   row: ChangedRow,

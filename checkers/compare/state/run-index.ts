@@ -23,7 +23,7 @@ export interface RunIndex {
   restarted: TrialEvent[];
   /** The runs that only wait for the members' own timers. */
   idle: TrialEvent[];
-  /** The result of the control runs. */
+  /** The columns that hold random choices or a counter's numbers. The engine finds them by experiments, and records them as `controlled`. */
   noise: KnownNoise;
 }
 

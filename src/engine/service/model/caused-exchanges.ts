@@ -101,12 +101,13 @@ export function findCausedExchanges(
 
 /**
  * Returns a test for whether an exchange is caused, by the rules at the top of this file. The test must be called once for each
- * exchange of the trace, in order, because it remembers when each timer last fired.
+ * exchange of the trace, in order, because it remembers when each timer last fired. Within it, the first rule that applies decides.
  */
 function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (machine: string) => string) {
-  const contentOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
-  const idleContents = new Set(idle.exchanges.map(contentOf));
-  const idleTimeouts = new Set(idle.exchanges.filter(isTimedOutWait).map(contentOf));
+  // Two exchanges have the same key if they connect the same groups, and their replies differ at most in nonzero numbers.
+  const replyKeyOf = (one: TrafficExchange) => `${sideOf(one.from)} ${sideOf(one.to)} ${outlineExchange(one)}`;
+  const idleReplies = new Set(idle.exchanges.map(replyKeyOf));
+  const idleTimeoutReplies = new Set(idle.exchanges.filter(isTimedOutWait).map(replyKeyOf));
   const idleBySignature = groupByKey(idle.exchanges, signatureOf);
   const rhythms = new Map([...idleBySignature].map(([signature, all]) => [signature, learnRhythm(all, idle)]));
   const hasNewText = createNewTextTest(idle);
@@ -126,7 +127,7 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
     const previous = latestExpected.get(signature);
     const previousTime = previous && previous.start - trace.start;
     const fitsRhythm = rhythm !== undefined && (trace.isRealTime || rhythm.expects(time, previousTime));
-    // Expected means that the members might send it now without any request. Before the workload, there is none.
+    // Expected means that the members might send it now without any request. No request precedes the workload, so all is expected then.
     const isExpected = time < 0 || fitsRhythm;
     // In real time, the end of the trace may cut off the reply to an ordinary poll, so a missing reply is not a new one.
     if (trace.isRealTime && isExpected && one.outcome === 'unanswered') return false;
@@ -134,10 +135,10 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
     // Once a request has changed some data, every later poll returns it. Only the first of those is caused.
     const repeatsPreviousPoll =
       isExpected && one.role !== 'write' && one.request === previous?.request && one.reply === previous.reply;
-    const hasNewReply = !idleContents.has(contentOf(one)) && !repeatsPreviousPoll;
+    const hasNewReply = !idleReplies.has(replyKeyOf(one)) && !repeatsPreviousPoll;
     if (hasNewReply) return true;
     // A worker goes back to waiting whenever it has finished a job, so such a wait has no rhythm and its time proves nothing.
-    if (isTimedOutWait(one) && idleTimeouts.has(contentOf(one))) return false;
+    if (isTimedOutWait(one) && idleTimeoutReplies.has(replyKeyOf(one))) return false;
     if (!isExpected || isInCausedTransaction) return true;
     // It looks like idle traffic and is on time. It is still caused if it follows caused work at once, unless that is by chance.
     return !trace.isRealTime && rhythm?.isBusy === false && followsCausedWork(one) && !ticks.has(one);

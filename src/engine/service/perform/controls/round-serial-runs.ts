@@ -153,7 +153,7 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
  * Adds a long idle run, to see whether a timer changes the tables or columns in `paths`. Suppose that a cleanup writes to `job_runs` once
  * a minute. The usual idle run is too short to see it, and it fires during one serial run when the members are 70 s old. A timer that has
  * fired has a period of at most that age, so the members are watched for twice as long, 140 s, which leaves a margin. `job_runs` changes
- * in that run too. Recording it makes the table count as bookkeeping, and `crossTrial.timers` keeps the result for later scenarios.
+ * in that run too. Recording it makes the checker leave the table out, and `crossTrial.timers` keeps the result for later scenarios.
  *
  * A caller that suspects a timer because of the traffic passes no `paths`.
  * There is no watch with fresh members, in a dry run, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
@@ -163,7 +163,9 @@ export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask
   const { crossTrial } = runner;
   const { scenario, host } = runner.ports.run;
   const canWatch = !round.usesFreshMembers && !runner.pace.isDryRun && scenario.trials!.first === undefined;
-  if (!canWatch || paths?.every(round.serial.isAlwaysChanged)) return;
+  // Data that a request changes in every run is compared, whatever a timer does to it.
+  const areChangedByRequests = paths?.every(round.serial.isAlwaysChanged);
+  if (!canWatch || areChangedByRequests) return;
   const age = host.now();
   const longestWatch = limitTimerWatch(tracesOf(round, [])[0]);
   // `longestWatch` varies a little with each idle run. Without the margin, that could cause one watch after another.

@@ -27,6 +27,9 @@ import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runn
  *    changes: [{kind: 'table', name: 'bookings', added: [{seat: 3}], removed: []}]}
  *
  * `number` counts the trials and serial runs, and `series` is the round's number. Equal requests have the same `id`.
+ *
+ * A control is an extra run that explains why equal serial runs differ. Noise is the harmless variation that controls have found, such as a
+ * random choice or an ID counter. Fresh members are processes of the service that are started anew for each trial.
  */
 
 /** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
@@ -64,7 +67,7 @@ export class UnsteadyError extends Error {
   }
 }
 
-/** Leads straight to fresh members, because another attempt on the same ones might find their cached balance used up. */
+/** A member remembers earlier runs, as with a cached balance that a restore does not reset. Only fresh members can help. */
 export class RememberedError extends UnsteadyError {}
 
 /** A control has changed the state from which trials start, so the same attempt must begin a new round. */
@@ -179,7 +182,10 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   return isAcknowledged(request) && hasError(request) && alone !== undefined && !hasError(alone.requests[0]);
 }
 
-/** Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID. */
+/**
+ * Returns the columns in which a request has stored a value that the setup requests (`given`) sent or received, such as a user's ID.
+ * The checker takes such a value to have one owner, so two requests must not both succeed in writing it.
+ */
 function findGivenColumns(given: unknown, changes: readonly StoreChange[]): string[] {
   // Flattening turns a value into cells, one for each field. A flag or a short value may be equal by chance, so it is left out.
   const distinctive = flattenReply('given', given).cells.filter(

@@ -23,6 +23,9 @@ import { addNoise, findSerialRuns, type Round } from './round.js';
  * counter if the request still succeeds, adds as many rows, and gives a new row another key each time. Here that holds for `next-id`.
  *
  * A balance fails the test because it keys no row, and a count of sold seats because the request is refused.
+ *
+ * A word is a part of a stored name or value: `note:7` has the words `note` and `7`. Its place is its column and its index there. A holder is a
+ * place that gets its ID from the counter. A changed row has the `sign` 1 if the run has added it, and -1 if it has removed it.
  */
 
 /** It has eight digits, like the IDs from the databases' sequences, but none of those gets so far. */
@@ -47,7 +50,7 @@ interface RaisedNumber extends Pick<StoredWord, 'column' | 'word'> {
   after: number;
 }
 
-/** The words of a run by their place, as in `{'note/2.(key) 1': [a word with the text '7']}`. */
+/** The words of a run by their place. `note/2.(key) 1` is the word at index 1 in the names of keys that have two words and begin with `note`. */
 type WordsByPlace = Map<string, StoredWord[]>;
 
 /** Tests the numbers that a request raises, once for each request. */
@@ -88,7 +91,7 @@ function* findHolders(
   const { change, before, after } = raised;
   const isCounter = ({ row, column }: StoredWord) =>
     row.source.name === change.name && column === raised.column && identifyRow(row) === identifyChange(change);
-  const start = FAR_AHEAD + 2 * before;
+  const start = FAR_AHEAD + before;
   const textAt = (words: WordsByPlace, place: string) => textOf(words.get(place)?.filter((one) => !isCounter(one)));
   let places = [...steady.keys()];
   let previous = steady;

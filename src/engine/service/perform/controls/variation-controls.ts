@@ -31,6 +31,10 @@ import {
  * 2. If each request gives a new row the next number, they come from a counter. That may have gaps, but no duplicates.
  * 3. If two fresh starts give the same values, they come from memory, and each trial needs fresh members. If not, they are generated.
  *
+ * A mask makes the comparison ignore a column, or some words of its values. `serial.varying` lists the columns that have one, as paths such as
+ * `bookings.code`, and `serial.unsteady` holds what still differs despite the masks. An order is the list of requests of a serial run. A sample
+ * is what one run has stored, and a series is one word of a value across several samples.
+ *
  * The history gets only the conclusions, and not the repeated runs.
  */
 
@@ -78,27 +82,33 @@ export function* controlVariation(round: Round, order: Order): TrialTask {
   }
   if (paths.length === 0) return;
 
-  const { generatedColumns } = round.runner.crossTrial;
+  const { generatedColumns, columnsDifferingBetweenStarts } = round.runner.crossTrial;
   const masked = paths.filter((path) => isMasked(round, path));
   const samples = yield* repeatUntilRandom(round, order, paths);
-  const random = paths.filter((path) => isRandom(samples, path));
+
+  // Control 1. The long wait is needed only once for each column.
+  const seeminglyRandom = paths.filter((path) => isRandom(samples, path));
   const isFirstSeen = (path: string) => !generatedColumns.has(path);
-  const confirmed = [
-    ...random.filter((path) => !isFirstSeen(path)),
-    ...(yield* listVaryingAfterWait(round, order, random.filter(isFirstSeen))),
+  const random = [
+    ...seeminglyRandom.filter((path) => !isFirstSeen(path)),
+    ...(yield* listVaryingAfterWait(round, order, seeminglyRandom.filter(isFirstSeen))),
   ];
-  const choices = confirmed.flatMap((path) => listChoices(round, samples, path));
+  const choices = random.flatMap((path) => listChoices(round, samples, path));
+
+  // Control 2.
   const numbered = yield* listNumberedColumns(round, order, samples, paths);
   addNoise(round, { choices, numbered });
 
-  const ordered = masked.filter((path) => !confirmed.includes(path) && !numbered.includes(path));
-  const untested = ordered.filter((path) => !round.runner.crossTrial.freshlyTested.has(path));
-  if (round.runner.pace.isDryRun) for (const path of untested) round.postponedColumns.add(path);
-  else if (untested.length > 0) yield* ruleOutMemory(round, order, untested);
-  for (const path of [...confirmed, ...ordered])
+  // Control 3, which a dry run only announces.
+  const maskedWithoutCause = masked.filter((path) => !random.includes(path) && !numbered.includes(path));
+  const needingFreshStarts = maskedWithoutCause.filter((path) => !columnsDifferingBetweenStarts.has(path));
+  if (round.runner.pace.isDryRun) for (const path of needingFreshStarts) round.postponedColumns.add(path);
+  else if (needingFreshStarts.length > 0) yield* ruleOutMemory(round, order, needingFreshStarts);
+
+  for (const path of [...random, ...maskedWithoutCause])
     for (const { operation } of order) getOrCreate(generatedColumns, path, () => new Set()).add(operation);
   // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.
-  if (untested.length > 0) throw new NewRoundError();
+  if (needingFreshStarts.length > 0) throw new NewRoundError();
 }
 
 function isRandom(samples: readonly Sample[], path: string): boolean {
@@ -106,7 +116,10 @@ function isRandom(samples: readonly Sample[], path: string): boolean {
   return series.some(looksRandom) && series.every((one) => hasKnownSource(one) || looksRandom(one));
 }
 
-/** Returns the words of a random column that repeat, and therefore get no mask of their own. */
+/**
+ * Returns the random words that the checker must be told of, such as `{path: 'tickets.label', word: 1}` for `gate A`, `gate B`, `gate A`. By
+ * itself, it masks only words that never repeat. If it has no mask although none repeats in these samples, all of them are returned.
+ */
 function listChoices(round: Round, samples: readonly Sample[], path: string): KnownNoise['choices'] {
   const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
   const repeating = series.filter((one) => new Set(one.map(({ word }) => word)).size < one.length);
@@ -194,7 +207,7 @@ function* ruleOutMemory(round: Round, order: Order, paths: readonly string[]): T
     return series.length === 0 || series.some(repeats);
   });
   if (remembered.length > 0) throw new RememberedError({ paths: remembered });
-  for (const path of paths) runner.crossTrial.freshlyTested.add(path);
+  for (const path of paths) runner.crossTrial.columnsDifferingBetweenStarts.add(path);
 }
 
 /** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */

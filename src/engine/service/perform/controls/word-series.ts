@@ -11,10 +11,12 @@ import { type ChangedRow, pathOfCell } from '../../../../../checkers/compare/sta
 /**
  * Follows the words of a column through several equal runs. If three runs store `paid 1,010 at 10:00:01`, `paid 1,020 at 10:00:02` and
  * `paid 1,030 at 10:00:03`, the column has two *series*: one of amounts, and one of times. The tests here say what a series can be.
+ * A path names a column, such as `payments.note`.
  */
 
 /** What one run has stored. */
 export interface Sample {
+  /** A row has the `sign` 1 if the run has added it, and -1 if it has removed it. An update gives one of each. */
   rows: readonly ChangedRow[];
   /** When the run began and ended, in ms on the members' clock. */
   clock: readonly [start: number, end: number];
@@ -65,14 +67,17 @@ export function listSeries(samples: readonly Sample[], path: string): Series[] {
   const all = values[0].flatMap((_, position) => {
     const texts = values.map((own) => own[position]);
     const byWord = align(texts, listWords);
-    return (byWord ?? alignByField(texts)).map((column, index) =>
-      column.map((word, i) => ({ word, sample: alike[i], index: byWord && index })),
+    return (byWord ?? alignByField(texts)).map((words, index) =>
+      words.map((word, i) => ({ word, sample: alike[i], index: byWord === undefined ? undefined : index })),
     );
   });
   return all.filter((series) => series.some(({ word }) => word !== series[0].word));
 }
 
-/** A random token may itself have any number of words. So the texts are split at their spaces and colons, and then each field into words. */
+/**
+ * A random token may itself have any number of words. So the texts are split at their spaces and colons, and then each field into words.
+ * `key a-b` and `key c` give `[['key', 'key'], ['a-b', 'c']]`.
+ */
 function alignByField(texts: readonly string[]): (readonly string[])[] {
   const fields = align(texts, (text) => text.split(/[\s:;|]+/)) ?? [texts];
   return fields.flatMap((field) => align(field, listWords) ?? [field]);
@@ -105,17 +110,18 @@ function followsClock([first, ...others]: Series): boolean {
   });
 }
 
-/** A balance changes direction once if it passes zero, and its lowest digits may wrap around. */
+/** The fewest changes of direction in a random series. A balance can show two, when its lowest digits wrap around from 990 to 000. */
 const MIN_TURNS = 3;
 
-/** Returns whether a series goes up and down without a cycle. What a member computes from its previous value does not. */
+/** Returns whether a series goes up and down without a cycle. A balance that a member remembers moves in one direction. */
 export function looksRandom(series: Series): boolean {
   const words = series.map(({ word }) => word);
   const steps = words.slice(1).flatMap((word, i) => Math.sign(compareWords(word, words[i])) || []);
   const turns = steps.filter((step, i) => i > 0 && step !== steps[i - 1]).length;
   const repeats = new Set(words).size < words.length;
-  const followsFromPrevious = words.slice(1).every((word, i) => word === words[words.indexOf(words[i]) + 1]);
-  return turns >= MIN_TURNS && !(repeats && followsFromPrevious);
+  // In 1, 2, 3, 1, 2, each word always has the same successor, so it is computed.
+  const isCycle = repeats && words.slice(1).every((word, i) => word === words[words.indexOf(words[i]) + 1]);
+  return turns >= MIN_TURNS && !isCycle;
 }
 
 /** Returns whether each word of a series is higher by `step` than the one before. */

@@ -158,8 +158,8 @@ function* findIdCounters(round: Round, { plan }: Investigation): TrialTask {
   for (const request of plan.requests) yield* findStoredCounters(round, request);
 }
 
-/** A choice between two values is the same in the first two runs and in all of these once in 512 times. */
-const RUNS_BEFORE_ACCUSATION = 8;
+/** With the first two, that makes ten runs. A fair choice between two values is the same in all ten once in 512 times. */
+const RUNS_FOR_RANDOM_CHOICE = 8;
 /** These runs show a value that one request in ten gets, in 97% of all cases. */
 const RUNS_FOR_RARE_VALUE = 32;
 
@@ -168,14 +168,19 @@ function* repeatSerialRuns(round: Round, { observations, plan }: Investigation):
   const sent = observations[0].requests;
   for (let count = 0; isFailingTrial(round, observations); count++) {
     const nearest = listNearestRuns(observations, round.serial).find(
-      ({ run, rows }) => run.requests.length > 0 && rows.length > 0 && sum(rows.map(({ sign }) => sign)) === 0,
+      ({ run, rows }) => run.requests.length > 0 && differsOnlyInValues(rows),
     );
     if (nearest === undefined) return;
-    const limit = differsOnlyInNewRows(round, nearest.run, nearest.rows) ? RUNS_FOR_RARE_VALUE : RUNS_BEFORE_ACCUSATION;
+    const limit = differsOnlyInNewRows(round, nearest.run, nearest.rows) ? RUNS_FOR_RARE_VALUE : RUNS_FOR_RANDOM_CHOICE;
     if (count >= limit) return;
     const order = nearest.run.requests.map(({ id }) => plan.requests[sent.findIndex((one) => one.id === id)]);
     yield* addSerialRun(round, order);
   }
+}
+
+/** In the difference from a serial run, a surplus row has the sign 1 and a missing one -1. So a sum of 0 means equally many rows. */
+function differsOnlyInValues(difference: readonly ChangedRow[]): boolean {
+  return difference.length > 0 && sum(difference.map(({ sign }) => sign)) === 0;
 }
 
 /** A bug seldom changes only one column of new rows, but a random choice does. So the costly runs are spent on that case. */
@@ -209,6 +214,7 @@ function* repeatSerialRunsPatiently(
 ): TrialTask {
   const { ports, pace } = round.runner;
   const isShortWaitEnough = plan.requests.length > 1 || ports.run.scenario.trials!.isWatchedElsewhere;
+  // `raceLead` is the time by which a race with a hold may outlast a serial run.
   const leastWait = isShortWaitEnough ? round.wait + pace.raceLead : longWait;
   const sent = observations[0].requests;
   // An order is allowed if it has every acknowledged request. If `book` timed out, both `book` alone and no request at all are allowed.

@@ -14,7 +14,10 @@ import { runEachAlone } from './run-round.js';
  * Shows in a dry run what the comparison will leave out. Every round begins with the serial runs of each single request, and learns from
  * them what is noise. A preview performs only that beginning, in just enough scenarios to see each operation work once.
  *
- * It makes no fresh start and no long watch, so it can only name the columns for which the trials will need them.
+ * Noise is data that differs between equal runs, such as IDs. A control is an extra run that finds its cause. The costliest one starts all
+ * members twice more (two fresh starts).
+ *
+ * A preview makes no fresh start and no long watch, so it can only name the columns for which the trials will need them.
  */
 
 /** The reasons that only a preview has. They precede those of the checker. */
@@ -31,7 +34,7 @@ const REASONS = [...OPEN_REASONS, ...UNCOMPARED_REASONS];
 
 export interface PreviewedPath extends Omit<UncomparedPath, 'reason'> {
   reason: (typeof REASONS)[number];
-  /** Set for bookkeeping that another scenario compares, as it does the credits of a search if it has a top-up. */
+  /** Set if another scenario compares it. `credits` is left out if only the read `search` changes it, but is compared beside `top-up`. */
   isSometimesCompared?: boolean;
 }
 
@@ -122,6 +125,7 @@ function mergePaths(found: readonly PreviewedPath[], compared: ReadonlySet<strin
   const byReason = (a: PreviewedPath, b: PreviewedPath) => REASONS.indexOf(a.reason) - REASONS.indexOf(b.reason);
   const merged = Array.from(groupByKey(found, ({ path }) => path).values(), (same): PreviewedPath => {
     const [{ path, reason }] = same.toSorted(byReason);
+    // The reason `read` means that read requests change this path. `operations` names them.
     if (reason !== 'read') return { path, reason };
     const operations = [...new Set(same.flatMap((one) => one.operations ?? []))].sort();
     return { path, reason, operations, ...(compared.has(path) && { isSometimesCompared: true }) };

@@ -35,7 +35,7 @@ import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-
  */
 
 export interface RoundListener {
-  /** Receives for how many ns the requests were seen to cause work after their replies. Only a hurried round calls it. */
+  /** Receives for how many ns the requests were seen to cause work after their replies. Only a round with shortened waits calls it. */
   onMeasured(background: number): void;
   onTest(name: string): void;
 }
@@ -88,7 +88,7 @@ export function* runEachAlone(
     const isTested = tested.includes(read);
     if (isTested && !round.usesFreshMembers) for (const count of [3, 4]) yield* ensureSerialRun(round, [read], count);
   }
-  // Further runs show whether a number really changes with both a timer and a request, or merely drifts.
+  // A number is contested if both a timer and a request change it. Further runs show whether it is, or merely drifts at random.
   for (let count = 2; count < RUNS_TO_CONTEST && round.serial.listContested(count).length > 0; count++)
     for (const order of [[], ...tested.map((request) => [request])]) yield* ensureSerialRun(round, order, count + 1);
 }
@@ -130,8 +130,9 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
 }
 
 /**
- * A mask hides whatever no two runs have. That would include the 80 in `order 17, balance 80` if the pair ran only once. Returns true
- * if such a masked value has another shape than in the runs of single requests, or shares its column with values that are compared.
+ * In a column with IDs, the checker masks each word that only one run has. If the pair has run once, that includes both numbers in
+ * `order 17, balance 80`, although 80 is a real result. A value's shape is its text after masking. Returns true if the pair needs a second
+ * run: a masked value has a shape that no single request gives, or is in a column that also has compared values.
  */
 function mayMaskConstant(round: Round, pair: readonly OperationStep[], run: TrialEvent): boolean {
   const { rowsOf, mask } = round.serial;
@@ -141,10 +142,10 @@ function mayMaskConstant(round: Round, pair: readonly OperationStep[], run: Tria
       .flatMap((row) => row.cells.map((cell) => ({ path: pathOfCell(row, cell), value: cell.value })))
       .map(({ path, value }) => ({ path, shape: mask(path, value), isMasked: mask(path, value) !== value }));
   const alone = pair.flatMap((request) => listCells(findSerialRuns(round, [request])[0]));
-  const mixedColumns = new Set(alone.flatMap(({ path, isMasked }) => (isMasked ? [] : path)));
+  const comparedColumns = new Set(alone.flatMap(({ path, isMasked }) => (isMasked ? [] : path)));
   const shapes = new Set(alone.map(({ path, shape }) => `${path} ${shape}`));
   return listCells(run).some(
-    ({ path, shape, isMasked }) => isMasked && (mixedColumns.has(path) || !shapes.has(`${path} ${shape}`)),
+    ({ path, shape, isMasked }) => isMasked && (comparedColumns.has(path) || !shapes.has(`${path} ${shape}`)),
   );
 }
 

@@ -7,13 +7,13 @@ import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
 import { beginRound, NewRoundError, RememberedError, UnsteadyError } from '../controls/round.js';
-import { addSerialRun, ensureTwoSerialRuns } from '../controls/round-serial-runs.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
 import { awaitCallback, startTask, type TrialTask } from '../trial/task.js';
 import { RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
 import { createTrialRunner, type TrialMode, type TrialRunner } from '../trial/trial-runner.js';
 import { repeatUntilServed, undoPreparation } from '../trial/unserved-requests.js';
 import { runRound } from './run-round.js';
+import { watchSerialRuns } from './watch-serial-runs.js';
 
 /**
  * Runs the trials of a scenario in the cheapest way in which its serial runs repeat. A round is a set of serial runs and the trials that are
@@ -105,6 +105,7 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     return progress.attempt.usesFreshMembers ? 'in trials, each with fresh members' : 'in trials and serial runs';
   }
 
+  /** Returns a runner with the short waits of `conform --dry-run`. With `isQuiet`, idle members are known to change nothing. */
   function createDryRunner(isQuiet: boolean): TrialRunner {
     const dryPace = toDryRunPace(pace, isQuiet);
     return createTrialRunner(ports, crossTrial, dryPace, () => ({ usesFreshMembers: false, wait: dryPace.wait }));
@@ -229,29 +230,6 @@ function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean
       if (!(error instanceof NewRoundError)) throw error;
       crossTrial.saved?.serialRuns.clear();
     }
-  }
-}
-
-/**
- * Watches the idle run, and the serial run of the first request that is to get faults (`breaks`), for a long time. Returns whether their
- * states stay as they are. It runs no trials. It runs while other members confirm a finding, which can then skip this watch.
- */
-function* watchSerialRuns(runner: TrialRunner): TrialTask<boolean> {
-  const { ports, pace } = runner;
-  const round = beginRound(runner, 1);
-  const orders = [[], ports.run.scenario.trials!.breaks.slice(0, 1)];
-  const longWait = Math.max(pace.wait, Math.min(pace.patience, pace.long));
-  try {
-    yield* ensureTwoSerialRuns(round, orders);
-    for (const order of orders) {
-      const hasChangedLate = yield* addSerialRun(round, order, longWait);
-      if (hasChangedLate) return false;
-    }
-    return true;
-  } catch (error) {
-    const expected = [TrialError, UnsteadyError, RestoreError, NewRoundError];
-    if (expected.some((kind) => error instanceof kind)) return false;
-    throw error;
   }
 }
 

@@ -32,12 +32,15 @@ export interface CrossTrialState {
    * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
    */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
-  /** What the checker must know of the control runs. */
+  /** The random choices and ID counters that experiments have found. `addNoise` extends it, and records it for the checker. */
   noise: KnownNoise;
-  /** Each masked column, with the operations whose values in it are known not to come from a member's memory. */
+  /**
+   * The columns whose values differ in each run and are known to be generated, not remembered by a member, with the operations for which that
+   * was tested. For example, `bookings.code` has `{book}`. variation-controls.ts adds to this and to the next field, so that it tests each once.
+   */
   generatedColumns: Map<string, Set<string>>;
   /** The columns that have differed between two fresh starts. */
-  freshlyTested: Set<string>;
+  columnsDifferingBetweenStarts: Set<string>;
   /** How often the trials have started all members anew. */
   freshStarts: number;
   /** Where each table or key that has changed so far was read, by its name. */
@@ -66,7 +69,10 @@ export interface RecordedSerialRun {
   range: EventRange;
 }
 
-/** The IDs from sequences must differ between two starts, or they would look like something that a member computes. */
+/**
+ * Returns the number that is added to the databases' sequences when the stores are saved: 0, 1000, 2000 and so on for successive starts, and
+ * then 0 again, to stay within their ranges. IDs that are equal after two starts would look like something that a member computes.
+ */
 export function idOffsetOf({ freshStarts }: CrossTrialState): number {
   return (1000 * freshStarts) % 100_000;
 }
@@ -80,7 +86,7 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     traffic: watchTrialTraffic(members.wire),
     noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),
-    freshlyTested: new Set(),
+    columnsDifferingBetweenStarts: new Set(),
     freshStarts: 0,
     sources: new Map(),
     usedSerialRuns: [],

@@ -82,7 +82,7 @@ function* attemptSerialRun(
     isRealTime,
     start,
     end: context.now(),
-    // A window assigns traffic to a request. Steps are read only from runs with one request, so the first gets all of the traffic.
+    // A window says which request caused which traffic. Only runs of one request use it, and that request gets all of the traffic.
     windows: order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity })),
     exchanges: copyExchanges(traffic.earlier, traffic.sent, order.length > 0),
     connections: members.wire.listConnections(),

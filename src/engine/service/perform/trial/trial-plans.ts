@@ -146,12 +146,17 @@ function planHoldsOf(
   omit: (text: string) => void,
 ): PlannedTest[] {
   const waits = serviceWaitsOf(held.idle.isRealTime);
-  // A hold never lasts longer than this, however late the other request's background work is.
+  // A hold never lasts longer than this, however late the other request's background work is. The factor allows for a slower race.
   const longestHoldMs = 2 * other.latencyMs + waits.backgroundHold / 1e6;
   // Plans a hold for each of `steps`, by default for those that conflict with the other request.
   const planHoldsAt = (steps?: WireStep[]) => planHolds(held, other, waits, longestHoldMs, steps);
   // `place` ends the test's name. With `atReply`, the step's reply is held, and not the step. `offset` delays the other request.
-  function toTest({ step, kind, limitMs }: PlannedHold, place: string, atReply = false, offset = 0): PlannedTest {
+  // The `kind` is `hold`, which ends when the other request has, or `delay`, which always lasts `limitMs`.
+  function toTest(
+    { step, kind, limitMs }: PlannedHold,
+    place: string,
+    { atReply = false, offset = 0 } = {},
+  ): PlannedTest {
     const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
     return {
       name: `${step.operation} held at ${place}`,
@@ -174,12 +179,12 @@ function planHoldsOf(
 
   // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
   const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
-  if (replied) tests.push(toTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, true));
+  if (replied) tests.push(toTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, { atReply: true }));
   // If the request takes and releases a lock, this is its first write in between. The other request is sent `offset` ns into the hold.
   const locked = findWriteUnderLock(held, other);
   if (locked) {
     const offset = Math.round(LOCK_HOLD * scenario.limits.timeout);
-    tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, false, offset));
+    tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, { offset }));
     omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
   }
   return tests;
@@ -203,7 +208,7 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   if (studied.irregular.length > 0)
     omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
   // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
-  // Any step may then be the write, so the filters below do not spare the reads.
+  // Any step may then be the write, so the reads get crashes and lost requests too.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
   // Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members.
   const planAt = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
