@@ -6,7 +6,7 @@ system: bank
 requirements: [definite-errors]
 nodes: {count: 3}
 config: {accounts: 5, initialBalance: 10}
-workload: {clients: 3, operations: 24, route: any, think: {uniform: [0ms, 40ms]}, amount: [4, 12]}
+workload: {clients: 3, operations: 54, route: any, think: {uniform: [0ms, 40ms]}, amount: [4, 12]}
 faults:
   - {when: {message: transfer_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: transfer_ok}}

@@ -6,7 +6,7 @@ system: branch-bank
 requirements: [definite-errors, outcome-truthful]
 nodes: {count: 3}
 config: {initialBalance: 10}
-workload: {clients: 3, operations: 24, mix: {deposit: 3, withdraw: 4, query: 2}, amount: [4, 12], route: any}
+workload: {clients: 3, operations: 54, mix: {deposit: 3, withdraw: 4, query: 2}, amount: [4, 12], route: any}
 faults:
   - {when: {message: withdraw_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: withdraw_ok}}

@@ -7,7 +7,7 @@ requirements: [definite-errors, outcome-truthful]
 nodes: {count: 4}
 config: {items: 10, clusters: 2, heartbeatMs: 100, patienceMs: 500, initialBalance: 10}
 limits: {timeout: 1s, start: 30s}
-workload: {clients: 3, operations: 24, mix: {transfer: 3, balance: 1}, amount: [4, 12]}
+workload: {clients: 3, operations: 54, mix: {transfer: 3, balance: 1}, amount: [4, 12]}
 faults:
   - {when: {message: transfer_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: transfer_ok}}

@@ -6,7 +6,7 @@ system: snapshot-bank
 requirements: [definite-errors, outcome-truthful]
 nodes: {count: 3}
 config: {initialBalance: 10}
-workload: {clients: 3, operations: 24, mix: {send: 8, snapshot: 1, collect: 1, balance: 1}, amount: [4, 12]}
+workload: {clients: 3, operations: 54, mix: {send: 8, snapshot: 1, collect: 1, balance: 1}, amount: [4, 12]}
 faults:
   - {when: {message: send_ok, nth: 1}, loss: 1}
   - {at: 0ms, loss: 0.3, only: {message: send_ok}}

@@ -273,7 +273,8 @@ function varyLoad(profile: EdgeProfile): Edge[] {
     keys: {
       ...setup,
       config,
-      workload: { clients: 3, operations: 24, ...load, amount: [4, 12] },
+      // With fewer operations, the reply to every applied request might be lost, which would leave the run undecided.
+      workload: { clients: 3, operations: 54, ...load, amount: [4, 12] },
       // A run in which chance loses nothing would be undecided.
       faults: [
         { when: { message: replyType, nth: 1 }, loss: 1 },
