@@ -27,9 +27,21 @@ import type { Preparation, ScriptInputs } from './script-inputs.js';
  *   2. It searches for the preparation of each other operation: the updates that must precede it, as `book` precedes `cancel`.
  *   3. It calls `reportOthers` with the result, which reports `cancel` and the reads.
  *
+ * A row gets its `problem` in one step, from the first line of this table that applies. `classifyTrace` finds the evidence.
+ *
+ *   Evidence                                                       Row
+ *   any, for a read that is not in `failingReads`                  no problem, because a refusal may be a read's normal answer
+ *   'unsent' or 'refused'                                          that problem
+ *   'works'                                                        no problem
+ *   'no-write-seen', but a store, a third party or a read shows
+ *   an effect, or the effect cannot be checked (`reviewUnwritten`) no problem
+ *   'no-write-seen' otherwise                                      the problem 'unwritten'
+ *
  * `listGivenRows` is called separately. It makes the rows of the requests under `given` in the system file, which set up the initial
  * state.
  */
+
+type Evidence = 'unsent' | 'refused' | 'works' | 'no-write-seen';
 
 /**
  * Returns the two passes, which hand each row to `inputs.onOperation`. The operations may be traced more than once, so `reported`
@@ -45,13 +57,11 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     inputs.onOperation!(row);
   }
 
-  /**
-   * Traces an operation and returns its row, or undefined if the run is unusable. `isCertain` is false for an update that may have
-   * stored nothing, as when it only publishes a message. Such a row needs `reviewUnwritten`.
-   */
-  async function readRow(operation: string, preparation?: Preparation) {
+  /** Traces an operation. Its `row` has no problem yet. Returns undefined if the run is unusable. */
+  async function traceOperation(operation: string, preparation?: Preparation) {
     const traced = await trace(scriptAlone(inputs, operation, preparation));
     if (traced === undefined) return undefined;
+    // The row shows the first request that was accepted, or else the first of all.
     const request = traced.requests.find(({ effect }) => effect !== 'refused') ?? traced.requests[0];
     const row: OperationRow = {
       operation,
@@ -60,48 +70,15 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
       ...(request && { request }),
       wrote: listWritten(traced.steps.map(({ exchange }) => exchange)),
     };
-    // A refusal is no problem if the user's checks assert on it, because it may be what is under test.
-    if (request === undefined || (request.effect === 'refused' && !traced.isCheckedRefusal))
-      return { row: withProblem(row, request ? 'refused' : 'unsent', traced), isCertain: true };
-    // An error in the body is a refusal even if something was written, as by a rate limiter or a session store.
-    if (row.kind === 'update' && request.effect !== 'refused' && traced.requests.every(hasOnlyError))
-      return { row: withProblem(row, 'refused', traced), isCertain: true };
-    const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
-    // `changed` lists the tables and keys that have really changed. It is known only if the scripts share their members.
-    // A message on NATS does not count as stored data.
-    const hasStored = traced.changed?.length !== 0 && writes.some(({ protocol }) => protocol !== 'nats');
-    const isCertain = row.kind === 'read' || request.effect === 'refused' || hasStored;
-    return { row, isCertain };
-  }
-
-  /**
-   * Takes a closer look at an update whose traffic shows no stored write. The traffic does not show what a function in
-   * a SELECT writes, or what a member keeps in memory. So this checks the stores themselves, and then the results of
-   * the reads.
-   */
-  async function reviewUnwritten(row: OperationRow, preparation?: Preparation): Promise<OperationRow> {
-    // Without shared members, a further script would cost a start, and would not show the stores.
-    if (!inputs.sharesMembers) return row;
-    const traced = await trace(scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs));
-    if (traced?.changed === undefined) return row;
-    // `resources` are the tables or keys that an exchange names. The row already shows those writes, so only the others are added.
-    const named = traced.steps.flatMap(({ exchange }) => (isOwnWrite(exchange) && exchange.resources) || []);
-    const unnamed = traced.changed.filter((name) => !named.includes(name));
-    if (traced.changed.length > 0) return { ...row, wrote: [...row.wrote, ...unnamed] };
-    // A call to a third party is compared like stored data, so the update has done something.
-    if (traced.steps.some(({ exchange }) => isOwnWrite(exchange) && exchange.protocol === 'http')) return row;
-    if (await changesReads(inputs, row.operation, [preparation], trace)) return { ...row, wrote: ['memory'] };
-    // Rules may observe an effect that neither a store nor a read shows. So this is a problem only if there is a store to look at,
-    // or if only the comparison with serial runs uses the traces.
-    return hasSavedStore(inputs.pilot) || inputs.isComparedOnly ? withProblem(row, 'unwritten', traced) : row;
+    return { row, traced, evidence: classifyTrace(traced, row.kind) };
   }
 
   return {
     /** Reports the updates that work alone, each as soon as it has been sent. */
     async reportWorking(): Promise<void> {
       for (const name of listUnreported(updates)) {
-        const found = await readRow(name);
-        if (found?.isCertain && found.row.problem === undefined) report(found.row);
+        const found = await traceOperation(name);
+        if (found?.evidence === 'works') report(found.row);
       }
     },
     /**
@@ -111,15 +88,64 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
     async reportOthers({ needed, servedAfter, failingReads }: FoundPreparations): Promise<void> {
       for (const name of listUnreported([...updates, ...reads])) {
         const preparation = needed.get(name) ?? servedAfter.get(name);
-        const found = await readRow(name, preparation);
+        const found = await traceOperation(name, preparation);
         if (found === undefined) continue;
-        const { problem: _problem, ...plain } = found.row;
-        // A refusal may be a read's normal answer, so only a read in `failingReads` keeps its problem.
-        if (plain.kind === 'read' && !failingReads.has(name)) report(plain);
-        else report(found.isCertain ? found.row : await reviewUnwritten(plain, preparation));
+        const { row, traced, evidence } = found;
+        if (row.kind === 'read' && !failingReads.has(name)) report(row);
+        else if (evidence === 'unsent' || evidence === 'refused') report(withProblem(row, evidence, traced));
+        else if (evidence === 'works') report(row);
+        else report(await reviewUnwritten(inputs, trace, row, preparation));
       }
     },
   };
+}
+
+function classifyTrace(traced: ScriptTrace, kind: OperationRow['kind']): Evidence {
+  const { requests, isCheckedRefusal } = traced;
+  if (requests.length === 0) return 'unsent';
+  // A refusal is no problem if the user's checks assert on it, because it may be what is under test.
+  if (requests.every(({ effect }) => effect === 'refused')) return isCheckedRefusal ? 'works' : 'refused';
+  if (kind === 'read') return 'works';
+  // An error in the body is a refusal even if something was written, as by a rate limiter or a session store.
+  if (requests.every(hasOnlyError)) return 'refused';
+  return hasStoredData(traced) ? 'works' : 'no-write-seen';
+}
+
+/** A message on NATS does not count as stored data. */
+function hasStoredData({ steps, changed }: ScriptTrace): boolean {
+  const hasSentWrite = steps.some(({ exchange }) => isOwnWrite(exchange) && exchange.protocol !== 'nats');
+  // The stores are read only if the scripts share their members. Otherwise the traffic is the only evidence.
+  if (changed === undefined) return hasSentWrite;
+  return hasSentWrite && changed.length > 0;
+}
+
+/**
+ * Returns the final row of an update whose traffic shows no stored write. The traffic does not show what a function in a SELECT
+ * writes, or what a member keeps in memory. So this checks the stores themselves, and then the results of the reads.
+ */
+async function reviewUnwritten(
+  inputs: ScriptInputs,
+  trace: Tracer,
+  row: OperationRow,
+  preparation?: Preparation,
+): Promise<OperationRow> {
+  // Without shared members, a further script would cost a start, and would not show the stores.
+  if (!inputs.sharesMembers) return row;
+  const traced = await trace(scriptFirstRequest(scriptAlone(inputs, row.operation, preparation), inputs));
+  if (traced?.changed === undefined) return row;
+  const writes = traced.steps.map(({ exchange }) => exchange).filter(isOwnWrite);
+  if (traced.changed.length > 0) {
+    // `resources` are the tables or keys that an exchange names. The row already shows those writes, so only the others are added.
+    const named = writes.flatMap(({ resources }) => resources ?? []);
+    return { ...row, wrote: [...row.wrote, ...traced.changed.filter((name) => !named.includes(name))] };
+  }
+  // A call to a third party is compared like stored data, so the update has done something.
+  if (writes.some(({ protocol }) => protocol === 'http')) return row;
+  if (await changesReads(inputs, row.operation, [preparation], trace)) return { ...row, wrote: ['memory'] };
+  // Without a store, the user's rules may still observe an effect that no read shows.
+  const hasRules = !inputs.isComparedOnly;
+  if (hasRules && !hasSavedStore(inputs.pilot)) return row;
+  return withProblem(row, 'unwritten', traced);
 }
 
 /** Whether a reply of GraphQL or JSON-RPC reports an error, and has no data. */
