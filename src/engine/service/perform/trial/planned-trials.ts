@@ -1,8 +1,9 @@
 import type { WireMessage } from '../../../../history/traffic/conversation.js';
-import { EARLY_REDELIVERY, STEP_NOT_REACHED, type TrialRequest } from '../../../../history/trials.js';
+import { STEP_NOT_REACHED, type TrialRequest } from '../../../../history/trials.js';
 import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '../../model/conflicts.js';
+import { settleAfterFault } from './fault-recovery.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
-import { type AimedFault, planCrashOf, planFaultAt } from './trial-faults.js';
+import { type AimedFault, isLoss, planCrashOf, planFaultAt } from './trial-faults.js';
 import type { TrialPlan } from './trial-plans.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 
@@ -17,10 +18,25 @@ import type { PerformedTrial, TrialRunner } from './trial-runner.js';
  *
  * - `runner.begin` resets the stores. `runner.send` sends at once, and its result is awaited later. `runner.settle` waits until the
  *   service has finished its work, and returns a `problem` if the state may still change.
- * - `traffic.onMessage` is a single callback that sees each message before the network passes it on. `traffic.sent` lists the trial's
- *   exchanges so far. The adapter is the program that sends the clients' requests.
+ * - `traffic.listenOnce` waits for one message, and acts before the network passes it on. `traffic.sent` lists the trial's exchanges
+ *   so far. The adapter is the program that sends the clients' requests.
  * - `planFaultAt` describes a fault that hits a given message. `addFault` registers it under a number, and `toggleFault` begins or ends it.
+ *
+ * The trial "crash after COMMIT" of `book` runs like this. Only one function listens to the traffic at a time.
+ *
+ *   1. `injectAtStep` listens for the COMMIT, and `book` is sent.
+ *   2. n1 sends the COMMIT. That ends the listening and begins the fault, so n1 crashes when the COMMIT has arrived.
+ *   3. `book` ends with an error or a timeout. The trial stops listening, in case the COMMIT never came.
+ *   4. The trial ends the fault, and `settleAfterFault` waits for the service to recover.
+ *
+ * With `crashesSender`, the fault of step 2 is a lost write, and `crashAfterReply` then listens for n1's reply to the client.
  */
+
+/** A delay of 1 ns. It lets everything that is due at the current time happen first, such as the sending of a reply. */
+const NEXT_INSTANT = 1;
+
+const isClientRequest = ({ isReply, exchange }: WireMessage) => !isReply && isAdapterRequest(exchange);
+const isReplyToClient = ({ isReply, exchange }: WireMessage) => isReply && isAdapterRequest(exchange);
 
 /**
  * Runs the trial, and adds two facts from its traffic that the checker needs: whether the adapter sent its two requests one after the
@@ -43,7 +59,7 @@ function* runAtOnce(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTr
   if (offset > 0 || !runner.pace.isRealTime) yield* sleep(runner.ports, offset);
   const second = runner.send(plan.requests[1]);
   const requests = [yield* first, yield* second];
-  runner.crossTrial.traffic.onMessage = undefined;
+  runner.crossTrial.traffic.stopListening();
   return { ...trial, requests, problem: yield* runner.settle() };
 }
 
@@ -51,20 +67,13 @@ function* runAtOnce(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTr
 function holdUntilSecondRequest(runner: TrialRunner): void {
   const { context } = runner.ports;
   const { traffic } = runner.crossTrial;
-  const isRequest = ({ isReply, exchange }: WireMessage) => !isReply && isAdapterRequest(exchange);
-  traffic.onMessage = (first) => {
-    if (!isRequest(first)) return;
+  traffic.listenOnce(isClientRequest, (first) => {
     const hold = runner.addFault(planFaultAt({ kind: 'hold', limit: runner.pace.secondRequest }, first));
     context.toggleFault('begin', hold);
-    traffic.onMessage = (second) => {
-      if (!isRequest(second)) return;
-      traffic.onMessage = undefined;
-      context.schedule(context.now(), () => context.toggleFault('end', hold));
-    };
-  };
+    const release = () => context.toggleFault('end', hold);
+    traffic.listenOnce(isClientRequest, () => context.schedule(context.now(), release));
+  });
 }
-
-const isLoss = ({ kind }: AimedFault) => kind === 'lose-reply' || kind === 'lose-request';
 
 /**
  * `offset` delays the second request until a lock of the held one has expired. `crashesSender` tests a crash between a
@@ -88,9 +97,9 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
   const requests = [yield* runner.send(first)];
   // The step may belong to work that follows the reply.
   if (!hasHit()) yield* runner.settle();
-  runner.crossTrial.traffic.onMessage = undefined;
+  runner.crossTrial.traffic.stopListening();
   // A delay must run out before the faults are ended. Any other fault needs only the next instant to fire.
-  yield* sleep(runner.ports, fault.kind === 'delay' ? fault.limit! : 1);
+  yield* sleep(runner.ports, fault.kind === 'delay' ? fault.limit! : NEXT_INSTANT);
   const wasStepReached = hasHit();
   if (second !== undefined) requests.push(yield* sendSecond());
 
@@ -119,19 +128,18 @@ function injectAtStep(runner: TrialRunner, fault: AimedFault, onStep: (victim: s
   const number = ++runner.crossTrial.faultCount;
   // This count includes lost requests.
   const lostBefore = members.wire.countLostReplies();
-  traffic.onMessage = (message) => {
-    if (!fault.matches(message, traffic.sent)) return;
-    traffic.onMessage = undefined;
+  const isStep = (message: WireMessage) => fault.matches(message, traffic.sent);
+  traffic.listenOnce(isStep, (message) => {
     const victim = message.exchange[fault.victim ?? 'from'];
     runner.lastVictim = victim;
     context.addFault({ number, ...planFaultAt(fault, message) });
     const begin = () => context.toggleFault('begin', number);
     // A reply must leave before its sender crashes. In real time, the proxy ensures that.
     const mustLetReplyLeave = message.isReply && fault.kind === 'crash' && !runner.pace.isRealTime;
-    if (mustLetReplyLeave) context.schedule(context.now() + 1, begin);
+    if (mustLetReplyLeave) context.schedule(context.now() + NEXT_INSTANT, begin);
     else begin();
     onStep(victim);
-  };
+  });
   const hasHit = () => (isLoss(fault) ? members.wire.countLostReplies() > lostBefore : run.firedFaults.has(number));
   return { number, hasHit };
 }
@@ -141,46 +149,9 @@ function crashAfterReply(runner: TrialRunner, member: string): number {
   const { context } = runner.ports;
   const { traffic } = runner.crossTrial;
   const number = runner.addFault({ ...planCrashOf(member), lasts: runner.pace.downtime });
-  const crash = () => context.schedule(context.now() + 1, () => context.toggleFault('begin', number));
+  const crash = () => context.schedule(context.now() + NEXT_INSTANT, () => context.toggleFault('begin', number));
   const hasReplied = traffic.sent.findLast(isAdapterRequest)?.replied !== undefined;
   if (hasReplied) crash();
-  else
-    traffic.onMessage = ({ isReply, exchange }) => {
-      if (!isReply || !isAdapterRequest(exchange)) return;
-      traffic.onMessage = undefined;
-      crash();
-    };
+  else traffic.listenOnce(isReplyToClient, crash);
   return number;
-}
-
-/** Waits for the service to recover. Returns the reason if the state may still change. */
-function* settleAfterFault(
-  runner: TrialRunner,
-  plan: TrialPlan,
-  fault: AimedFault,
-  firstRequest: TrialRequest,
-): TrialTask<string | undefined> {
-  const { pace } = runner;
-  const mayRetry = isLoss(fault) && (plan.isInBackground || firstRequest.outcome === 'timeout');
-  // Only a fault makes a consumer abandon a message. A race does not.
-  let wantsRedelivery = pace.isHurried && plan.requests.length === 1;
-  redeliverEarlyWhile(runner, () => wantsRedelivery);
-  let problem = yield* runner.settle(runner.mode().wait + (mayRetry ? pace.retry : 0));
-  // A real worker restarts slowly, and may have found its work only now.
-  if (pace.isRealTime && (fault.kind === 'crash' || plan.crashesSender)) problem ??= yield* runner.settle();
-  wantsRedelivery = false;
-  return problem;
-}
-
-/** Keeps asking the brokers to redeliver the messages that a consumer has abandoned, which saves the wait for their timeout. */
-function redeliverEarlyWhile(runner: TrialRunner, isWanted: () => boolean): void {
-  const { pace } = runner;
-  const { run, context, members } = runner.ports;
-  if (!isWanted() || run.phase() !== 'working') return;
-  const checkLater = () =>
-    context.schedule(context.now() + pace.redeliveryInterval, () => redeliverEarlyWhile(runner, isWanted));
-  const receipts = members.settling.listAbandoned(runner.mode().wait + pace.abandonedAfter);
-  if (receipts.length === 0) return void checkLater();
-  runner.state.omissions.add(EARLY_REDELIVERY);
-  members.callAdapter({ hook: 'hurry-state', receipts }, pace.patience, checkLater);
 }

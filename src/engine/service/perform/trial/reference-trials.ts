@@ -119,16 +119,16 @@ export function* runSlowed(
   const longestDelay = Math.min(runner.pace.slowdown, run.scenario.limits.timeout / (4 * count));
   const delay = Math.round(share * longestDelay);
   let delaysLeft = count;
-  traffic.onMessage = (message) => {
+  traffic.listen((message) => {
     const { from, role, message: name } = message.exchange;
     const isMemberRequest = !message.isReply && from !== ADAPTER_NAME && role !== 'housekeeping' && name !== undefined;
     if (!isMemberRequest || delaysLeft <= 0) return;
     delaysLeft--;
     context.toggleFault('begin', runner.addFault(planFaultAt({ kind: 'delay', limit: delay }, message)));
-  };
+  });
   const requests = [yield* runner.send(request)];
   yield* runner.settle(runner.mode().wait + count * delay);
-  traffic.onMessage = undefined;
+  traffic.stopListening();
   yield* runner.settle();
   return { ...trial, requests };
 }

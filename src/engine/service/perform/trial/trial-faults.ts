@@ -33,6 +33,8 @@ export interface AimedFault {
   limit?: number;
 }
 
+export const isLoss = ({ kind }: AimedFault) => kind === 'lose-reply' || kind === 'lose-request';
+
 type UnnumberedFault = Omit<PlannedFault, 'number'>;
 
 /** Returns a crash that happens as soon as it is begun. */

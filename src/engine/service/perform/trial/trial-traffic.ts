@@ -12,17 +12,34 @@ export interface TrialTraffic {
   sent: TrafficExchange[];
   /** What `keepRecentExchanges` has kept from before the current trial. */
   earlier: TrafficExchange[];
-  /** Gets each message before any fault acts on it. A trial sets this to wait for the step at which it injects its fault. */
-  onMessage?: ((message: WireMessage) => void) | undefined;
+  /** Calls `listener` with each message, before any fault acts on it. There is at most one listener, so this replaces any other. */
+  listen(listener: (message: WireMessage) => void): void;
+  /** Like `listen`, but only for the first message that matches. The listener is removed before `action` runs, so that may set another. */
+  listenOnce(matches: (message: WireMessage) => boolean, action: (message: WireMessage) => void): void;
+  stopListening(): void;
   /** Moves the exchanges that are worth keeping to `earlier`, and empties `sent`. */
   beginTrial(): void;
 }
 
 /** Starts to collect exchanges. Each is added when its request is sent, and the protocol's decoder later fills in its reply. */
 export function watchTrialTraffic(wire: MemberRunPorts['members']['wire']): TrialTraffic {
+  let currentListener: ((message: WireMessage) => void) | undefined;
   const traffic: TrialTraffic = {
     sent: [],
     earlier: [],
+    listen(listener) {
+      currentListener = listener;
+    },
+    listenOnce(matches, action) {
+      traffic.listen((message) => {
+        if (!matches(message)) return;
+        traffic.stopListening();
+        action(message);
+      });
+    },
+    stopListening() {
+      currentListener = undefined;
+    },
     beginTrial() {
       traffic.earlier = keepRecentExchanges([...traffic.earlier, ...traffic.sent]);
       traffic.sent = [];
@@ -30,7 +47,7 @@ export function watchTrialTraffic(wire: MemberRunPorts['members']['wire']): Tria
   };
   wire.watch((message) => {
     if (!message.isReply) traffic.sent.push(message.exchange);
-    traffic.onMessage?.(message);
+    currentListener?.(message);
   });
   return traffic;
 }
