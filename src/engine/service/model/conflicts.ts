@@ -46,6 +46,7 @@ export function wereSentInTurn(exchanges: readonly TrafficExchange[], minRequest
  * request has locked, and the service accepts any of them.
  */
 export function listTablesReadSkippingLocks(exchanges: readonly TrafficExchange[]): string[] {
-  const statements = exchanges.filter(({ request, topic = request }) => /\bSKIP LOCKED\b/i.test(topic));
+  // `request` may abbreviate a statement, and `topic` then has its whole text.
+  const statements = exchanges.filter(({ request, topic }) => /\bSKIP LOCKED\b/i.test(topic ?? request));
   return [...new Set(statements.flatMap(({ resources = [] }) => resources))];
 }

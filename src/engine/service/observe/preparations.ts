@@ -146,14 +146,18 @@ async function traceUpdatesAlone(inputs: ScriptInputs, trace: Tracer): Promise<M
     .flatMap((name) => inputs.pilot.definition.operations[name].references ?? [])
     .map(sourceOfReference);
   const wanted = own.filter((name) => isObserved(inputs, name) || sources.includes(name));
-  let needsOthers = false;
-  for (const name of wanted) needsOthers ||= rankOf(await trace(scriptAlone(inputs, name))) < DONE;
+  const toTrace = (await doAllWorkAlone(inputs, wanted, trace)) ? wanted : own;
   const traces = new Map<string, ScriptTrace>();
-  for (const name of needsOthers ? own : wanted) {
+  for (const name of toTrace) {
     const alone = await trace(scriptAlone(inputs, name));
     if (alone !== undefined) traces.set(name, alone);
   }
   return traces;
+}
+
+async function doAllWorkAlone(inputs: ScriptInputs, names: readonly string[], trace: Tracer): Promise<boolean> {
+  for (const name of names) if (rankOf(await trace(scriptAlone(inputs, name))) < DONE) return false;
+  return true;
 }
 
 function listOtherUpdates(inputs: ScriptInputs, name: string): string[] {

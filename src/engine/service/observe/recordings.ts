@@ -16,8 +16,8 @@ import { readTrace } from './read-trace.js';
  *   2. `capture` records each script. The caller drops from the run's `changed` tables and keys those for which `changesWhileIdle` holds.
  *      In real time it calls `startAhead` first, so that the scripts run concurrently.
  *   3. On shared members in the simulator, work that comes long after its request may stem from a slow timer, such as a cleanup every
- *      minute. If there is such work, the caller calls `watchTimers`. It then calls `capture` again, which returns the same runs, and
- *      ignores the late traffic that `getTimerWatch` shows too.
+ *      minute. If there is such work, the caller calls `watchTimers`. It then calls `capture` again, which returns the same runs
+ *      unchanged. The caller passes each with `getTimerWatch()` to `readScriptTrace`, which drops the traffic that both have.
  */
 
 /** Runs a script and captures its traffic. Returns undefined if the run did not reach the end of the script. */

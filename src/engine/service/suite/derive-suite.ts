@@ -37,13 +37,18 @@ const CONCURRENT_LOAD = { clientsPerMember: 3, gapMs: 3, maxOperations: 60 };
 
 /**
  * Observes the service, chooses the pairs of operations that race, and writes the scenarios. `trace` runs a script and captures its
- * traffic. The `pilot` is the system's default scenario, whose settings all others copy.
+ * traffic. The `pilot` is the system's default scenario, whose settings all others copy. The first line that applies gives the suite:
+ *
+ *   no rules, and the comparison has scenarios           those scenarios
+ *   no rules, and tracing was tried but has failed       one scenario that shows the failure
+ *   otherwise                                            the scenarios for rules, and then any of the comparison
  */
 export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Promise<DerivedSuite> {
   const { pilot, setup, profile } = inputs;
   // `alone` means that the comparison is the only safety check, and `added` that it runs beside the user's rules.
   const comparison = chooseComparisonUse(pilot, inputs.hasAddedCheckers);
-  const isCompared = comparison === 'alone' || comparison === 'added';
+  const hasNoRules = comparison === 'alone';
+  const isCompared = hasNoRules || comparison === 'added';
   // A system whose members report the event `lead` has a leader.
   const hasLeader = 'lead' in profile.events;
   const allOperations: ScriptInputs = { pilot, setup, waits: chooseWaits(inputs, hasLeader), hasLeader };
@@ -53,20 +58,18 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     isDryRun: inputs.isDryRun,
     onOperation: inputs.onOperation,
     // Without rules, only the operations of the comparisons that the user has asked for need to be traced.
-    ...(comparison === 'alone' && {
-      isComparedOnly: true,
-      observed: listNeededOperations(allOperations, inputs.isWanted),
-    }),
+    ...(hasNoRules && { isComparedOnly: true, observed: listNeededOperations(allOperations, inputs.isWanted) }),
   };
   const whyNoTraffic = explainMissingTraffic(pilot, isCompared);
+  const seesTraffic = whyNoTraffic === undefined;
   const record: ScriptRecorder = (title, entries, settings) =>
     trace(createSuiteScenario(inputs, title, title, { steps: entries }).scenario, settings);
   // A dry run shows the user how each operation replies. That needs no traffic, so the requests are sent anyway.
-  if (whyNoTraffic !== undefined && inputs.isDryRun) await observeService(tracing, record);
+  if (!seesTraffic && inputs.isDryRun) await observeService(tracing, record);
+  const observed = seesTraffic ? await observeService(tracing, record) : skipObservation(whyNoTraffic, isCompared);
   // `model` has the steps of each operation. It is absent without traffic, or if even a run without requests did not finish.
-  const observed =
-    whyNoTraffic === undefined ? await observeService(tracing, record) : skipObservation(whyNoTraffic, isCompared);
   const { model } = observed;
+  const hasTracingFailed = seesTraffic && model === undefined;
   // The scripts of the scenarios use what was observed: each update's preparation, such as `book` before `cancel`, and in real time the
   // waits that the model has chosen.
   const waits = pilot.host === 'sim' ? tracing.waits : (model?.waits ?? BLIND_WAITS);
@@ -83,24 +86,21 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     unsharedTitles: forComparison?.unsharedTitles,
     whyUnknown: observed.whyUnknown,
   };
-  // There are no rules, so the comparison's scenarios are the whole suite.
-  if (comparison === 'alone' && forComparison !== undefined && forComparison.scenarios.length > 0) {
+  if (hasNoRules && forComparison !== undefined && forComparison.scenarios.length > 0) {
     const { scenarios, unobserved } = forComparison;
     const omissions = [pairs, observed, selectStepFaults(inputs, model!), forComparison].flatMap(
       (part) => part.omissions,
     );
     return { ...common, scenarios, unobserved, omissions: [...omissions, NEEDS_RULES] };
   }
-  // The members could not be traced, and there are no rules to check. One simple scenario shows the user what fails.
-  if (comparison === 'alone' && whyNoTraffic === undefined && model === undefined) {
+  if (hasNoRules && hasTracingFailed) {
     const [{ name, title, entries }] = scriptEachAlone({ ...allOperations, waits });
     const scenarios = [createSuiteScenario(inputs, name, title, { steps: entries })];
     return { ...common, scenarios, omissions: observed.omissions, isDiagnostic: true };
   }
-  // In all other cases the suite has the scenarios for rules, followed by those of the comparison, if any.
   const forRules = await scriptForRules(inputs, scripts, pairs, model, isCompared ? undefined : trace);
   // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
-  const hidesOverlaps = pairs.forRules.length > 0 && whyNoTraffic !== undefined && pilot.members!.adapter !== undefined;
+  const hidesOverlaps = pairs.forRules.length > 0 && !seesTraffic && pilot.members!.adapter !== undefined;
   const unseenWrites = model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [];
   return {
     ...common,

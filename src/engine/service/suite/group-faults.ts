@@ -13,6 +13,8 @@ import { createSuiteScenario, type DerivedScenario, isToleratedAt, type SuiteInp
  * `faultEachGroup` chooses the members. For each, `listGroupFaults` goes through `FAULT_SETS`, and drops the faults that do not apply or
  * that the system need not tolerate. Each set that is not empty becomes one scenario, with a `workload` of random requests and with
  * `faults` such as `[{at: '1s', for: '2500ms', crash: 'db1'}]`.
+ *
+ * `inputs.pilot` is the system's default scenario, from which these copy their members and their mix of operations.
  */
 
 /** The light load lasts this long, and has about this many requests. */
@@ -134,12 +136,13 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
     ...chooseLoad(inputs, { clientsPerMember: 2, gapMs: ms / FAULT_LOAD_OPERATIONS, hasFaults: true }),
     duration: toDuration(ms),
   });
+  // Such as `[['db', ['db1', 'db2']]]`.
   const groups = Object.entries(nameMembersByGroup(pilot.members!.members));
-  // `groups` has entries such as `['db', ['db1', 'db2']]`. A member in none of them serves clients, as all of `pilot.nodes` do.
-  const placeOf = (member: string) => {
-    const [group, peers = pilot.nodes.map(({ id }) => id)] = groups.find(([, all]) => all.includes(member)) ?? [];
-    return { group, peers };
-  };
+  const servingMembers = pilot.nodes.map(({ id }) => id);
+  function placeOf(member: string): MemberPlace {
+    for (const [group, peers] of groups) if (peers.includes(member)) return { group, peers };
+    return { group: undefined, peers: servingMembers };
+  }
   // `profile.operator` says what an operator can do to the system: which groups can fail over, and which `actions` exist.
   const { failoverGroups = [] } = profile.operator ?? {};
   // A member may lose its data, by `replace` or `wipe`, only if its shard has another member.
@@ -147,7 +150,7 @@ export function faultEachGroup(inputs: SuiteInputs, lagMs: number, leaseMs: numb
   const [shard] = Object.keys(pilot.definition.spec.members!.shards ?? {});
   // If the members report the event `lead`, faults also get the target `leader`. It stands for whichever member leads when one fires.
   const leaders = 'lead' in profile.events && setup.nodes > 1 ? [shard ? `leader of ${shard}` : 'leader'] : [];
-  const first = pilot.nodes[0].id;
+  const [first] = servingMembers;
   const appliesTo = (kind: FaultKind, member: string): boolean => {
     if (kind === 'replace' || kind === 'wipe') return member === first && hasSpare;
     if (kind === 'failover') return failoverGroups.includes(placeOf(member).group ?? '');

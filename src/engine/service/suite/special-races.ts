@@ -95,13 +95,7 @@ export function listSpecialRaces(
     if (together !== undefined) races.push({ kind, trialScripts: [{ ...first, together }] });
   }
 
-  // The warming read may create data the first time (`firstWrites`), such as the cart. A race without it matters if the update races
-  // with that very read, or if the update writes that data too and races with itself or with any read.
-  const warming = findWarmingRead(inputs);
-  const warmingWrites = firstWrites.get(warming ?? '') ?? [];
-  const writesWarmedData = warmingWrites.some((one) => writes.some((write) => areInConflict(one, write)));
-  const isWithItselfOrRead = other === name || listScriptedOperations(inputs).reads.includes(other);
-  if (warmingWrites.length > 0 && (other === warming || (isWithItselfOrRead && writesWarmedData)))
+  if (needsColdRace(inputs, [name, other], writes, firstWrites))
     races.push({ kind: 'cold', trialScripts: inFirstState });
 
   // These three kinds race an update only with itself.
@@ -116,6 +110,27 @@ export function listSpecialRaces(
   const reads = (remembered.get(name) ?? []).filter((read) => other === name || other === read);
   if (reads.length > 0) races.push(scriptMemoryRace(inputs, [name, other], inFirstState, reads));
   return races;
+}
+
+/**
+ * The warming read may create data the first time, such as the cart. Returns whether the pair must therefore also race without that
+ * read. `writes` are those of the update `name`.
+ */
+function needsColdRace(
+  inputs: ScriptInputs,
+  [name, other]: readonly string[],
+  writes: readonly TrafficExchange[],
+  firstWrites: SpecialStates['firstWrites'],
+): boolean {
+  const warming = findWarmingRead(inputs);
+  if (warming === undefined) return false;
+  const created = firstWrites.get(warming) ?? [];
+  if (created.length === 0) return false;
+  // The update races with the very read that creates the data.
+  if (other === warming) return true;
+  // The update writes that data too, and races with itself or with another read.
+  const writesCreatedData = created.some((one) => writes.some((write) => areInConflict(one, write)));
+  return writesCreatedData && (other === name || listScriptedOperations(inputs).reads.includes(other));
 }
 
 type Arguments = Record<string, unknown>;

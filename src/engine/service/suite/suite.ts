@@ -93,7 +93,7 @@ export const MAX_DERIVED_TITLE = 200;
 
 /**
  * Returns a scenario with the settings of the pilot, a fixed seed, and `fields`, which are keys of a scenario file such as `steps` and
- * `faults`. Its patience is the time that the service may take to recover.
+ * `faults`. Its patience is the time that the service may take to recover. `extraPatienceMs` extends that, as for the lease of a job.
  */
 export function createSuiteScenario(
   inputs: SuiteInputs,
@@ -108,7 +108,7 @@ export function createSuiteScenario(
     seed: 1,
     config: setup.config,
     ...fields,
-    // The keys `limits` and `checks`.
+    // This gives the keys `limits` and `checks`. It adds `backoffMs` to `limits.patience`, whatever the reason for the delay is.
     ...chooseRequirements(inputs, { backoffMs: extraPatienceMs }),
   });
   return { name, scenario };

@@ -186,8 +186,11 @@ function differsOnlyInValues(difference: readonly ChangedRow[]): boolean {
 /** A bug seldom changes only one column of new rows, but a random choice does. So the costly runs are spent on that case. */
 function differsOnlyInNewRows({ serial }: Round, run: TrialEvent, difference: readonly ChangedRow[]): boolean {
   const [changed, ...others] = listChangedPaths(difference);
-  const isOverwritten = serial.rowsOf(run).some(({ table, sign }) => table === changed.row.table && sign < 0);
-  return others.length === 0 && !isOverwritten;
+  // `rowsOf` lists what the serial run has added to the starting state (sign 1) and removed from it (-1). An UPDATE does both, so the
+  // run's rows in a table are all new only if it has removed none there.
+  const removedByRun = serial.rowsOf(run).filter(({ sign }) => sign < 0);
+  const hasOnlyInserted = !removedByRun.some(({ table }) => table === changed.row.table);
+  return others.length === 0 && hasOnlyInserted;
 }
 
 /**

@@ -44,10 +44,16 @@ export function canShareMembers(scenario: Scenario): boolean {
   // `trials.first` is set if the run must confirm a finding, which takes members of its own. With `trials.fresh`, or with `readsAfter`
   // (reads that show the members' memory), every trial needs fresh members.
   const isScreening = trials !== undefined && trials.first === undefined && !trials.fresh && !trials.readsAfter;
-  // `source` is the parsed scenario file. `conform` marks its files as `generated`, and the parser leaves a `digest` only in an edited one.
-  const { generated, digest } = Object(scenario.source);
-  const isUnedited = generated === true && digest === undefined;
-  return isScreening && isUnedited && hasSavedStore(scenario);
+  return isScreening && isUneditedDerivedFile(scenario) && hasSavedStore(scenario);
+}
+
+/**
+ * `source` is the parsed scenario file. A file that `conform` writes is marked as `generated`, and has a `digest` of its content. The
+ * parser removes a digest that still matches (see plan-digest.ts), so one that remains shows that the user has edited the file.
+ */
+function isUneditedDerivedFile({ source }: Scenario): boolean {
+  const { generated, digest: mismatchedDigest } = Object(source);
+  return generated === true && mismatchedDigest === undefined;
 }
 
 export function createSessionPool() {

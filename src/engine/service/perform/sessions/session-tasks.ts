@@ -72,9 +72,10 @@ export async function traceOnSession(
   const hasFailedAssertion = runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail');
   if (hasFailedAssertion) await session.close();
   const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
-  const hasRequests = scenario.steps!.some((step) => !('wait' in step));
   // The traffic is that of the script, preceded by some earlier exchanges. Those show when the next poll is due, and which blocking
-  // reads are open. `omitted` counts the exchanges that the capture has dropped because it was full.
+  // reads are open. A script of only waits records the idle members, so it gets only the open reads, and no work of earlier requests.
+  const hasRequests = scenario.steps!.some((step) => !('wait' in step));
+  // `omitted` counts the exchanges that the capture has dropped because it was full.
   const traffic = {
     exchanges: copyExchanges(keepRecentExchanges(before), sent, hasRequests),
     omitted: countOmittedSince(window.start, { exchanges, omitted }),

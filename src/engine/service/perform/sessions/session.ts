@@ -127,6 +127,8 @@ function createOutputCursor(readOutput: () => readonly NodeOutput[]): () => Node
       const before = taken.get(key) ?? '';
       taken.set(key, one.text);
       const text = one.text.startsWith(before) ? one.text.slice(before.length) : one.text;
-      return text === '' && before !== '' ? [] : { ...one, text };
+      // A process that has never printed anything keeps its empty entry, as it would in a run of its own.
+      const isAllTaken = before !== '' && text === '';
+      return isAllTaken ? [] : { ...one, text };
     });
 }

@@ -126,21 +126,28 @@ function* serve(
 
   // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
   const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
-  // `failing` is the first operation whose witness no longer works. That witness gets a second try after a new `given`.
-  const failing = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, 'keep'));
-  let hasGivenExpired = false;
-  if (failing !== undefined && mayRepeat && ports.run.scenario.given !== undefined) {
-    const stillFailing = yield* findFailingWitness(witnesses, [failing], createWitnessPorts(shared, 'renew'));
-    hasGivenExpired = stillFailing === undefined;
-  }
+  const mayRenewGiven = mayRepeat && ports.run.scenario.given !== undefined;
+  const check = yield* checkWitnesses(shared, operations, mayRenewGiven);
   beginNextExcerpt(shared);
   if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
-  if (failing === undefined) return { ...outcome, ranges };
-  if (!hasGivenExpired)
-    throw new UnusableMembersError(`"${failing}" worked at first, but not after the stores were restored`);
+  if (check.result === 'working') return { ...outcome, ranges };
+  if (check.result === 'unusable')
+    throw new UnusableMembersError(`"${check.operation}" worked at first, but not after the stores were restored`);
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
   marks.renewGivenSooner(ageOfGiven);
   return yield* serve(shared, task, { mayRepeat: false });
+}
+
+type WitnessCheck = { result: 'working' } | { result: 'given-expired' } | { result: 'unusable'; operation: string };
+
+/** Sends the witnesses of these operations. The first that no longer works gets a second try after a new `given`, if that is allowed. */
+function* checkWitnesses(shared: SharedState, operations: string[], mayRenewGiven: boolean): TrialTask<WitnessCheck> {
+  const { witnesses } = shared;
+  const operation = yield* findFailingWitness(witnesses, operations, createWitnessPorts(shared, 'keep'));
+  if (operation === undefined) return { result: 'working' };
+  if (!mayRenewGiven) return { result: 'unusable', operation };
+  const stillFailing = yield* findFailingWitness(witnesses, [operation], createWitnessPorts(shared, 'renew'));
+  return stillFailing === undefined ? { result: 'given-expired' } : { result: 'unusable', operation };
 }
 
 function createWitnessPorts({ ports, marks }: SharedState, renewal: GivenRenewal): WitnessPorts {

@@ -34,7 +34,7 @@ import type { AimedFault } from './trial-faults.js';
  *   effect: 'lasting'                The others are `pending` (as for an uncommitted write), `none`, and `repeated` (inside a loop).
  *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
  *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
- *                                    What can go wrong here. `planAt` turns each entry into a test.
+ *                                    What can go wrong here. `planTestsAt` turns each entry into a test.
  */
 
 /** One way to run a test, which gives one trial. It has two requests for a race, and otherwise one. A hold counts as a fault. */
@@ -210,25 +210,7 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
   // Any step may then be the write, so the reads get crashes and lost requests too.
   const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
-  // Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members.
-  const planAt = (kind: 'crash' | 'lose-reply' | 'lose-request', step: WireStep): PlannedTest[] => {
-    // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
-    const listedKind = kind === 'crash' ? kind : 'lose-reply';
-    return step.faults
-      .filter(
-        (one) => one.kind === listedKind && !listSparedMembers(scenario.definition, listedKind).includes(one.member),
-      )
-      .map(({ member, moment }) => {
-        // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
-        const victim = kind !== 'crash' || member === step.exchange.from ? 'from' : 'to';
-        const fault = { kind, victim, matches: createStepMatcher(step, moment === 'reply', studied) } as const;
-        const { request, latencyMs } = studied;
-        return {
-          name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
-          plans: [{ requests: [request], fault, isInBackground: step.lagMs > latencyMs, isLeased: step.isLeased }],
-        };
-      });
-  };
+  const planAt = (kind: StepTestKind, step: WireStep) => planTestsAt(kind, step, studied, scenario);
   // A read or an uncommitted write leaves nothing behind, so losing its reply is enough.
   const isLastingCall = ({ accesses, effect }: WireStep) =>
     accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
@@ -248,6 +230,27 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
   if (loss) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
   return tests;
+}
+
+type StepTestKind = 'crash' | 'lose-reply' | 'lose-request';
+
+/** Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members. */
+function planTestsAt(kind: StepTestKind, step: WireStep, studied: StudiedRequest, scenario: Scenario): PlannedTest[] {
+  // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
+  const listedKind = kind === 'crash' ? 'crash' : 'lose-reply';
+  const spared = listSparedMembers(scenario.definition, listedKind);
+  const possible = step.faults.filter((one) => one.kind === listedKind && !spared.includes(one.member));
+  const isInBackground = step.lagMs > studied.latencyMs;
+  return possible.map(({ member, moment }) => {
+    // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
+    const crashesReceiver = kind === 'crash' && member !== step.exchange.from;
+    const matches = createStepMatcher(step, moment === 'reply', studied);
+    const fault: AimedFault = { kind, victim: crashesReceiver ? 'to' : 'from', matches };
+    return {
+      name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
+      plans: [{ requests: [studied.request], fault, isInBackground, isLeased: step.isLeased }],
+    };
+  });
 }
 
 const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
