@@ -1,15 +1,11 @@
-import { isRenumberedId } from '../../../../../checkers/compare/noise/id-counters.js';
-import { listWords } from '../../../../../checkers/compare/noise/words.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
-import { flattenChanges, isReplyCell, listNewKeys, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
-import type { KnownNoise, TrialEvent } from '../../../../history/trials.js';
+import { pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
-import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { createIdempotencyKey } from '../trial/trial-runner.js';
-import { addNoise, findSerialRuns, NewRoundError, RememberedError, type Round, retryAfterTimeout } from './round.js';
+import { ruleOutMemory } from './fresh-starts.js';
+import { addNoise, NewRoundError, type Round } from './round.js';
+import { listSerialSamples, type Order, performSample, takeSample } from './samples.js';
 import {
   countsUp,
   hasKnownSource,
@@ -21,34 +17,32 @@ import {
 } from './word-series.js';
 
 /**
- * Finds out why a column differs between equal serial runs, before a mask may hide it. A random code may be hidden. A balance that a member
- * keeps in memory may not: a restore does not reset it, so it goes 1010, 1020, 1030, and its mask would hide a lost update.
+ * Finds out why a column differs between equal serial runs. The checker gives a *mask* to every column whose values are new in each run, and
+ * then ignores them. That is right for a random code. It is wrong for a balance that a member keeps in memory, which a restore does not reset.
  *
- * Most such columns hold times, tokens or the IDs of new rows, and need nothing more. For the others, the requests are repeated, and these
- * controls decide, from the cheapest to the costliest:
+ * Most such columns hold times, tokens or the IDs of new rows, and need nothing more. For the others, the requests are repeated, and each column
+ * gets a cause:
  *
- * 1. If the values go up and down, and still differ after a long wait, they are random. Otherwise they may show unfinished work.
- * 2. If each request gives a new row the next number, they come from a counter. That may have gaps, but no duplicates.
- * 3. If two fresh starts give the same values, they come from memory, and each trial needs fresh members. If not, they are generated.
+ *   Values              Cause     What follows
+ *   4711 0815 9001      random    The mask stays.
+ *   ann bob bob ann     random    They repeat, so the checker has no mask. It is told of the choice.
+ *   INV-1 INV-2 INV-3   counter   The checker is told to accept gaps, but no duplicates.
+ *   1010 1020 1030      unknown   Two fresh starts decide whether the mask may stay.
+ *   busy done done      unknown   There is no mask, so the caller ends the round, and tries longer waits or fresh members.
  *
- * A mask makes the comparison ignore a column, or some words of its values. `serial.varying` lists the columns that have one, as paths such as
- * `bookings.code`, and `serial.unsteady` holds what still differs despite the masks. An order is the list of requests of a serial run. A sample
- * is what one run has stored, and a series is one word of a value across several samples.
- *
- * The history gets only the conclusions, and not the repeated runs.
+ * A path names a column, such as `bookings.code`. An order is the requests of a serial run, and a sample is what one run has stored. A series
+ * is one word of a value across several samples. `round.serial` is the checker's view: `varying` lists the paths that have a mask, and
+ * `unsteady` holds what differs despite the masks.
  */
 
-type Order = readonly OperationStep[];
+type Cause = 'random' | 'counter' | 'unknown';
 
 /** A choice between two values needs about nine runs to look random. */
 const MAX_REPETITIONS = 14;
 /** A value that one request in ten gets occurs twice in 99% of so many runs. */
 const MAX_REPETITIONS_FOR_RARE_VALUE = 64;
-/** Columns whose names change with each start would cause one control after another. */
-const LAST_ROUND_WITH_FRESH_STARTS = 6;
 /** A choice between two values has the same result in all of these runs once in 128 times. */
 const MAX_PATIENT_RUNS = 8;
-const RUNS_PER_FRESH_START = 3;
 
 /** Returns the columns that differ between the runs of this order for a reason that is not yet known. */
 export function listUnexplainedColumns(round: Round, order: Order): string[] {
@@ -66,49 +60,70 @@ export function listUnexplainedColumns(round: Round, order: Order): string[] {
   });
 }
 
-/**
- * Runs the controls for the unexplained columns of an order. A column that stays unexplained has no mask afterwards, which ends the round.
- * Throws RememberedError if one comes from memory, and NewRoundError after fresh starts.
- */
+/** Acts on the table above. Throws RememberedError if a column comes from memory, and NewRoundError after fresh starts that found none. */
 export function* controlVariation(round: Round, order: Order): TrialTask {
   const paths = listUnexplainedColumns(round, order);
-  if (round.usesFreshMembers) {
-    // Fresh members remember nothing.
-    const unmasked = paths.filter((path) => !isMasked(round, path));
-    const confirmed = yield* listVaryingAfterWait(round, order, unmasked);
-    return addNoise(round, {
-      choices: confirmed.flatMap((path) => listChoices(round, listSerialSamples(round, order), path)),
-    });
-  }
   if (paths.length === 0) return;
-
-  const { generatedColumns, columnsDifferingBetweenStarts } = round.runner.crossTrial;
-  const masked = paths.filter((path) => isMasked(round, path));
+  if (round.usesFreshMembers) return yield* controlWithFreshMembers(round, order, paths);
   const samples = yield* repeatUntilRandom(round, order, paths);
+  // One counter may number the rows of several tables, so its step may be as large as the count of all differing values.
+  const maxStep = sum(paths.map((path) => listDifferingValues(samples, path)[0].length));
+  const suspects: string[] = [];
+  for (const path of paths) {
+    const cause = yield* findCause(round, order, samples, path, maxStep);
+    if (cause === 'random') acceptRandomColumn(round, order, samples, path);
+    else if (cause === 'counter') addNoise(round, { numbered: [path] });
+    else if (isMasked(round, path)) suspects.push(path);
+  }
+  yield* testSuspects(round, order, suspects);
+}
 
-  // Control 1. The long wait is needed only once for each column.
-  const seeminglyRandom = paths.filter((path) => isRandom(samples, path));
-  const isFirstSeen = (path: string) => !generatedColumns.has(path);
-  const random = [
-    ...seeminglyRandom.filter((path) => !isFirstSeen(path)),
-    ...(yield* listVaryingAfterWait(round, order, seeminglyRandom.filter(isFirstSeen))),
-  ];
-  const choices = random.flatMap((path) => listChoices(round, samples, path));
+/** Fresh members remember nothing. So every mask may stay, and any other difference is random, unless it comes from unfinished work. */
+function* controlWithFreshMembers(round: Round, order: Order, paths: readonly string[]): TrialTask {
+  for (const path of paths)
+    if (!isMasked(round, path) && (yield* variesAfterLongWait(round, order, path)))
+      acceptRandomColumn(round, order, listSerialSamples(round, order), path);
+}
 
-  // Control 2.
-  const numbered = yield* listNumberedColumns(round, order, samples, paths);
-  addNoise(round, { choices, numbered });
+function* findCause(
+  round: Round,
+  order: Order,
+  samples: readonly Sample[],
+  path: string,
+  maxStep: number,
+): TrialTask<Cause> {
+  if (!isRandom(samples, path))
+    return (yield* isNumbered(round, order, samples, path, maxStep)) ? 'counter' : 'unknown';
+  const wasAcceptedBefore = round.runner.crossTrial.generatedColumns.has(path);
+  return wasAcceptedBefore || (yield* variesAfterLongWait(round, order, path)) ? 'random' : 'unknown';
+}
 
-  // Control 3, which a dry run only announces.
-  const maskedWithoutCause = masked.filter((path) => !random.includes(path) && !numbered.includes(path));
-  const needingFreshStarts = maskedWithoutCause.filter((path) => !columnsDifferingBetweenStarts.has(path));
-  if (round.runner.pace.isDryRun) for (const path of needingFreshStarts) round.postponedColumns.add(path);
-  else if (needingFreshStarts.length > 0) yield* ruleOutMemory(round, order, needingFreshStarts);
+/** Tells the checker of the random words that it would not mask by itself, such as word 1 of `gate A`, `gate B`, `gate A`. */
+function acceptRandomColumn(round: Round, order: Order, samples: readonly Sample[], path: string): void {
+  const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
+  const repeating = series.filter((one) => new Set(one.map(({ word }) => word)).size < one.length);
+  // The column lacks a mask because some word has repeated in the serial runs. If these samples do not show which, all of them count.
+  const isRepetitionUnseen = repeating.length === 0 && !isMasked(round, path);
+  const indexes = new Set((isRepetitionUnseen ? series : repeating).map(([{ index }]) => index));
+  addNoise(round, { choices: Array.from(indexes, (word) => (word === undefined ? { path } : { path, word })) });
+  rememberAsGenerated(round, order, path);
+}
 
-  for (const path of [...random, ...maskedWithoutCause])
-    for (const { operation } of order) getOrCreate(generatedColumns, path, () => new Set()).add(operation);
+/** Decides by fresh starts whether these masks may stay. A column is tested once, and a dry run only announces the test. */
+function* testSuspects(round: Round, order: Order, suspects: readonly string[]): TrialTask {
+  const { crossTrial, pace } = round.runner;
+  const untested = suspects.filter((path) => !crossTrial.columnsDifferingBetweenStarts.has(path));
+  if (untested.length > 0 && !pace.isDryRun) yield* ruleOutMemory(round, order, untested);
+  for (const path of untested)
+    (pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts).add(path);
+  for (const path of suspects) rememberAsGenerated(round, order, path);
   // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.
-  if (needingFreshStarts.length > 0) throw new NewRoundError();
+  if (untested.length > 0) throw new NewRoundError();
+}
+
+function rememberAsGenerated({ runner }: Round, order: Order, path: string): void {
+  for (const { operation } of order)
+    getOrCreate(runner.crossTrial.generatedColumns, path, () => new Set()).add(operation);
 }
 
 function isRandom(samples: readonly Sample[], path: string): boolean {
@@ -116,28 +131,9 @@ function isRandom(samples: readonly Sample[], path: string): boolean {
   return series.some(looksRandom) && series.every((one) => hasKnownSource(one) || looksRandom(one));
 }
 
-/**
- * Returns the random words that the checker must be told of, such as `{path: 'tickets.label', word: 1}` for `gate A`, `gate B`, `gate A`. By
- * itself, it masks only words that never repeat. If it has no mask although none repeats in these samples, all of them are returned.
- */
-function listChoices(round: Round, samples: readonly Sample[], path: string): KnownNoise['choices'] {
-  const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
-  const repeating = series.filter((one) => new Set(one.map(({ word }) => word)).size < one.length);
-  const chosen = repeating.length > 0 || isMasked(round, path) ? repeating : series;
-  return [...new Set(chosen.map(([{ index }]) => index))].map((word) => ({
-    path,
-    ...(word !== undefined && { word }),
-  }));
-}
-
 /** A column may have a mask for some of its words, and still differ. */
 function isMasked({ serial }: Round, path: string): boolean {
   return serial.varying.includes(path) && !serial.unsteady?.paths.includes(path);
-}
-
-function listSerialSamples(round: Round, order: Order): Sample[] {
-  const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
-  return runs.map((run) => toSample(round, order, run));
 }
 
 /** Repeats an order with nothing in between. One pause keeps the readings of a clock from rising in equal steps. */
@@ -155,93 +151,33 @@ function* repeatUntilRandom(round: Round, order: Order, paths: readonly string[]
   return samples;
 }
 
-/** Returns those of the columns that differ between equal runs even if the service gets a long time to finish its work. */
-function* listVaryingAfterWait(round: Round, order: Order, paths: readonly string[]): TrialTask<string[]> {
+/** Returns whether a column differs between equal runs even if the service gets a long time to finish its work. */
+function* variesAfterLongWait(round: Round, order: Order, path: string): TrialTask<boolean> {
   const { slowWait } = round.runner.pace;
-  if (paths.length === 0 || round.wait >= slowWait) return [...paths];
+  if (round.wait >= slowWait) return true;
   const samples: Sample[] = [];
-  const varies = (path: string) => listSeries(samples, path).length > 0;
-  do samples.push(yield* takeSample(round, order, slowWait));
-  while (samples.length < MAX_PATIENT_RUNS && !paths.every(varies));
-  return paths.filter(varies);
+  while (samples.length < MAX_PATIENT_RUNS) {
+    samples.push(yield* takeSample(round, order, slowWait));
+    if (listSeries(samples, path).length > 0) return true;
+  }
+  return false;
 }
 
-/** Returns the columns that a counter fills. A count of likes rises by one too, but the next request overwrites it. */
-function* listNumberedColumns(
+/** Returns whether a counter gives each new row the next number. */
+function* isNumbered(
   round: Round,
   order: Order,
   samples: readonly Sample[],
-  paths: readonly string[],
-): TrialTask<string[]> {
-  const countValues = (path: string) => listDifferingValues(samples, path)[0].length;
-  // One counter may number the rows of several tables.
-  const steps = Array.from({ length: sum(paths.map(countValues)) }, (_, i) => i + 1);
-  const candidates = paths.filter((path) => {
-    const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
-    const isOverwritten = listValues(samples[0], path, -1).length > 0;
-    return !isOverwritten && series.length > 0 && steps.some((step) => series.every((one) => countsUp(one, step)));
-  });
-  if (candidates.length === 0) return [];
-  const { run, sample } = yield* performSample(round, [...order, ...order]);
-  const isRepeatable = run.requests.every(isAcknowledged);
-  return candidates.filter(
-    (path) => !isRepeatable || listValues(sample, path).length > listValues(samples[0], path).length,
-  );
-}
-
-/** Starts the members twice. Random numbers, the clock and the databases' sequences differ between two starts, but memory does not. */
-function* ruleOutMemory(round: Round, order: Order, paths: readonly string[]): TrialTask {
-  const { runner } = round;
-  if (round.number > LAST_ROUND_WITH_FRESH_STARTS) throw new RememberedError({ paths: [...paths] });
-  runner.ports.run.notify(`Note: the members start twice more, to see whether they remember ${paths.join(', ')}.`);
-  const samples: Sample[] = [];
-  for (const pause of [0, runner.pace.firstRecheck]) {
-    yield* runner.state.startAfresh();
-    // The pause makes a member's uptime differ too.
-    yield* runner.settle(pause);
-    for (let count = 0; count < RUNS_PER_FRESH_START; count++) samples.push(yield* takeSample(round, order));
-  }
-  const remembered = paths.filter((path) => {
-    const series = listSeries(samples, path).map((one) => one.map(({ word }) => word));
-    const repeats = (words: string[]) => `${words.slice(0, words.length / 2)}` === `${words.slice(words.length / 2)}`;
-    return series.length === 0 || series.some(repeats);
-  });
-  if (remembered.length > 0) throw new RememberedError({ paths: remembered });
-  for (const path of paths) runner.crossTrial.columnsDifferingBetweenStarts.add(path);
-}
-
-/** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */
-function* takeSample(round: Round, order: Order, furtherWait?: number): TrialTask<Sample> {
-  const usual = findSerialRuns(round, order)[0].requests;
-  const { run, sample } = yield* performSample(round, order, furtherWait);
-  const failed = run.requests.findIndex((request, i) => isAcknowledged(usual[i]) && !isAcknowledged(request));
-  if (failed >= 0) throw new RememberedError({ paths: [], requests: [usual[failed], run.requests[failed]] });
-  return sample;
-}
-
-function* performSample(
-  round: Round,
-  order: Order,
-  furtherWait?: number,
-): TrialTask<{ run: TrialEvent; sample: Sample }> {
-  const { runner } = round;
-  const trial = yield* retryAfterTimeout(round, () => runSerially(runner, order));
-  if (furtherWait !== undefined) yield* runner.settle(furtherWait);
-  const changes = yield* runner.state.read();
-  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
-  const run: TrialEvent = { ...trial, series: round.number, stage: 'settled', changes, clock };
-  return { run, sample: toSample(round, order, run) };
-}
-
-function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sample {
-  const recorded = flattenChanges(run.changes);
-  const stubReplies = recorded.flatMap(({ source, cells }) =>
-    source.kind === 'call' ? cells.filter(isReplyCell) : [],
-  );
-  const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
-  const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
-  const rows = serial.rowsOf(run);
-  // These are the IDs from stored counters, which the checker has made unique.
-  const renumbered = rows.flatMap(({ cells }) => cells.flatMap(({ value }) => listWords(value).filter(isRenumberedId)));
-  return { rows, clock: run.clock!, knownIds: new Set([...ids, ...renumbered].flatMap(listWords)) };
+  path: string,
+  maxStep: number,
+): TrialTask<boolean> {
+  const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
+  const steps = Array.from({ length: maxStep }, (_, i) => i + 1);
+  const rises = series.length > 0 && steps.some((step) => series.every((one) => countsUp(one, step)));
+  const replacesOldValue = listValues(samples[0], path, -1).length > 0;
+  if (!rises || replacesOldValue) return false;
+  // A count of likes rises by one too. But if the requests are sent twice, the second count overwrites the first, while a row keeps its number.
+  const twice = yield* performSample(round, [...order, ...order]);
+  const keepsBoth = listValues(twice.sample, path).length > listValues(samples[0], path).length;
+  return keepsBoth || !twice.run.requests.every(isAcknowledged);
 }

@@ -1,0 +1,62 @@
+import { isRenumberedId } from '../../../../../checkers/compare/noise/id-counters.js';
+import { listWords } from '../../../../../checkers/compare/noise/words.js';
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { flattenChanges, isReplyCell, listNewKeys } from '../../../../../checkers/compare/state/rows.js';
+import type { TrialEvent } from '../../../../history/trials.js';
+import type { OperationStep } from '../../../scenario/scenario.js';
+import { runSerially } from '../trial/reference-trials.js';
+import type { TrialTask } from '../trial/task.js';
+import { createIdempotencyKey } from '../trial/trial-runner.js';
+import { findSerialRuns, RememberedError, type Round, retryAfterTimeout } from './round.js';
+import type { Sample } from './word-series.js';
+
+/**
+ * A sample is what one serial run has stored. The experiments that explain why a column varies compare many samples. They take most of them
+ * from runs of their own, which the history does not record, because the checker needs only the conclusion.
+ */
+
+/** The requests of a serial run, such as `[book, cancel]`. */
+export type Order = readonly OperationStep[];
+
+/** Returns the samples of the runs that the round has already recorded. */
+export function listSerialSamples(round: Round, order: Order): Sample[] {
+  const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
+  return runs.map((run) => toSample(round, order, run));
+}
+
+/** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */
+export function* takeSample(round: Round, order: Order, furtherWait?: number): TrialTask<Sample> {
+  const usual = findSerialRuns(round, order)[0].requests;
+  const { run, sample } = yield* performSample(round, order, furtherWait);
+  const failed = run.requests.findIndex((request, i) => isAcknowledged(usual[i]) && !isAcknowledged(request));
+  if (failed >= 0) throw new RememberedError({ paths: [], requests: [usual[failed], run.requests[failed]] });
+  return sample;
+}
+
+/** Restores the stores, sends the requests, and reads the stores, after a `furtherWait` in ns if one is given. */
+export function* performSample(
+  round: Round,
+  order: Order,
+  furtherWait?: number,
+): TrialTask<{ run: TrialEvent; sample: Sample }> {
+  const { runner } = round;
+  const trial = yield* retryAfterTimeout(round, () => runSerially(runner, order));
+  if (furtherWait !== undefined) yield* runner.settle(furtherWait);
+  const changes = yield* runner.state.read();
+  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
+  const run: TrialEvent = { ...trial, series: round.number, stage: 'settled', changes, clock };
+  return { run, sample: toSample(round, order, run) };
+}
+
+function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sample {
+  const recorded = flattenChanges(run.changes);
+  const stubReplies = recorded.flatMap(({ source, cells }) =>
+    source.kind === 'call' ? cells.filter(isReplyCell) : [],
+  );
+  const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
+  const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
+  const rows = serial.rowsOf(run);
+  // These are the IDs from stored counters, which the checker has made unique.
+  const renumbered = rows.flatMap(({ cells }) => cells.flatMap(({ value }) => listWords(value).filter(isRenumberedId)));
+  return { rows, clock: run.clock!, knownIds: new Set([...ids, ...renumbered].flatMap(listWords)) };
+}
