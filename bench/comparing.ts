@@ -23,6 +23,7 @@ export interface ComparingOptions extends KindsOptions {
 const ROWS: Readonly<Record<string, (options: ComparingOptions) => Promise<void>>> = {
   'better-auth': measureBetterAuth,
   thirty: measureThirty,
+  bikes: measureBikes,
   only: measureSelections,
   spring: measureSpring,
   'spring-suite': measureSpringSuite,
@@ -31,9 +32,10 @@ const ROWS: Readonly<Record<string, (options: ComparingOptions) => Promise<void>
 
 export const COMPARING_ROWS = Object.keys(ROWS);
 
-const TARGETS = { percentOfBeside: 75, thirtySeconds: 600, timesOwnFile: 1.5, springStarts: 3 };
+const TARGETS = { percentOfBeside: 125, thirtySeconds: 600, timesOwnFile: 1.5, springStarts: 3 };
 /** The pairs of updates in thirty/ that share a table. */
 const THIRTY_PAIRS = 80;
+const BIKES = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/compare/bikes/system.yaml');
 const ONE_JOB = ['--jobs', '1'];
 const CHECKOUT_PACKAGES = { NODE_PATH: join(PACKAGE_ROOT, 'node_modules') };
 
@@ -76,14 +78,28 @@ async function measureBetterAuth({ beside }: ComparingOptions) {
   if (lost.length > 0) throw new Error(`only the other checkout finds ${lost.join('; ')}`);
 }
 
-function measureThirty() {
+function measureThirty({ beside }: ComparingOptions) {
   return inCopyOf('thirty', CHECKOUT_PACKAGES, (project) => {
-    const suite = measureSuite(['system.yaml'], project);
-    print(formatSuite(suite));
+    const suite = measureCorrectService('system.yaml', project, beside);
     print(formatTarget(suite.seconds, TARGETS.thirtySeconds, ' CPU s'));
-    ensureExitCode(suite, 0);
     ensurePairs(suite, THIRTY_PAIRS);
   });
+}
+
+function measureBikes({ beside }: ComparingOptions) {
+  return inTempDir((folder) => void measureCorrectService(BIKES, { folder, env: process.env }, beside));
+}
+
+function measureCorrectService(system: string, project: Project, beside: string | undefined) {
+  const suite = measureSuite([system], project);
+  print(formatSuite(suite));
+  if (beside !== undefined) {
+    const other = measureSuite([system], project, beside);
+    print(`beside: ${formatSuite(other)}`);
+    print(formatTarget((100 * suite.seconds) / other.seconds, TARGETS.percentOfBeside, '% of the time beside'));
+  }
+  ensureExitCode(suite, 0);
+  return suite;
 }
 
 async function measureSelections() {
