@@ -1,5 +1,6 @@
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
+import { readAmount } from '../noise/words.js';
 import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../state/rows.js';
 
 /**
@@ -158,10 +159,15 @@ function hasSameAmounts(later: ChangedRow, call: ChangedRow, serialCells: readon
   const isInSerialRun = (cell: Cell) =>
     serialCells.some(({ column, value }) => column === cell.column && value === cell.value);
   const amounts = listSentCells(call).filter(isInSerialRun);
-  const magnitudeOf = ({ value }: Cell) => Math.abs(Number(value));
-  // The difference is NaN for a text, which therefore never counts as different.
-  const differs = (cell: Cell) =>
-    amounts.some((amount) => amount.column === cell.column && Math.abs(magnitudeOf(amount) - magnitudeOf(cell)) > 0);
+  // An amount may have a unit, as in `25 EUR`. Any other text never counts as different.
+  const unitOf = ({ value }: Cell) => String(value).replace(/[-\d.,' ]/g, '');
+  const magnitudeOf = ({ value }: Cell) => Math.abs(readAmount(value) ?? 0);
+  const contradicts = (cell: Cell, amount: Cell) =>
+    cell.column === amount.column &&
+    cell.column !== 'path' &&
+    unitOf(cell) === unitOf(amount) &&
+    magnitudeOf(cell) !== magnitudeOf(amount);
+  const differs = (cell: Cell) => amounts.some((amount) => contradicts(cell, amount));
   return !listSentCells(later).some(differs);
 }
 

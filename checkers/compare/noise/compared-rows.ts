@@ -48,7 +48,10 @@ export function learnComparedRows(
 
   const settled = index.settled.map((runs) => runs.map(readDataRows));
   const late = index.late.map((runs) => runs.map(readDataRows));
-  const { mask, listIds, varying } = learnVariation(settled, late, index.noise.numbered);
+  const { mask, listIds, varying } = learnVariation(settled, late, {
+    numbered: index.noise.numbered,
+    now: index.all[0]?.clock?.[0],
+  });
   const erratic = findErraticPaths(settled, mask);
   const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
   const routes = new Set(calls.map(({ name }) => name));

@@ -1,12 +1,15 @@
 import fc from 'fast-check';
 import type { StoreChange } from '../../../src/history/store-changes.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { type FakeService, set } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
 import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 test('a line under the wrong order fails, although both IDs are masked', () => {
+  const random = randomSequence(keyedRandom(1, 'ids', 'n1'));
+  const generateId = () => integerIn(random(), 1e7, 9e7);
   const ordering = (usesLatestId: boolean): FakeService => ({
-    *pay({ generateId, memory }) {
+    *pay({ memory }) {
       const id = generateId();
       memory.latest = id;
       yield* set(`order:${id}`, 1);

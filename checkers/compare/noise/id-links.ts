@@ -71,15 +71,8 @@ export function learnIdLinks(
     });
   }
 
-  /** If each request overwrites both columns, as with its request ID, a race may rightly leave two different IDs in them. */
-  function keepsSeveralIds({ from, to }: Reference): boolean {
-    const countIds = (run: TrialEvent, path: string) =>
-      mentionsOf(run).filter((own) => own.some((one) => one.path === path)).length;
-    return repetitions.flat().some((run) => countIds(run, from) > 1 && countIds(run, to) > 1);
-  }
-
   const byColumn = new Map(repeated.flatMap(listCommonReferences).map((reference) => [reference.from, reference]));
-  const references = [...byColumn.values()].filter((one) => isSteady(one) && (!one.isWeak || keepsSeveralIds(one)));
+  const references = [...byColumn.values()].filter(isSteady);
   return (trial) => references.flatMap((reference) => listLinks(trial, reference));
 }
 

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../../src/support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
-import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, splitAtWords } from './words.js';
+import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, parseTimeWord, splitAtWords } from './words.js';
 
 /**
  * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets a new ID and a
@@ -39,6 +39,14 @@ export interface Variation {
   unsteady: string[];
 }
 
+/** What is known besides the rows. */
+export interface VariationFacts {
+  /** The columns that a counter fills, according to the engine's experiments. */
+  numbered?: readonly string[];
+  /** When the runs took place, in ms since 1970. */
+  now?: number | undefined;
+}
+
 export const ID_MASK = '<id>';
 export const TIME_MASK = '<time>';
 /** For a value that identifies nothing, such as a PIN or a random choice. */
@@ -50,6 +58,7 @@ type Level = (typeof LEVELS)[number];
 
 /** Two unrelated columns often hold the same shorter value, such as the number 17. */
 const MIN_ID_LENGTH = 5;
+const DAY_MS = 86_400e3;
 
 interface Cell {
   value: CellValue;
@@ -66,6 +75,17 @@ interface Column {
   hasTimestamps: boolean;
 }
 
+interface ColumnMask {
+  column: Column;
+  level: Level;
+  /** What replaces a hidden text. */
+  label: string;
+  /** Whether another column that has the same text refers to this one. */
+  hasLinks: boolean;
+  /** Returns whether a text resembles those that the mask was learned from. */
+  fits(text: string): boolean;
+}
+
 /** A value after masking, in which `HOLE` stands for each of the `hidden` texts. */
 interface Masked {
   text: string;
@@ -78,19 +98,19 @@ const HOLE = '\0';
  * Chooses the mask of each column. If different requests need different masks for one column, it gets the strongest.
  *
  * Each element of `settled` has the runs of one order of requests. `late` has further observations of some of those runs, after a
- * long wait. They may add masks, but never make a column unsteady. Control runs have shown that a counter fills the `numbered` columns.
+ * long wait. They may add masks, but never make a column unsteady.
  */
 export function learnVariation(
   settled: readonly Repetitions[],
   late: readonly Repetitions[] = [],
-  numbered: readonly string[] = [],
+  { numbered = [], now }: VariationFacts = {},
 ): Variation {
-  const masks = new Map<string, { column: Column; level: Level; label: string; fits(text: string): boolean }>();
+  const masks = new Map<string, ColumnMask>();
   const unsteady: string[] = [];
   for (const [path, groups] of groupByColumn([...settled, ...late])) {
     const differing = [...groups].filter(([, runs]) => !agree(runs, String));
     if (differing.length === 0) continue;
-    const column = studyColumn([...groups.values()]);
+    const column = studyColumn([...groups.values()], now);
     const levels = differing.map(([, runs]) => findWeakestLevel(runs, column, numbered.includes(path)));
     const level = LEVELS.findLast((one) => levels.includes(one));
     if (level !== undefined) {
@@ -98,7 +118,14 @@ export function learnVariation(
         .flatMap(([, runs]) => runs.flat())
         .flatMap(({ value }) => hide(value, column, level).hidden);
       const label = hidden.some(canIdentify) ? ID_MASK : VALUE_MASK;
-      masks.set(path, { column, level, label, fits: level === 'all' ? () => true : learnResemblance(hidden) });
+      const hasLinks = label === ID_MASK || areScattered(hidden);
+      masks.set(path, {
+        column,
+        level,
+        label,
+        hasLinks,
+        fits: level === 'all' ? () => true : learnResemblance(hidden),
+      });
     } else if (differing.some(([group]) => settled.includes(group))) unsteady.push(path);
   }
 
@@ -111,7 +138,7 @@ export function learnVariation(
     },
     listIds(path, value) {
       const known = masks.get(path);
-      return known?.label === ID_MASK ? hide(value, known.column, known.level).hidden.filter(known.fits) : [];
+      return known?.hasLinks ? hide(value, known.column, known.level).hidden.filter(known.fits) : [];
     },
     varying: [...masks.keys()],
     unsteady,
@@ -140,7 +167,7 @@ function agree(runs: ColumnRuns, toText: (value: CellValue) => string): boolean 
   return new Set(runs.map(serialize)).size === 1;
 }
 
-function studyColumn(groups: readonly ColumnRuns[]): Column {
+function studyColumn(groups: readonly ColumnRuns[], now: number | undefined): Column {
   const stable = new Set<string>();
   for (const runs of groups) {
     const [first, ...others] = runs.map(
@@ -149,8 +176,11 @@ function studyColumn(groups: readonly ColumnRuns[]): Column {
     for (const text of first) if (others.every((other) => other.has(text))) stable.add(text);
   }
   const words = groups.flat(2).flatMap(({ value }) => listWords(value));
+  // A time in ns has as many digits as a snowflake ID, so it must also be near the clock.
+  const isNearClock = (word: string) => now === undefined || Math.abs(parseTimeWord(word)! - now) < DAY_MS;
+  const isTime = (word: string) => mayBeTimestamp(word) && (!/^\d{19}/.test(word) || isNearClock(word));
   const longNumbers = words.filter((word) => !stable.has(word) && /^\d{10}[\d.-]*$/.test(word));
-  return { stable, hasTimestamps: longNumbers.length > 0 && longNumbers.every(mayBeTimestamp) };
+  return { stable, hasTimestamps: longNumbers.length > 0 && longNumbers.every(isTime) };
 }
 
 /** Returns the weakest mask with which a column is equal in all runs. There is none if their numbers of values differ. */
@@ -201,6 +231,13 @@ function canIdentify(text: string): boolean {
   return text.length >= MIN_ID_LENGTH && !isFraction;
 }
 
+/** Returns whether these are random codes of four characters. Unlike the numbers of two counters, two such codes are rarely equal by chance. */
+function areScattered(texts: readonly string[]): boolean {
+  const numbers = texts.map(Number).sort((a, b) => a - b);
+  const areClose = numbers.at(-1)! - numbers[0] < 100 * texts.length;
+  return texts.some((text) => /^[\p{L}\d]{4}$/u.test(text)) && !areClose;
+}
+
 function hide(value: CellValue, column: Column, level: Level): Masked {
   if (level === 'words') return hideWords(value, column);
   const text = String(value);
@@ -210,7 +247,10 @@ function hide(value: CellValue, column: Column, level: Level): Masked {
 /** The punctuation that the alphabets of random IDs have besides letters and digits. */
 const ID_PUNCTUATION = '[-_+/=.]';
 const ONLY_PUNCTUATION = new RegExp(`^${ID_PUNCTUATION}*$`);
-/** Matches a hole with the punctuation around it, except for what separates it from a stable word. `ticket--□_` becomes `ticket-□`. */
+/**
+ * Matches a hole with the punctuation around it, except for what separates it from a stable word. `ticket--□_` becomes `ticket-□`.
+ * The `<` and `>` in the pattern are the edges of `<time>`, which counts as a word.
+ */
 const HOLE_WITH_PUNCTUATION = new RegExp(
   `(?:(?<![\\p{L}\\d>])${ID_PUNCTUATION})*${HOLE}(?:${ID_PUNCTUATION}(?![\\p{L}\\d<]))*`,
   'gu',

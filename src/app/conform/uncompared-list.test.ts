@@ -12,7 +12,7 @@ test('paths are grouped by their reason, and a long group is cut', () => {
   ];
   expect(formatUncompared({ paths }, PLAIN_LAYOUT).join('\n').replaceAll('\n    ', ' ').split('\n')).toEqual([
     'The comparison will not compare these values:',
-    '  changed in the same way by the reads list and show: log, users.credits (in some scenarios)',
+    '  changed by the reads list and show: log, users.credits (in some scenarios)',
     expect.stringMatching(/^ {2}IDs .*: t0\.id, .*, t10\.id, 189 more$/),
     'The comparison needs more runs or a change for these values:',
     expect.stringMatching(/will be tested with two fresh starts: totals\.sum$/),

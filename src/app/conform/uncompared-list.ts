@@ -12,7 +12,7 @@ const STILL_OPEN = 'The comparison needs more runs or a change for these values:
 const DESCRIPTIONS: Record<PreviewedPath['reason'], [heading: string, label: string]> = {
   ignored: [NOT_COMPARED, 'named by compare.ignore'],
   idle: [NOT_COMPARED, 'changed by idle members'],
-  read: [NOT_COMPARED, 'changed in the same way by'],
+  read: [NOT_COMPARED, 'changed by'],
   duration: [NOT_COMPARED, 'durations, which grow with the delay of the network'],
   choice: [NOT_COMPARED, 'random choices'],
   counter: [NOT_COMPARED, 'numbers from a counter, which may have gaps'],

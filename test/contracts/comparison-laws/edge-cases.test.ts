@@ -10,6 +10,7 @@ import {
   set,
   setIfAbsent,
   setText,
+  sleep,
 } from '../../support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../support/fake-service/run-fake.js';
 import { ALPHABETS, generateText, pickOne } from '../../support/fake-service/style.js';
@@ -205,16 +206,48 @@ describe('counters, reads and mixed values', () => {
     }
   });
 
-  test('a correct race passes if each request leaves its request ID in two keys', () => {
+  test.each([4, 16])('two copies of a random code of %d characters must agree after a race', (length) => {
     const random = createRandom(1);
+    const rekeying = (usesLock: boolean): FakeService => ({
+      *pay({ memory }) {
+        while (usesLock && memory.lock) yield* sleep(5);
+        memory.lock = 1;
+        const code = generateText(random, ALPHABETS.letters, length);
+        yield* setText('code-at-door', code);
+        yield* add('changes', 1);
+        yield* setText('code-of-user', code);
+        memory.lock = 0;
+      },
+    });
+    expectVerdict('fail', rekeying(false), RACE);
+    expectVerdict('pass', rekeying(true), RACE);
+  });
+
+  test('a chain that forks fails, although its snowflake IDs look like times', () => {
     const service: FakeService = {
-      *pay() {
-        const requestId = generateText(random, ALPHABETS.hex, 16);
-        yield* setText('last-request-of-user', requestId);
-        yield* add('total', 5);
-        yield* setText('last-request-of-shop', requestId);
+      deposit: () => setText('head', '2100000000000000000'),
+      *pay({ generateId, readClock }) {
+        const id = `21${readClock()}${generateId() % 1e4}`.padEnd(19, '0');
+        yield* setText(`block:${generateId()}`, JSON.stringify({ previous: yield* get('head') }));
+        yield* setText('head', id);
       },
     };
-    expectVerdict('pass', service, RACE);
+    expectVerdict('fail', service, RACE, {}, ['deposit']);
+  });
+
+  test.each([
+    ['25 EUR', 'pass'],
+    ['24 EUR', 'fail'],
+  ] as const)('a charge of 25 EUR and a refund of %s give a %s', (amount, verdict) => {
+    const service: FakeService = {
+      *pay() {
+        if (yield* get('paid')) return 409;
+        const charge = yield* post('/charges', { amount: '25 EUR' });
+        if (yield* setIfAbsent('paid', 1)) return 201;
+        yield* post('/refunds', { charge, amount });
+        return 409;
+      },
+    };
+    expectVerdict(verdict, service, RACE);
   });
 });

@@ -57,6 +57,13 @@ test('an upsert that changes a row only the first time is a first write too', as
   expect((await observe(({ reads }) => ({ accesses: [upsert(reads), SELECT] }))).firstWrites).toEqual(['INSERT carts']);
 });
 
+test('a read that updates other columns of a table than the updates do is a writer', async () => {
+  const setting = (assignment: string) => ({ ...UPDATE, request: `UPDATE totals SET ${assignment} WHERE id = 1` });
+  const findWriters = async (assignment: string) =>
+    (await observe(() => ({ accesses: [setting(assignment)] }), [setting('calls = 7')])).writers;
+  expect([await findWriters('credits = 9'), await findWriters('calls = 8')]).toEqual([['show'], []]);
+});
+
 test('a read that always writes is a writer, unless other operations write the same', async () => {
   const show = () => ({ accesses: [SELECT, LOG] });
   expect(await observe(show)).toEqual({ ...NO_EFFECTS, writers: ['show'] });

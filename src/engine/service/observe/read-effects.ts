@@ -55,8 +55,8 @@ export async function findReadEffects(
     const second = sent[1]?.accesses ?? [];
     const isInSecond = (exchange: TrafficExchange) =>
       second.some((one) => one.label === exchange.label && hasWritten(one) === hasWritten(exchange));
-    const isInOtherOperation = ({ label }: TrafficExchange) =>
-      model.found.some(({ operation, exchange }) => operation !== name && exchange.label === label);
+    const isInOtherOperation = (write: TrafficExchange) =>
+      model.found.some(({ operation, exchange }) => operation !== name && areSameWrite(exchange, write));
     const writes = [...first, ...accessesOf(name)].filter(hasWritten);
     const firstWrites = first.filter((one) => hasWritten(one) && !isInSecond(one));
     found.firstWrites.set(name, firstWrites);
@@ -70,6 +70,13 @@ export async function findReadEffects(
   for (const update of updates.filter((name) => isObserved(inputs, name)))
     found.remembered.set(update, await listRememberedReads(inputs, model, update, mayUseMemory));
   return found;
+}
+
+/** Two updates of one table have the same label, but `SET seen_at = now()` and `SET credits = credits - 1` are different writes. */
+function areSameWrite(a: TrafficExchange, b: TrafficExchange): boolean {
+  const assignmentsOf = ({ request }: TrafficExchange) =>
+    /^update\b.*?\bset\b(.*?)(?:\bwhere\b|$)/is.exec(request)?.[1].replace(/'[^']*'|\d+/g, '');
+  return a.label === b.label && assignmentsOf(a) === assignmentsOf(b);
 }
 
 /**

@@ -113,12 +113,13 @@ function acceptRandomColumn(round: Round, order: Order, samples: readonly Sample
 function* testSuspects(round: Round, order: Order, suspects: readonly string[]): TrialTask {
   const { crossTrial, pace } = round.runner;
   const untested = suspects.filter((path) => !crossTrial.columnsDifferingBetweenStarts.has(path));
-  if (untested.length > 0 && !pace.isDryRun) yield* ruleOutMemory(round, order, untested);
-  for (const path of untested)
-    (pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts).add(path);
+  const needsStarts = untested.length > 0 && !pace.isDryRun;
+  if (needsStarts) yield* ruleOutMemory(round, order, untested);
+  const decided = pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts;
+  for (const path of untested) decided.add(path);
   for (const path of suspects) rememberAsGenerated(round, order, path);
   // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.
-  if (untested.length > 0) throw new NewRoundError();
+  if (needsStarts) throw new NewRoundError();
 }
 
 function rememberAsGenerated({ runner }: Round, order: Order, path: string): void {
