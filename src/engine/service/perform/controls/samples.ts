@@ -12,7 +12,11 @@ import type { Sample } from './word-series.js';
 
 /**
  * A sample is what one serial run has stored. The experiments that explain why a column varies compare many samples. They take most of them
- * from runs of their own, which the history does not record, because the checker needs only the conclusion.
+ * from runs of their own, which the history does not record, because the checker needs only the conclusion. This is a sample of `book`:
+ *
+ *   {rows: [the added booking {id: 20000007, charge: 'ch_81', code: 4711}], clock: [start, end], knownIds: {'20000007', 'ch', '81'}}
+ *
+ * `knownIds` has the words, which are the runs of letters and digits, of the IDs whose source is known. So only `code` needs an experiment.
  */
 
 /** The requests of a serial run, such as `[book, cancel]`. */
@@ -49,6 +53,7 @@ export function* performSample(
 }
 
 function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sample {
+  // The compared rows lack the replies of stubs, so the IDs are taken from everything that was recorded.
   const recorded = flattenChanges(run.changes);
   const stubReplies = recorded.flatMap(({ source, cells }) =>
     source.kind === 'call' ? cells.filter(isReplyCell) : [],
@@ -56,7 +61,7 @@ function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sam
   const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
   const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
   const rows = serial.rowsOf(run);
-  // These are the IDs from stored counters, which the checker has made unique.
+  // The checker gives each ID from a known counter in a store a prefix that differs in each run. That difference needs no experiment either.
   const renumbered = rows.flatMap(({ cells }) => cells.flatMap(({ value }) => listWords(value).filter(isRenumberedId)));
   return { rows, clock: run.clock!, knownIds: new Set([...ids, ...renumbered].flatMap(listWords)) };
 }

@@ -33,7 +33,14 @@ import type { PerformedTrial } from '../trial/trial-runner.js';
  * A plan with two requests is a race, and a plan with one is a trial with a fault. An observation of the payment looks like
  * `{stage: 'settled', test: {name: 'crash after COMMIT'}, requests: [{operation: 'pay', outcome: 'timeout'}], changes}`, and
  * `observeTrial` makes one. Given the trial's `test`, it records a further observation of that trial. Without a test, it records normal
- * behavior and updates `round.serial`, the checker's analysis of which states are allowed. `pace` holds the waits in ns.
+ * behavior and updates `round.serial`, the checker's analysis of which states are allowed.
+ *
+ * `pace` holds the waits in ns. These matter here, with their usual values in the simulator:
+ *
+ *   pace.wait, round.wait   100 ms   after each request, as the scenario states it, and as this round uses it, which may be longer
+ *   pace.firstRecheck       1 s      before a differing state is read again. Each further wait doubles the total
+ *   pace.long               35 s     bounds the watch after a race or a serial run, and outlasts most locks and retries
+ *   pace.watch              90 s     bounds the watch after a fault
  */
 
 /** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
@@ -74,18 +81,19 @@ export function* investigate(
   const waitAfterFault = plan.isInBackground || plan.isLeased ? pace.watch.background : pace.watch.foreground;
   const longWait = Math.max(pace.wait, Math.min(waitAfterFault, pace.long));
   const investigation = { trial, observations, plan, waitAfterFault, longWait, changedAfter: 0 };
-  const checks = [
-    watchState,
-    sendAgain,
-    restartWithoutRequest,
-    watchSlowTimers,
-    replaceBrokenConnections,
+  // These continue the trial, so they come first. Every other check restores the stores, which destroys the trial's state.
+  const continuations = [watchState, sendAgain];
+  // These need no healthy connection. `replaceBrokenConnections` then repairs any, for the runs that send requests.
+  const runsWithoutRequests = [restartWithoutRequest, watchSlowTimers];
+  // These may come in any order, and the costliest are last.
+  const runsWithRequests = [
     measureDurations,
     findIdCounters,
     sendBackToBack,
     repeatSerialRuns,
     repeatSerialRunsPatiently,
   ];
+  const checks = [...continuations, ...runsWithoutRequests, replaceBrokenConnections, ...runsWithRequests];
   for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
 }
 

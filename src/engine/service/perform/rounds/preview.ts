@@ -11,8 +11,8 @@ import type { TrialRunner } from '../trial/trial-runner.js';
 import { runEachAlone } from './run-round.js';
 
 /**
- * Shows in a dry run what the comparison will leave out. Every round begins with the serial runs of each single request, and learns from
- * them what is noise. A preview performs only that beginning, in just enough scenarios to see each operation work once.
+ * Shows in a dry run what the comparison will leave out. A round is a scenario's serial runs and trials. It begins with the serial
+ * runs of each single request, and learns from them what is noise. A preview performs only that beginning, in just enough scenarios to see each operation work once.
  *
  * Noise is data that differs between equal runs, such as IDs. A control is an extra run that finds its cause. The costliest one starts all
  * members twice more (two fresh starts).
@@ -107,17 +107,29 @@ function* runUntilFinished(
   try {
     yield* runEachAlone(round, reads, tested);
   } catch (error) {
+    // Later scenarios must not reuse the serial runs of a round that has failed.
     runner.crossTrial.saved?.serialRuns.clear();
+    // This happens at most twice, when the databases' ID counters must be left where they were.
     if (error instanceof NewRoundError) return yield* runUntilFinished(runner, reads, tested);
     if (!(error instanceof UnsteadyError)) throw error;
-    const { paths, requests } = error.unsteadiness;
-    const unexplained = [...paths, ...[...reads, ...tested].flatMap((one) => listUnexplainedColumns(round, [one]))];
-    // A rate limit in memory has no column.
-    if (requests !== undefined && unexplained.length === 0) unexplained.push(`reply of ${requests[0].operation}`);
-    for (const path of unexplained) open.push({ path, reason: requests === undefined ? 'unsteady' : 'memory' });
+    open.push(...explainUnsteadiness(round, [...reads, ...tested], error));
   }
   for (const path of round.postponedColumns) open.push({ path, reason: 'untested' });
   return { round, open };
+}
+
+/** Equal runs have differed: either in their data, or because a request was once refused, which shows that a member remembers. */
+function explainUnsteadiness(
+  round: Round,
+  sent: readonly OperationStep[],
+  { unsteadiness }: UnsteadyError,
+): PreviewedPath[] {
+  const paths = [...unsteadiness.paths, ...sent.flatMap((one) => listUnexplainedColumns(round, [one]))];
+  const onceRefused = unsteadiness.requests?.[0];
+  if (onceRefused === undefined) return paths.map((path) => ({ path, reason: 'unsteady' }));
+  // A rate limit in memory has no column.
+  const remembered = paths.length > 0 ? paths : [`reply of ${onceRefused.operation}`];
+  return remembered.map((path) => ({ path, reason: 'memory' }));
 }
 
 /** Gives each path the first of its reasons. `compared` has the paths whose changes some scenario compares. */

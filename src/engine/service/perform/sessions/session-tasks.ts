@@ -6,7 +6,7 @@ import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { EventRange } from '../trial/excerpt.js';
-import { copyExchanges, keepRecentExchanges } from '../trial/trial-traffic.js';
+import { collectTrace, keepRecentExchanges } from '../trial/trial-traffic.js';
 import type { MemberSessionOptions, Session } from './session.js';
 import type { SessionTask } from './session-driver.js';
 import type { SharedOutcome } from './shared-members.js';
@@ -71,16 +71,24 @@ export async function traceOnSession(
   // are therefore stopped, and a later scenario can hit the assertion again on new ones.
   const hasFailedAssertion = runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail');
   if (hasFailedAssertion) await session.close();
-  const sent = exchanges.filter(({ start }) => start >= window.start && start < window.end);
-  // The traffic is that of the script, preceded by some earlier exchanges. Those show when the next poll is due, and which blocking
-  // reads are open. A script of only waits records the idle members, so it gets only the open reads, and no work of earlier requests.
-  const hasRequests = scenario.steps!.some((step) => !('wait' in step));
-  // `omitted` counts the exchanges that the capture has dropped because it was full.
-  const traffic = {
-    exchanges: copyExchanges(keepRecentExchanges(before), sent, hasRequests),
-    omitted: countOmittedSince(window.start, { exchanges, omitted }),
-  };
+  const traffic = selectScriptTraffic(scenario, { exchanges, omitted }, window);
   return { log, traffic, connections: session.listConnections(), window, changed, output };
+}
+
+/**
+ * Returns the exchanges that began during a script, after the members' latest earlier ones. Those help to tell a worker's next poll, or the
+ * reply to a read that was already blocking, from work that the script has caused.
+ */
+function selectScriptTraffic(
+  scenario: Scenario,
+  all: CapturedTraffic,
+  window: { start: number; end: number },
+): CapturedTraffic {
+  const earlier = keepRecentExchanges(all.exchanges.filter(({ start }) => start < window.start));
+  const sent = all.exchanges.filter(({ start }) => start >= window.start && start < window.end);
+  const isIdle = scenario.steps!.every((step) => 'wait' in step);
+  // `omitted` counts the exchanges that the capture has dropped because it was full.
+  return { exchanges: collectTrace(earlier, sent, { isIdle }), omitted: countOmittedSince(window.start, all) };
 }
 
 /** Runs the trials of a scenario. Returns undefined if the members did not start. */
@@ -101,6 +109,7 @@ export async function compareOnSession(
 
 /** Returns the exchanges that overlap these ranges of events in time. The last range is the scenario's own. */
 function selectTraffic(session: Session, ranges: readonly EventRange[]): CapturedTraffic {
+  // An exchange may precede the first event that records it, so a span begins at the event before its range.
   const spans = ranges.map(([start, end]) => ({
     from: session.timeOf(Math.max(0, start - 1)),
     to: session.timeOf(end),

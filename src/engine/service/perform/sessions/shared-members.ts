@@ -34,6 +34,15 @@ import {
  * and its witness is sent again: a script in which `book` has worked on these members before. If the witness works, the result stands. If
  * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
  * then, the members are unusable, and the scenario needs new ones.
+ *
+ * So a scenario ends in one of three ways:
+ *
+ *   returns its `ranges`          Its result stands, and the members go on.
+ *   returns `isLast`              Its result stands, but the members are spent, as after an exit or after trials with fresh members.
+ *   throws UnusableMembersError   An earlier scenario may have spoiled its result, so the caller repeats it on new members.
+ *
+ * An excerpt consists of the members' start, the preparation that `marks` remembers, the serial runs in `usedSerialRuns`, and all events
+ * from `nextEvent` on. `beginNextExcerpt` resets the last two.
  */
 
 /** How a scenario has ended. */
@@ -56,7 +65,8 @@ interface SharedState {
   crossTrial: CrossTrialState;
   /**
    * Keeps copies of the stores from before and after `given`. `rewind('keep')` restores the second. `rewind('renew')` restores the
-   * first, and sends `given` again. `areUsed()` says whether a scenario has run on these members.
+   * first, and sends `given` again. `rewind('renew-if-old')` does that only if its tokens may soon expire.
+   * `areUsed()` says whether a scenario has run on these members.
    */
   marks: StoreMarks;
   /** The witness of each operation that has ever worked (`byOperation`), and the `suspects` of the current scenario. */
@@ -244,7 +254,8 @@ function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, scrip
 function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<PreparedTrials | undefined> {
   const { ports, marks } = shared;
   const { steps: script = [], limits } = scenario;
-  // If the previous scenario had the same script, the state that it prepared is used again.
+  // If the previous scenario had the same script, the state that it prepared is used again. The key comes from the file's text, because
+  // the parsed entries have line numbers, which differ between scenarios.
   const key = canonicalJson(Object(scenario.source).steps ?? []);
   const wereUsed = marks.areUsed();
   function* prepare(renewal: GivenRenewal): TrialTask<boolean> {

@@ -6,7 +6,7 @@ import { planCrashOf, planFaultAt } from './trial-faults.js';
 import type { LoneTrace } from './trial-plans.js';
 import { TrialError } from './trial-ports.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
-import { copyExchanges } from './trial-traffic.js';
+import { collectTrace } from './trial-traffic.js';
 import { repeatUntilServed } from './unserved-requests.js';
 
 /**
@@ -84,7 +84,7 @@ function* attemptSerialRun(
     end: context.now(),
     // A window says which request caused which traffic. Only runs of one request use it, and that request gets all of the traffic.
     windows: order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity })),
-    exchanges: copyExchanges(traffic.earlier, traffic.sent, order.length > 0),
+    exchanges: collectTrace(traffic.earlier, traffic.sent, { isIdle: order.length === 0 }),
     connections: members.wire.listConnections(),
     latencyMs,
   };

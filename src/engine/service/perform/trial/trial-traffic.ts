@@ -64,15 +64,15 @@ export function keepRecentExchanges(exchanges: readonly TrafficExchange[]): Traf
 }
 
 /**
- * Returns the exchanges of a trace. They are copies, because the decoders go on changing them, as when a later request wakes a
- * blocking read. A trace without requests defines what is routine, so it must not include the work of earlier requests. Of the earlier
- * exchanges, it therefore gets only those that are still unanswered.
+ * Returns the exchanges of a trace: those `sent` during it, after some `earlier` ones. They are copies, because the decoders go on changing
+ * them, as when a later request wakes a blocking read.
  */
-export function copyExchanges(
+export function collectTrace(
   earlier: readonly TrafficExchange[],
   sent: readonly TrafficExchange[],
-  hasRequests: boolean,
+  { isIdle }: { isIdle: boolean },
 ): TrafficExchange[] {
-  const before = hasRequests ? earlier : earlier.filter(({ outcome }) => outcome === 'unanswered');
+  // An idle trace shows what is routine, such as polls. So it must not include the work of earlier requests, but only the open reads.
+  const before = isIdle ? earlier.filter(({ outcome }) => outcome === 'unanswered') : earlier;
   return [...before, ...sent].map((one) => ({ ...one }));
 }
