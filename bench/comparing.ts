@@ -96,6 +96,7 @@ function measureCorrectService(system: string, project: Project, beside: string 
   if (beside !== undefined) {
     const other = measureSuite([system], project, beside);
     print(`beside: ${formatSuite(other)}`);
+    ensureExitCode(other, 0);
     print(formatTarget((100 * suite.seconds) / other.seconds, TARGETS.percentOfBeside, '% of the time beside'));
   }
   ensureExitCode(suite, 0);

@@ -147,7 +147,7 @@ function identifiesCall(
 function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[], isRace: boolean): boolean {
   const { fromReply, sharesGeneratedValue, sharedFields, hasOtherFields } = findCommonValues(later, call, serialCells);
   const repeatsEnoughFields = sharedFields.length > (hasOtherFields ? 1 : 0);
-  const sharesNumber = sharedFields.some(({ value }) => /\d/.test(String(value)) && Number.isFinite(Number(value)));
+  const sharesNumber = sharedFields.some(isAmount);
   return fromReply.length > 0 || sharesGeneratedValue || (repeatsEnoughFields && (isRace || sharesNumber));
 }
 
@@ -158,17 +158,17 @@ function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly
 function hasSameAmounts(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
   const isInSerialRun = (cell: Cell) =>
     serialCells.some(({ column, value }) => column === cell.column && value === cell.value);
-  const amounts = listSentCells(call).filter(isInSerialRun);
-  // An amount may have a unit, as in `25 EUR`. Any other text never counts as different.
-  const unitOf = ({ value }: Cell) => String(value).replace(/[-\d.,' ]/g, '');
-  const magnitudeOf = ({ value }: Cell) => Math.abs(readAmount(value) ?? 0);
-  const contradicts = (cell: Cell, amount: Cell) =>
-    cell.column === amount.column &&
-    cell.column !== 'path' &&
-    unitOf(cell) === unitOf(amount) &&
-    magnitudeOf(cell) !== magnitudeOf(amount);
-  const differs = (cell: Cell) => amounts.some((amount) => contradicts(cell, amount));
+  const amounts = listSentCells(call).filter((cell) => isAmount(cell) && isInSerialRun(cell));
+  const magnitudeOf = ({ value }: Cell) => Math.abs(readAmount(value)!);
+  const differs = (cell: Cell) =>
+    isAmount(cell) &&
+    amounts.some((amount) => amount.column === cell.column && magnitudeOf(amount) !== magnitudeOf(cell));
   return !listSentCells(later).some(differs);
+}
+
+/** Such as 25, `-$1,010.00`, `EUR 25` or `25 points`, but not `order-17`. */
+function isAmount({ value }: Cell): boolean {
+  return /^[-+]?(?:\p{Sc}|[A-Z]{3} ?)?[-+]?\d[\d.,' ]*(?:\p{Sc}|\p{L}*)$/u.test(String(value));
 }
 
 function listSentCells({ cells }: ChangedRow): Cell[] {

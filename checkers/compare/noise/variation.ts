@@ -49,7 +49,7 @@ export interface VariationFacts {
 
 export const ID_MASK = '<id>';
 export const TIME_MASK = '<time>';
-/** For a value that identifies nothing, such as a PIN or a random choice. */
+/** For a value that is too short to be an ID, or for a random choice. */
 export const VALUE_MASK = '<generated>';
 
 /** The masks 1 to 3 of the list above, from the weakest to the strongest. */
@@ -58,7 +58,7 @@ type Level = (typeof LEVELS)[number];
 
 /** Two unrelated columns often hold the same shorter value, such as the number 17. */
 const MIN_ID_LENGTH = 5;
-const DAY_MS = 86_400e3;
+const YEAR_AND_A_MONTH_MS = 400 * 86_400e3;
 
 interface Cell {
   value: CellValue;
@@ -118,7 +118,7 @@ export function learnVariation(
         .flatMap(([, runs]) => runs.flat())
         .flatMap(({ value }) => hide(value, column, level).hidden);
       const label = hidden.some(canIdentify) ? ID_MASK : VALUE_MASK;
-      const hasLinks = label === ID_MASK || areScattered(hidden);
+      const hasLinks = label === ID_MASK || (!numbered.includes(path) && areScattered(hidden));
       masks.set(path, {
         column,
         level,
@@ -177,7 +177,7 @@ function studyColumn(groups: readonly ColumnRuns[], now: number | undefined): Co
   }
   const words = groups.flat(2).flatMap(({ value }) => listWords(value));
   // A time in ns has as many digits as a snowflake ID, so it must also be near the clock.
-  const isNearClock = (word: string) => now === undefined || Math.abs(parseTimeWord(word)! - now) < DAY_MS;
+  const isNearClock = (word: string) => now === undefined || Math.abs(parseTimeWord(word)! - now) < YEAR_AND_A_MONTH_MS;
   const isTime = (word: string) => mayBeTimestamp(word) && (!/^\d{19}/.test(word) || isNearClock(word));
   const longNumbers = words.filter((word) => !stable.has(word) && /^\d{10}[\d.-]*$/.test(word));
   return { stable, hasTimestamps: longNumbers.length > 0 && longNumbers.every(isTime) };
@@ -234,7 +234,7 @@ function canIdentify(text: string): boolean {
 /** Returns whether these are random codes of four characters. Unlike the numbers of two counters, two such codes are rarely equal by chance. */
 function areScattered(texts: readonly string[]): boolean {
   const numbers = texts.map(Number).sort((a, b) => a - b);
-  const areClose = numbers.at(-1)! - numbers[0] < 100 * texts.length;
+  const areClose = numbers.at(-1)! - numbers[0] < Math.min(1000, 100 * texts.length);
   return texts.some((text) => /^[\p{L}\d]{4}$/u.test(text)) && !areClose;
 }
 

@@ -178,7 +178,10 @@ export function listUncompared({ bookkeeping, varying, omissions }: ComparisonSu
   return [
     'A bug that serial runs share: the comparison takes them to be right, so it does not find one.',
     ...describe('The comparison of data that changes without any update', bookkeeping),
-    ...describe('The comparison of generated values, such as IDs and times, apart from which rows share them', varying),
+    ...describe(
+      'The comparison of generated values, such as IDs and times, apart from which rows share an ID',
+      varying,
+    ),
     ...omissions.map((text) => `Left out of the comparison: ${text}.`),
     "The comparison of the members' own files, and of memory that no read shows.",
     "A crash between writes to the members' own files: no traffic shows those writes.",

@@ -242,9 +242,9 @@ describe('counters, reads and mixed values', () => {
     const service: FakeService = {
       *pay() {
         if (yield* get('paid')) return 409;
-        const charge = yield* post('/charges', { amount: '25 EUR' });
+        const charge = yield* post('/charges', { amount: '25 EUR', reference: 'step-1' });
         if (yield* setIfAbsent('paid', 1)) return 201;
-        yield* post('/refunds', { charge, amount });
+        yield* post('/refunds', { charge, amount, reference: 'step-2' });
         return 409;
       },
     };

@@ -75,7 +75,9 @@ export async function findReadEffects(
 /** Two updates of one table have the same label, but `SET seen_at = now()` and `SET credits = credits - 1` are different writes. */
 function areSameWrite(a: TrafficExchange, b: TrafficExchange): boolean {
   const assignmentsOf = ({ request }: TrafficExchange) =>
-    /^update\b.*?\bset\b(.*?)(?:\bwhere\b|$)/is.exec(request)?.[1].replace(/'[^']*'|\d+/g, '');
+    /^update\b.*?\bset\b(.*?)(?:\bwhere\b|$)/is
+      .exec(request)?.[1]
+      .replace(/'[^']*'|\b(?:null|true|false)\b|-?\b\d+(?:\.\d+)?/gi, '');
   return a.label === b.label && assignmentsOf(a) === assignmentsOf(b);
 }
 

@@ -1,7 +1,7 @@
 import type { TrialTask } from '../trial/task.js';
 import { RememberedError, type Round } from './round.js';
 import { type Order, takeSample } from './samples.js';
-import { hasKnownSource, listSeries, type Sample, type Series } from './word-series.js';
+import { hasKnownIds, listSeries, type Sample, type Series } from './word-series.js';
 
 /**
  * Tells a member's memory from other sources of rising values, by starting all members twice and repeating the requests after each start:
@@ -39,5 +39,5 @@ function isEqualInBothStarts(allSeries: readonly Series[]): boolean {
     const words = series.map(({ word }) => word);
     return `${words.slice(0, words.length / 2)}` === `${words.slice(words.length / 2)}`;
   }
-  return allSeries.length === 0 || allSeries.some((series) => !hasKnownSource(series) && repeats(series));
+  return allSeries.length === 0 || allSeries.some((series) => !hasKnownIds(series) && repeats(series));
 }

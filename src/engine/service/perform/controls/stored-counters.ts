@@ -91,7 +91,8 @@ function* findHolders(
   const { change, before, after } = raised;
   const isCounter = ({ row, column }: StoredWord) =>
     row.source.name === change.name && column === raised.column && identifyRow(row) === identifyChange(change);
-  const start = FAR_AHEAD + before;
+  // The odd number keeps the last digits from being those of the usual runs.
+  const start = FAR_AHEAD + before + 357;
   const textAt = (words: WordsByPlace, place: string) => textOf(words.get(place)?.filter((one) => !isCounter(one)));
   let places = [...steady.keys()];
   let previous = steady;

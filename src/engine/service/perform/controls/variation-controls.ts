@@ -115,8 +115,8 @@ function* testSuspects(round: Round, order: Order, suspects: readonly string[]):
   const untested = suspects.filter((path) => !crossTrial.columnsDifferingBetweenStarts.has(path));
   const needsStarts = untested.length > 0 && !pace.isDryRun;
   if (needsStarts) yield* ruleOutMemory(round, order, untested);
-  const decided = pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts;
-  for (const path of untested) decided.add(path);
+  const handled = pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts;
+  for (const path of untested) handled.add(path);
   for (const path of suspects) rememberAsGenerated(round, order, path);
   // A fresh start has repeated the setup requests, so the earlier serial runs have other IDs and tokens than later ones would.
   if (needsStarts) throw new NewRoundError();

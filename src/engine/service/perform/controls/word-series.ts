@@ -93,11 +93,15 @@ function align(texts: readonly string[], split: (text: string) => string[]): str
 
 /** Returns whether a series needs no control: it has IDs from a known source, readings of the clock, or hashes. */
 export function hasKnownSource(series: Series): boolean {
-  const isKnownId = ({ word, sample }: Series[number]) =>
-    [word, readNumberInWord(word)].some((id) => sample.knownIds.has(String(id)));
   const [first, ...others] = series;
   const areTokens = others.every(({ word }) => word === first.word || areUnrelated(first.word, word));
-  return series.every(isKnownId) || areTokens || followsClock(series);
+  return hasKnownIds(series) || areTokens || followsClock(series);
+}
+
+export function hasKnownIds(series: Series): boolean {
+  return series.every(({ word, sample }) =>
+    [word, readNumberInWord(word)].some((id) => sample.knownIds.has(String(id))),
+  );
 }
 
 /** A stored time may be rounded to a second, or to a day if it has no time of day. */
