@@ -15,6 +15,15 @@ import { type Cell, type ChangedRow, flattenChanges, isReplyCell } from '../stat
  * call is *needless* and counts against the trial. Any other call on such a route, such as a request for a new token, only gets a note.
  *
  * So there are two tests. `identifiesCall` decides whether a later call excuses a surplus one, and `refersToCall` whether it may be needless.
+ * A constant such as a client's ID may excuse a call, but must not accuse one. After the charge `{order: 'order-123', amount: 5}`, whose
+ * reply has the ID `ch_7`:
+ *
+ *   The later call sends                Excuses a surplus charge   Is needless without one
+ *   {charge: 'ch_7'}                    yes                        yes
+ *   {order: 'order-123', amount: 5}     yes                        yes
+ *   {order: 'order-123', why: 'late'}   yes                        only if each run has another order
+ *   {amount: 5}                         no                         yes
+ *   {level: 'low'}                      no                         no
  *
  * A route is the stub's name, the method and the path, as above. Each call is represented as a row, whose cells are the fields that
  * the service has sent and those of the stub's reply.

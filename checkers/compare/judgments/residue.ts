@@ -1,6 +1,6 @@
 import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
-import { TIME_MASK } from '../noise/variation.js';
+import { TIME_MASK } from '../noise/hide-words.js';
 import { type ChangedRow, KEY_COLUMN } from '../state/rows.js';
 import { listChangedCells, type NetState, toNetState } from '../state/states.js';
 

@@ -1,8 +1,9 @@
 import type { KnownNoise, TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { type CellValue, type ChangedRow, isKeyCell, pathOfCell } from '../state/rows.js';
+import { TIME_MASK } from './hide-words.js';
 import { nameColumn } from './id-counters.js';
-import { type Mask, TIME_MASK } from './variation.js';
+import type { Mask } from './variation.js';
 
 /**
  * Finds a number that a counter has given out twice. Suppose that a member numbers its invoices in memory. A restore does not reset

@@ -2,7 +2,8 @@ import { parseStoredTime } from '../../../src/history/store-changes.js';
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { type ChangedRow, pathOfCell } from '../state/rows.js';
-import { type Mask, TIME_MASK } from './variation.js';
+import { TIME_MASK } from './hide-words.js';
+import type { Mask } from './variation.js';
 
 /**
  * Stored times are masked, but a time in the future is business data, such as the end of a subscription. It is compared

@@ -3,7 +3,8 @@ import { pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { type Bookkeeping, RUNS_TO_CONTEST } from './bookkeeping.js';
 import type { ComparedRows } from './compared-rows.js';
-import { ID_MASK, TIME_MASK } from './variation.js';
+import { TIME_MASK } from './hide-words.js';
+import { ID_MASK } from './variation.js';
 
 /** A table or column whose values are not compared, and why, as in `{path: 'bookings.id', reason: 'id'}`. A dry run prints these. */
 export interface UncomparedPath {

@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../../src/support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
-import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, parseTimeWord, splitAtWords } from './words.js';
+import { type Column, HOLE, hideWords, type Masked } from './hide-words.js';
+import { areUnrelated, listWords, mayBeTimestamp, parseTimeWord } from './words.js';
 
 /**
  * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets a new ID and a
@@ -18,6 +19,10 @@ import { areUnrelated, isWrittenTime, listWords, mayBeTimestamp, parseTimeWord, 
  * must also be new in each run, because a column that alternates between a few values may show unfinished work. Such a column gets no mask,
  * and is *unsteady*. Two kinds of column may repeat their values, and only they may get mask 3: those that a counter fills, and those with
  * *tokens*, which are texts as different as two hashes.
+ *
+ * The hidden texts of a column are *IDs* if they are unlikely to equal another value by chance. id-links.ts then compares which rows share
+ * them. For example, two runs store `paid 90 for 81234` and `paid 90 for 81235`. The stable words are `paid`, `90` and `for`, so mask 1 gives
+ * `paid 90 for <id>`, and 81234 is the first run's ID. A group is the repetitions of one order of requests.
  *
  * Masks would also hide that a member remembers earlier runs, as with a cached balance that goes 90, 80, 70. The engine rules that out
  * with control runs before it relies on a mask. A path names a column with its table, as in `bookings.ticket`.
@@ -48,7 +53,6 @@ export interface VariationFacts {
 }
 
 export const ID_MASK = '<id>';
-export const TIME_MASK = '<time>';
 /** For a value that is too short to be an ID, or for a random choice. */
 export const VALUE_MASK = '<generated>';
 
@@ -68,13 +72,6 @@ interface Cell {
 /** The cells of one column in each of several equal runs. */
 type ColumnRuns = Cell[][];
 
-/** What the masks of a column depend on. */
-interface Column {
-  stable: ReadonlySet<string>;
-  /** Whether its numbers of ten digits and more are times. */
-  hasTimestamps: boolean;
-}
-
 interface ColumnMask {
   column: Column;
   level: Level;
@@ -85,14 +82,6 @@ interface ColumnMask {
   /** Returns whether a text resembles those that the mask was learned from. */
   fits(text: string): boolean;
 }
-
-/** A value after masking, in which `HOLE` stands for each of the `hidden` texts. */
-interface Masked {
-  text: string;
-  hidden: string[];
-}
-
-const HOLE = '\0';
 
 /**
  * Chooses the mask of each column. If different requests need different masks for one column, it gets the strongest.
@@ -198,6 +187,7 @@ function findWeakestLevel(runs: ColumnRuns, column: Column, isNumbered: boolean)
   );
 }
 
+/** Returns whether the values that differ between the runs are as unrelated as hashes. */
 function holdsTokens(runs: ColumnRuns): boolean {
   const texts = runs.map((cells) => new Set(cells.map(({ value }) => String(value))));
   const [first, ...others] = new Set(
@@ -234,6 +224,7 @@ function canIdentify(text: string): boolean {
 /** Returns whether these are random codes of four characters. Unlike the numbers of two counters, two such codes are rarely equal by chance. */
 function areScattered(texts: readonly string[]): boolean {
   const numbers = texts.map(Number).sort((a, b) => a - b);
+  // A counter rises by far less than 100 in each run, while random codes spread over thousands. For letters, the difference is NaN.
   const areClose = numbers.at(-1)! - numbers[0] < Math.min(1000, 100 * texts.length);
   return texts.some((text) => /^[\p{L}\d]{4}$/u.test(text)) && !areClose;
 }
@@ -242,35 +233,4 @@ function hide(value: CellValue, column: Column, level: Level): Masked {
   if (level === 'words') return hideWords(value, column);
   const text = String(value);
   return level === 'values' && column.stable.has(text) ? { text, hidden: [] } : { text: HOLE, hidden: [text] };
-}
-
-/** The punctuation that the alphabets of random IDs have besides letters and digits. */
-const ID_PUNCTUATION = '[-_+/=.]';
-const ONLY_PUNCTUATION = new RegExp(`^${ID_PUNCTUATION}*$`);
-/**
- * Matches a hole with the punctuation around it, except for what separates it from a stable word. `ticket--□_` becomes `ticket-□`.
- * The `<` and `>` in the pattern are the edges of `<time>`, which counts as a word.
- */
-const HOLE_WITH_PUNCTUATION = new RegExp(
-  `(?:(?<![\\p{L}\\d>])${ID_PUNCTUATION})*${HOLE}(?:${ID_PUNCTUATION}(?![\\p{L}\\d<]))*`,
-  'gu',
-);
-
-/** A random ID such as `x7-Kq_2` consists of several words, and may begin or end with punctuation. All of that becomes one hole. */
-function hideWords(value: CellValue, { stable, hasTimestamps }: Column): Masked {
-  const parts = splitAtWords(value);
-  const hidden: string[] = [];
-  let text = '';
-  for (let i = 1; i < parts.length; i += 2) {
-    const gap = parts[i - 1];
-    const word = parts[i];
-    if (isWrittenTime(word) || (hasTimestamps && mayBeTimestamp(word))) text += gap + TIME_MASK;
-    else if (stable.has(word)) text += gap + word;
-    else if (text.endsWith(HOLE) && ONLY_PUNCTUATION.test(gap)) hidden.push(hidden.pop() + gap + word);
-    else {
-      text += gap + HOLE;
-      hidden.push(word);
-    }
-  }
-  return { text: (text + parts.at(-1)).replace(HOLE_WITH_PUNCTUATION, HOLE), hidden };
 }
