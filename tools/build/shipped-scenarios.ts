@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { globSync } from 'tinyglobby';
 import { describeExampleNode } from '../../src/cli/starters/node.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
+import { openScenario } from '../../src/engine/run/open-scenario.js';
 import { SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
 import { digestScenarioPlan } from '../../src/engine/scenario/plan-digest.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -14,11 +16,18 @@ export function listShippedScenarios(): BuiltFile[] {
     cwd: PACKAGE_ROOT,
     absolute: true,
     ignore: ['**/node_modules/**', '**/runs/**'],
-  }).map((file) => readFileSync(file, 'utf8'));
+  });
   const starters = Object.keys(SYSTEMS).map((system) =>
     describeExampleNode(system, 'javascript', '.').formatScenario('node'),
   );
-  const documents = [...files, ...starters].map((text) => Object(load(text)));
+  const documents = [...files.map(readDocument), ...starters.map((text) => Object(load(text)))];
   const digests = documents.filter((document) => 'system' in document).map(digestScenarioPlan);
   return [{ path: SHIPPED_DIGESTS_FILE, contents: JSON.stringify([...new Set(digests)].sort()) }];
+}
+
+/** A run sees a scenario with its short forms expanded. Only the bundled steps use them, and parsing all files would slow the build. */
+function readDocument(file: string): Record<string, unknown> {
+  const document = Object(load(readFileSync(file, 'utf8')));
+  const mayUseShortForms = file.startsWith(join(PACKAGE_ROOT, 'scenarios')) && 'steps' in document;
+  return mayUseShortForms && document.system in SYSTEMS ? Object(openScenario(file).source) : document;
 }
