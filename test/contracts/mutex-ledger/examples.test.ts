@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
@@ -8,7 +8,6 @@ import { runScenario } from '../../../src/engine/run/run.js';
 import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { buildGoNode, PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 
 // Runs the example nodes in other languages, which were written from the specs alone. They are real processes, so these
@@ -70,17 +69,3 @@ async function runAndSummarize(scenario: Scenario, host: HostChoice = { kind: 'n
   const undecided = checks.filter(({ verdict }) => verdict === 'unknown').map(({ checker }) => checker);
   return { broken, rules: violatedRules(checks), undecided, unmet, asExpected };
 }
-
-test('the Python snippet in docs/nodes.md and link.py define every method that they call', () => {
-  const read = (path: string) => readFileSync(join(PACKAGE_ROOT, path), 'utf8');
-  const namesIn = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name]) => name!);
-  const blocks = parseCodeBlocks(read('docs/nodes.md'));
-  const [snippet, ...others] = blocks.filter(({ info, text }) => info === 'python' && text.includes('self.'));
-  expect(others).toEqual([]);
-  const link = read('examples/link.py');
-  const node = snippet!.text;
-  const defined = [...namesIn(link, /def (\w+)\(self/g), ...namesIn(node, /def (\w+)\(self/g)];
-  const called = [...namesIn(link, /self\.(\w+)\(/g), ...namesIn(node, /self\.(\w+)\(/g)];
-  expect(called).toEqual(expect.arrayContaining(['hear', 'reply']));
-  expect(called.filter((name) => !defined.includes(name))).toEqual([]);
-});

@@ -54,11 +54,21 @@ testWithPython('a Python node crashes and restarts among reference nodes', async
   expect(await runAndSummarize(open('examples/shard-bank/one-falls.yaml'))).toEqual({ ...PASSED, incarnationsOfN2: 2 });
 });
 
-/** Durability is not checked here, because only a simulated disk can be inspected. */
-const PASSED = { broken: undefined, rules: [], undecided: ['durability'], unmet: [], asExpected: true };
+/** Durability is not checked here, because only a simulated disk can be inspected. No two transfers overlap, so serializability is not either. */
+const PASSED = {
+  broken: undefined,
+  rules: [],
+  undecided: ['durability', 'serializability'],
+  unmet: [],
+  asExpected: true,
+};
 
 /** Clusters of one node have no replicas to compare. */
-const PASSED_WITHOUT_REPLICAS = { ...PASSED, undecided: ['durability', 'replica-agreement'], incarnationsOfN2: 1 };
+const PASSED_WITHOUT_REPLICAS = {
+  ...PASSED,
+  undecided: ['durability', 'replica-agreement', 'serializability'],
+  incarnationsOfN2: 1,
+};
 
 const brokerOptions = () => ({ host: { kind: 'nats', broker: 'embedded' }, out }) as const;
 
