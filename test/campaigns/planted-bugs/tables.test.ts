@@ -7,7 +7,7 @@ import { readPlantedBugCases } from './tables.js';
 test('each table names bugs that its node has, and scenarios that conform runs', () => {
   const outdated = [...readPlantedBugCases()].filter(([, { bug, nodeFile, scenarioFile }]) => {
     if (bug !== undefined) return !readFileSync(nodeFile, 'utf8').includes(bug);
-    return !basename(scenarioFile).startsWith('reference-') || openScenario(scenarioFile).host === 'sim';
+    return !/^(reference|should)-/.test(basename(scenarioFile)) || openScenario(scenarioFile).host === 'sim';
   });
   expect(outdated.map(([name]) => name)).toEqual([]);
 });
