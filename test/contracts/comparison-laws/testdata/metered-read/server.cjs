@@ -12,6 +12,10 @@ serve({
   },
   async '/top-up'() {
     const credits = Number(await redis.get('credits'));
-    await redis.multi().set('credits', credits + 100).incr('purchases').exec();
+    await redis
+      .multi()
+      .set('credits', credits + 100)
+      .incr('purchases')
+      .exec();
   },
 });
