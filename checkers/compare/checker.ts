@@ -32,7 +32,7 @@ import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResu
  *   that passes has no `anomaly`, and one that proves nothing has a `problem` instead.
  * - `eventIndices`, whose keys are all observations. Those of a trial have a `test`, which is its race or fault. The others are serial runs.
  * - `serial`, which is what was learned from the serial runs. `serial.stateOf(run)` holds the changes of a run that are compared.
- *   `serial.hasEffect(run)` tells whether it was acknowledged and changed more than bookkeeping, even if that is ignored or masked.
+ *   `serial.hasEffect(run)` returns whether it was acknowledged and changed more than bookkeeping, even if that is ignored or masked.
  * - `problem`, if the whole scenario proves nothing.
  */
 

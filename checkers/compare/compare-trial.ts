@@ -26,7 +26,7 @@ import { listChangedPaths, listRowsOfState, subtractStates } from './state/state
  *
  * The entry point is `findAnomaly`. The engine calls it after each trial, and adds observations or serial runs while the trial fails.
  * The checker later calls it on the recorded events. For a trial that fails, `listNearestRuns` shows what differs, and `hasLeasedJob`
- * tells whether a queue may still change the state.
+ * says whether a queue may still change the state.
  */
 
 /**

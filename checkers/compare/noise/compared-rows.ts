@@ -56,7 +56,7 @@ export function learnComparedRows(
   const calls = index.all.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'call'));
   const routes = new Set(calls.map(({ name }) => name));
   // After a fault, a service may fetch a token again or raise an alert. So a call on a route that no serial run uses is omitted
-  // here, and compensations.ts judges it. The `table` of a call is its route, such as `pay POST /charges`.
+  // here, and compensations.ts checks it. The `table` of a call is its route, such as `pay POST /charges`.
   const isOnUnusedRoute = ({ table, source }: ChangedRow) => source.kind === 'call' && !routes.has(table);
 
   return {

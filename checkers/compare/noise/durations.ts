@@ -10,7 +10,7 @@ import { listWords, readAmount } from './words.js';
  * network, and then at normal speed again. A duration goes, for example, 3, 40, 80, 3. A balance does not depend on the
  * delay, and a counter in a member's memory does not fall back.
  *
- * `mayDifferInDuration` tells the engine when these extra runs are worth making, `findDurations` evaluates them, and `maskDurations`
+ * `mayDifferInDuration` returns whether these extra runs are worth making, `findDurations` evaluates them, and `maskDurations`
  * hides the columns that were found. A row has the sign 1 if a run has added it, and -1 if it has removed it.
  */
 

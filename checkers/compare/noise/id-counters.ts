@@ -1,5 +1,12 @@
 import type { IdCounter } from '../../../src/history/trials.js';
-import { type Cell, type ChangedRow, extractFieldNames, KEY_COLUMN, nameKeyTable } from '../state/rows.js';
+import {
+  type Cell,
+  type ChangedRow,
+  extractFieldNames,
+  extractNumberedFields,
+  KEY_COLUMN,
+  nameKeyTable,
+} from '../state/rows.js';
 import { indexOfWord, listWords, splitAtWords } from './words.js';
 
 /**
@@ -83,8 +90,7 @@ function listIdIndexes(place: string, parts: readonly string[], { holders }: IdC
 
 /** Returns each ID in a row, and each name of a field, together with its place. */
 function listOldIds(given: ChangedRow, counter: IdCounter): string[] {
-  const withFieldNames = extractFieldNames(given, (_, field) => (/\d/.test(field) ? field : undefined));
-  return [given, withFieldNames].flatMap((row) =>
+  return [given, extractNumberedFields(given)].flatMap((row) =>
     row.cells.flatMap(({ column, value }) => {
       const parts = splitAtWords(value);
       const place = nameColumn(row, column);

@@ -136,6 +136,11 @@ export function extractFieldNames(
   return names.size === 0 ? row : { ...row, cells: [...names.values(), ...cells] };
 }
 
+/** Moves each name of a field that has a digit into a cell, because it may be an ID from a counter. */
+export function extractNumberedFields(row: ChangedRow): ChangedRow {
+  return extractFieldNames(row, (_, field) => (/\d/.test(field) ? field : undefined));
+}
+
 /** Returns whether a cell identifies its row: as the name of a key or a field, as a primary key, or as the `id` of a document. */
 export function isKeyCell({ source: { primaryKey } }: ChangedRow, { column }: Cell): boolean {
   if (column.endsWith(KEY_COLUMN)) return true;

@@ -215,7 +215,7 @@ function createClient(
 ): Pick<ClientSession, 'perform'> {
   let op = 0;
   return {
-    perform({ name, arguments: args }, done) {
+    perform({ name, arguments: args, tx }, done) {
       const who = { node, life: 1, op: ++op };
       const invoke = record({ v: 'client', k: 'invoke', ...who, body: JSON.stringify({ do: name, ...args }) });
       let hasEnded = false;
@@ -229,7 +229,7 @@ function createClient(
         done(completion);
       }
       schedule(now() + limits.timeout, () => end({ kind: 'info', result: {}, why: 'timeout', timedOut: true }));
-      machines.send(name as FakeOperation, args, (reply) =>
+      machines.send(name as FakeOperation, name === 'deposit' ? { key: tx, ...args } : args, (reply) =>
         end(
           reply === undefined
             ? { kind: 'info', result: {}, why: 'connection reset' }

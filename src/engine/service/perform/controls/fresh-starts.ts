@@ -1,10 +1,10 @@
 import type { TrialTask } from '../trial/task.js';
-import { RememberedError, type Round } from './round.js';
-import { type Order, takeSample } from './samples.js';
+import { type Order, RememberedError, type Round } from './round.js';
+import { takeSample } from './samples.js';
 import { hasKnownIds, listSeries, type Sample, type Series } from './word-series.js';
 
 /**
- * Tells a member's memory from other sources of rising values, by starting all members twice and repeating the requests after each start:
+ * Distinguishes a member's memory from other sources of rising values, by starting all members twice and repeating the requests after each start:
  *
  *   first start      second start
  *   1010 1020 1030   1010 1020 1030   a balance in memory, which must be compared

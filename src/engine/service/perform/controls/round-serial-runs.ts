@@ -12,6 +12,7 @@ import {
   hasTimeout,
   haveDifferentStates,
   keyOfSerialRun,
+  type Order,
   observeTrial,
   type Round,
   retryAfterTimeout,
@@ -32,8 +33,6 @@ import { controlVariation, listUnexplainedColumns } from './variation-controls.j
  * Every run is recorded in the round, which renews that analysis. The first runs of each order are also kept with the saved state
  * (`crossTrial.saved`), and a later scenario that starts from the same state reuses them.
  */
-
-type Order = readonly OperationStep[];
 
 /** Adds one run of the order, unless the round already has `count` of them. An idle run that changes nothing is never repeated. */
 export function* ensureSerialRun(round: Round, order: Order, count: number): TrialTask {

@@ -32,6 +32,9 @@ import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runn
  * random choice or an ID counter. Fresh members are processes of the service that are started anew for each trial.
  */
 
+/** The requests of a serial run, such as `[book, cancel]`. The empty order is the idle run. */
+export type Order = readonly OperationStep[];
+
 /** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
 export interface Round extends TrialMode {
   /** Counts from 1. The history calls it `series`. */
@@ -138,16 +141,22 @@ export function* observeTrial(
   stage: TrialEvent['stage'],
   test?: TrialTest,
 ): TrialTask<TrialEvent> {
-  const { runner } = round;
-  const { context } = runner.ports;
-  const changes = yield* runner.state.read();
-  const observed = { series: round.number, test, stage, changes };
+  const observed = yield* readTrialState(round, trial, stage);
   const requests = markRefusalsInBody(round, trial.requests);
+  const { given } = round.runner.ports.context.results!;
   const isSingleReference = test === undefined && requests.length === 1;
-  const givenColumns = isSingleReference ? findGivenColumns(context.results!.given, changes) : [];
-  // The trial's start stays, and its end becomes the time of this read.
-  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
-  return record(round, { ...trial, requests, ...observed, clock, ...(givenColumns.length > 0 && { givenColumns }) });
+  const givenColumns = isSingleReference ? findGivenColumns(given, observed.changes) : [];
+  return record(round, { ...observed, requests, test, ...(givenColumns.length > 0 && { givenColumns }) });
+}
+
+/** Reads the state after a trial, without recording it. The trial's end becomes the time of this read. */
+export function* readTrialState(
+  { runner, number }: Round,
+  trial: PerformedTrial,
+  stage: TrialEvent['stage'],
+): TrialTask<TrialEvent> {
+  const changes = yield* runner.state.read();
+  return { ...trial, series: number, stage, changes, clock: [trial.clock![0], runner.readClock()] };
 }
 
 function record(round: Round, observation: TrialEvent): TrialEvent {
@@ -221,17 +230,16 @@ export function haveDifferentStates({ serial }: Round, a: TrialEvent, b: TrialEv
   return subtractStates(serial.stateOf(a), serial.stateOf(b)).length > 0;
 }
 
-/** An order is the requests of a serial run. The empty order is the idle run. */
-export function keyOfSerialRun({ runner }: Round, order: readonly OperationStep[]): string {
+export function keyOfSerialRun({ runner }: Round, order: Order): string {
   return order.map(runner.crossTrial.idOf).join();
 }
 
 /** Returns the round's own list of the order's traces, to which the caller may append. */
-export function tracesOf(round: Round, order: readonly OperationStep[]): LoneTrace[] {
+export function tracesOf(round: Round, order: Order): LoneTrace[] {
   return getOrCreate(round.traces, keyOfSerialRun(round, order), () => []);
 }
 
 /** Returns the observations of the serial runs with exactly these requests. */
-export function findSerialRuns({ runner, serial }: Round, order: readonly OperationStep[]) {
+export function findSerialRuns({ runner, serial }: Round, order: Order) {
   return serial.find(order.map((step) => ({ id: runner.crossTrial.idOf(step) })));
 }

@@ -3,11 +3,10 @@ import { listWords } from '../../../../../checkers/compare/noise/words.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import { flattenChanges, isReplyCell, listNewKeys } from '../../../../../checkers/compare/state/rows.js';
 import type { TrialEvent } from '../../../../history/trials.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { createIdempotencyKey } from '../trial/trial-runner.js';
-import { findSerialRuns, RememberedError, type Round, retryAfterTimeout } from './round.js';
+import { findSerialRuns, type Order, RememberedError, type Round, readTrialState, retryAfterTimeout } from './round.js';
 import type { Sample } from './word-series.js';
 
 /**
@@ -19,13 +18,10 @@ import type { Sample } from './word-series.js';
  * `knownIds` has the words, which are the runs of letters and digits, of the IDs whose source is known. So only `code` needs an experiment.
  */
 
-/** The requests of a serial run, such as `[book, cancel]`. */
-export type Order = readonly OperationStep[];
-
 /** Returns the samples of the runs that the round has already recorded. */
 export function listSerialSamples(round: Round, order: Order): Sample[] {
   const runs = findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
-  return runs.map((run) => toSample(round, order, run));
+  return runs.map((run) => toSample(round, run));
 }
 
 /** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */
@@ -46,19 +42,19 @@ export function* performSample(
   const { runner } = round;
   const trial = yield* retryAfterTimeout(round, () => runSerially(runner, order));
   if (furtherWait !== undefined) yield* runner.settle(furtherWait);
-  const changes = yield* runner.state.read();
-  const clock: TrialEvent['clock'] = [trial.clock![0], runner.readClock()];
-  const run: TrialEvent = { ...trial, series: round.number, stage: 'settled', changes, clock };
-  return { run, sample: toSample(round, order, run) };
+  const run = yield* readTrialState(round, trial, 'settled');
+  return { run, sample: toSample(round, run) };
 }
 
-function toSample({ serial, runner }: Round, order: Order, run: TrialEvent): Sample {
+function toSample({ serial, runner }: Round, run: TrialEvent): Sample {
   // The compared rows lack the replies of stubs, so the IDs are taken from everything that was recorded.
   const recorded = flattenChanges(run.changes);
   const stubReplies = recorded.flatMap(({ source, cells }) =>
     source.kind === 'call' ? cells.filter(isReplyCell) : [],
   );
-  const keys = order.map(({ client }) => createIdempotencyKey(runner.ports, client, run.number));
+  // Equal requests share their serial runs, so any client may have sent those of this run.
+  const clients = [...runner.ports.context.clients.keys()];
+  const keys = clients.map((client) => createIdempotencyKey(runner.ports, client, run.number));
   const ids = [...listNewKeys(recorded), ...stubReplies.map(({ value }) => value), ...keys];
   const rows = serial.rowsOf(run);
   // The checker gives each ID from a known counter in a store a prefix that differs in each run. That difference needs no experiment either.

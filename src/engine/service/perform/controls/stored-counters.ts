@@ -4,7 +4,7 @@ import { listWords, readNumberInWord, splitAtWords } from '../../../../../checke
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import {
   type ChangedRow,
-  extractFieldNames,
+  extractNumberedFields,
   flattenChanges,
   isKeyCell,
 } from '../../../../../checkers/compare/state/rows.js';
@@ -140,9 +140,7 @@ function listStoredWords(row: ChangedRow): StoredWord[] {
 /** Returns the words that a run has written to the stores, except those that were in their place before. */
 function groupNewWords(changes: readonly StoreChange[]): WordsByPlace {
   // The fields of a map may be named by IDs.
-  const rows = flattenChanges(changes)
-    .filter(isStoredRow)
-    .map((row) => extractFieldNames(row, (_, field) => (/\d/.test(field) ? field : undefined)));
+  const rows = flattenChanges(changes).filter(isStoredRow).map(extractNumberedFields);
   const placeOf = ({ row, column, word }: StoredWord) => `${nameColumn(row, column)} ${word}`;
   const words = rows.flatMap(listStoredWords);
   const old = new Set(words.filter(({ row }) => row.sign < 0).map((one) => `${placeOf(one)} ${one.text}`));

@@ -11,6 +11,7 @@ import {
   createFakeScenario,
   describeFakeRun,
   runFakeService,
+  shareFakeService,
 } from '../../../../../test/support/fake-service/run-fake.js';
 
 const RACE = createFakeScenario(['pay', 'cancel']);
@@ -148,4 +149,17 @@ test('a request that times out after it has changed a cached balance does not hi
     },
   };
   expect(runFakeService(service, createFakeScenario(['pay', 'pay']), 'nats').verdict.verdict).toBe('fail');
+});
+
+test('a stored idempotency key needs no fresh start, whichever client has sent it', () => {
+  const service: FakeService = {
+    *pay() {},
+    *deposit(_member, args) {
+      yield* setText('last-key', String(args!.key));
+    },
+  };
+  const scenario = createFakeScenario(['deposit', 'deposit']);
+  const shared = shareFakeService(service, scenario);
+  expect(shared.compare(scenario).verdict.verdict).toBe('pass');
+  expect(shared.notices).toEqual([]);
 });

@@ -4,8 +4,8 @@ import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import type { TrialTask } from '../trial/task.js';
 import { ruleOutMemory } from './fresh-starts.js';
-import { addNoise, NewRoundError, type Round } from './round.js';
-import { listSerialSamples, type Order, performSample, takeSample } from './samples.js';
+import { addNoise, NewRoundError, type Order, type Round } from './round.js';
+import { listSerialSamples, performSample, takeSample } from './samples.js';
 import {
   countsUp,
   hasKnownSource,
@@ -25,8 +25,8 @@ import {
  *
  *   Values              Cause     What follows
  *   4711 0815 9001      random    The mask stays.
- *   ann bob bob ann     random    They repeat, so the checker has no mask. It is told of the choice.
- *   INV-1 INV-2 INV-3   counter   The checker is told to accept gaps, but no duplicates.
+ *   ann bob bob ann     random    They repeat, so the checker has no mask. The history records the choice for it.
+ *   INV-1 INV-2 INV-3   counter   The history records the counter, and the checker accepts gaps, but no duplicates.
  *   1010 1020 1030      unknown   Two fresh starts decide whether the mask may stay.
  *   busy done done      unknown   There is no mask, so the caller ends the round, and tries longer waits or fresh members.
  *
@@ -98,7 +98,7 @@ function* findCause(
   return wasAcceptedBefore || (yield* variesAfterLongWait(round, order, path)) ? 'random' : 'unknown';
 }
 
-/** Tells the checker of the random words that it would not mask by itself, such as word 1 of `gate A`, `gate B`, `gate A`. */
+/** Records the random words that the checker would not mask by itself, such as word 1 of `gate A`, `gate B`, `gate A`. */
 function acceptRandomColumn(round: Round, order: Order, samples: readonly Sample[], path: string): void {
   const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
   const repeating = series.filter((one) => new Set(one.map(({ word }) => word)).size < one.length);
