@@ -37,6 +37,32 @@ test.each([
   expect(classifyReply(spec, 'add', { status: 200, body }).class).toBe(expected);
 });
 
+describe('with errorsIn', () => {
+  const errorFields = { '*': ['errorCode', 'userErrors', 'status'], add: ['problems'], list: [] };
+  const classify = (body: unknown, operation = 'add') =>
+    classifyReply({ ...spec, errorFields }, operation, { status: 200, body }).class;
+
+  test.each([
+    [{ data: { add: { errorCode: 'NO_STOCK' } } }, 'refused'],
+    [{ data: { add: { errorCode: 'INTERNAL_SERVER_ERROR' } } }, 'unknown'],
+    [{ data: { add: { errorCode: 200 } } }, 'unknown'],
+    [{ data: { lines: [{ userErrors: [] }, { userErrors: [{ message: 'Internal server error' }] }] } }, 'unknown'],
+    [{ data: { add: { problems: ['too many'] } } }, 'refused'],
+    [{ ...failWith('INTERNAL_SERVER_ERROR'), data: { errorCode: 'NO_STOCK' } }, 'unknown'],
+    [[{ data: { errorCode: 'NO_STOCK' } }, { data: { add: true } }], 'unknown'],
+    [
+      { data: { errorCode: null, userErrors: [], problems: {}, line: { errorCode: 0, userErrors: '' } } },
+      'acknowledged',
+    ],
+    [{ data: { title: 'errorCode', note: 'conflict' } }, 'acknowledged'],
+  ])('%j is %s', (body, expected) => expect(classify(body)).toBe(expected));
+
+  test('an operation may add fields, or have none', () => {
+    expect(classify({ problems: ['too many'] }, 'remove')).toBe('acknowledged');
+    expect(classify({ jobs: [{ errorCode: 'NO_STOCK' }] }, 'list')).toBe('acknowledged');
+  });
+});
+
 test('a run of revision 6 takes a declared error below 400 for an acknowledgment', () => {
   const reply = { status: 200, body: failWith('ROOM_TAKEN') };
   expect(classifyReply(spec, 'add', reply, revisionOf({ workloadRevision: 6 })).class).toBe('acknowledged');

@@ -53,6 +53,32 @@ export function errorTableOf({ errorClasses, errorResults }: SystemSpec, operati
   return { ...errorClasses?.[EVERY_OPERATION], ...errorResults?.[operation], ...errorClasses?.[operation] };
 }
 
+/** Returns the fields that `errorsIn` names for an operation. Its own list adds to that of the file, and an empty one replaces it. */
+export function errorFieldsOf({ errorFields = {} }: SystemSpec, operation: string): string[] {
+  const own = Object.hasOwn(errorFields, operation) ? errorFields[operation] : undefined;
+  return own?.length === 0 ? [] : [...(errorFields[EVERY_OPERATION] ?? []), ...(own ?? [])];
+}
+
+const isFilled = (value: unknown) => (typeof value === 'object' ? Object.keys(value ?? {}).length > 0 : value);
+
+/**
+ * Returns the errors in these fields of a result, at any depth. A plain value is the error's code, so `{errorCode: 7}` gives `{code: 7}`.
+ * The status and the headers of an HTTP reply are not searched.
+ */
+export function listErrorsIn(reply: unknown, fields: readonly string[]): unknown[] {
+  if (fields.length === 0) return [];
+  function search(parent: unknown): unknown[] {
+    if (typeof parent !== 'object' || parent === null) return [];
+    return Object.entries(parent).flatMap(([name, value]) => {
+      if (!fields.includes(name)) return search(value);
+      return [value].flat().flatMap((one) => (!isFilled(one) ? [] : typeof one === 'object' ? one : { code: one }));
+    });
+  }
+  const result = Object(reply);
+  const isHttpReply = 'body' in result && typeof result.status === 'number';
+  return search(isHttpReply ? result.body : (result[WHOLE_RESULT] ?? reply));
+}
+
 /**
  * Returns how a result reports a failure without a status, as GraphQL and JSON-RPC do: its field `errors` or `error`, at its top level
  * or in its `body`, or else `{ok: false}` if its body has that. A field that is empty, false or 0 reports none.
@@ -61,7 +87,6 @@ export function findReportedError(reply: unknown): unknown {
   const batch = listBatchedReplies(reply);
   if (batch !== undefined) return batch.map(findReportedError).find((one) => one !== undefined);
   const { body } = Object(reply);
-  const isFilled = (value: unknown) => (typeof value === 'object' ? Object.keys(value ?? {}).length > 0 : value);
   const reported = [Object(reply), Object(body)].flatMap(({ errors, error }) => [errors, error]).find(isFilled);
   return reported ?? (Object(body).ok === false ? { ok: false } : undefined);
 }
@@ -89,19 +114,23 @@ export function listReportedCodes(error: unknown): (string | number)[] {
 /**
  * Returns the row for an error, or for a result with `ok: false` or a status from 400 up. The most specific row applies: the
  * longest text, then the status, then the code. Any other result has a row only for a text or a code of the error that it reports.
+ * An error in a field of `errorsIn` is a refusal if no row matches it, unless the caller asks only for the rows of `onlyRows`.
  */
 export function findErrorRow(
   spec: SystemSpec,
   operation: string,
   reply: Fields,
-  table = errorTableOf(spec, operation),
+  onlyRows?: Record<string, ErrorRow>,
 ): ErrorRow | undefined {
+  const table = onlyRows ?? errorTableOf(spec, operation);
   const status = statusOfReply(spec, reply);
   if (reply.type === 'error' || reply.ok === false || (status ?? 0) >= 400)
     return chooseRow(table, reply, [status, reply.code]);
   const [first, ...others] = (listBatchedReplies(reply) ?? [reply]).map((one) => {
-    const error = findReportedError(one);
-    return chooseRow(table, { error }, listReportedCodes(error));
+    const declared = listErrorsIn(one, errorFieldsOf(spec, operation));
+    const error = [findReportedError(one), declared].flat();
+    const fallback = declared.length > 0 && onlyRows === undefined ? 'refused' : undefined;
+    return chooseRow(table, { error }, listReportedCodes(error)) ?? fallback;
   });
   // If the calls of a batch have ended differently, some of them may have taken effect.
   return others.every((row) => row === first) ? first : 'unknown';

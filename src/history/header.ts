@@ -164,6 +164,8 @@ export interface SystemSpec {
   errorResults?: Record<string, Record<string, Record<string, unknown>>>;
   /** For a system file: the other rows of `errors`, by operation. Those at the top of the file are under `*`. */
   errorClasses?: Record<string, Record<string, 'refused' | 'redirect' | 'unknown'>>;
+  /** For a system file: the fields of `errorsIn`, by operation. Those at the top of the file are under `*`. */
+  errorFields?: Record<string, string[]>;
   /** For a system file: whether an operation changes nothing that a check reads. For those not listed, the name decides. */
   readOnly?: Record<string, boolean>;
   compare?: CompareSettings | false;

@@ -329,6 +329,7 @@ const DERIVED_SPEC_KEYS = [
   'renames',
   'errorResults',
   'errorClasses',
+  'errorFields',
   'compare',
   'readOnly',
   'evidence',

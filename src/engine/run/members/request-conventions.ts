@@ -1,3 +1,4 @@
+import { errorFieldsOf } from '../../../history/error-table.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
@@ -18,7 +19,16 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
   }
   const names = Object.keys(scenario.members?.requests ?? {});
   const recordedHeaders = Object.fromEntries(names.map((name) => [name, listRecordedHeaders(name)]));
-  return { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, retriedBodyErrors, recordedHeaders };
+  const errorFields = Object.fromEntries(names.map((name) => [name, errorFieldsOf(scenario.definition.spec, name)]));
+  return {
+    decodedReplies,
+    defaultCookiePaths,
+    filledKeys,
+    spreadRetries,
+    retriedBodyErrors,
+    recordedHeaders,
+    errorFields,
+  };
 }
 
 /** Lists the references of the system and the scenario, each with the operation whose result it reads. */

@@ -38,6 +38,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
   errors?: Record<string, ErrorRow>;
+  errorsIn?: string[];
   finalRead?: string | string[];
   setup?: RequestList | System['setup'];
   given?: RequestList;
@@ -84,6 +85,7 @@ export interface OperationDefinition extends RequestSettings {
   reply?: object;
   rename?: Record<string, string>;
   errors?: Record<string, ErrorRow>;
+  errorsIn?: string[];
   /** Converts the fields of a reply to the result that is recorded. */
   result?(reply: Fields, context: { memory: SessionMemory }): Fields;
   program?: ClientProgram['program'];

@@ -13,7 +13,7 @@ import type { SystemFileSource } from './source.js';
 
 type Tables = [operation: string, rows: Record<string, ErrorRow> | undefined][];
 
-/** Records the `errors` of a system file in its spec, and makes the clients follow them. */
+/** Records the `errors` and `errorsIn` of a system file in its spec, and makes the clients follow them. */
 export function declareErrors(
   source: SystemFileSource,
   document: SystemDocument,
@@ -30,6 +30,10 @@ export function declareErrors(
   );
   if (classes !== undefined) spec.errorClasses = classes;
   if (results !== undefined) spec.errorResults = results;
+  const fields = [[EVERY_OPERATION, document] as const, ...Object.entries(document.operations ?? {})].flatMap(
+    ([name, one]) => (one?.errorsIn === undefined ? [] : [[name, one.errorsIn] as const]),
+  );
+  if (fields.length > 0) spec.errorFields = Object.fromEntries(fields);
   for (const [name, operation] of Object.entries(operations))
     if (Object.keys(errorTableOf(spec, name)).length > 0) operations[name] = withErrorRows(spec, name, operation);
 }

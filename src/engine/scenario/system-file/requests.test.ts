@@ -61,6 +61,12 @@ test('a row of "errors" may be a negative code of JSON-RPC', () => {
   expect(spec.errorClasses).toEqual({ '*': { '-32001': 'refused' } });
 });
 
+test('the spec, which a history records, has the fields of "errorsIn"', () => {
+  const { spec } = load('http: POST /, errorsIn: [userErrors]', 'errorsIn: [errorCode]');
+  expect(spec.errorFields).toEqual({ '*': ['errorCode'], op: ['userErrors'] });
+  expect(() => load('http: POST /', 'errorsIn: [data.errorCode]')).toThrow(/field name/);
+});
+
 test('other braces in a key are text', () => {
   const { cluster } = load('http: POST /, args: {seat: 1}, body: {"/users/{name}": [{"{seat}": 1}]}');
   expect(cluster!.requests!.op.keyPlaceholders).toEqual(['seat']);

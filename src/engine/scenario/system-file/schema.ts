@@ -41,6 +41,18 @@ const errorsSchema = (description: string): GrammarSchema => ({
     },
   },
 });
+const errorFieldsSchema = (description: string): GrammarSchema => ({
+  description,
+  type: 'array',
+  items: {
+    title: 'field name',
+    description: 'The name of a field, without a path.',
+    type: 'string',
+    pattern: '^[^.]+$',
+    examples: ['userErrors'],
+  },
+  examples: ['[errorCode, userErrors]'],
+});
 /** A YAML key without a value is null. */
 const orEmpty = (record: GrammarSchema): GrammarSchema => ({ ...record, type: ['object', 'null'] });
 
@@ -68,6 +80,7 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
       "Maps the name of an argument or result to the name of its field in the node's messages.",
     ),
     errors: errorsSchema('Rows of `errors` for this operation, as in `{20: {value: null}}`.'),
+    errorsIn: errorFieldsSchema('Further fields of `errorsIn` for this operation. With `[]`, it has none.'),
     ...REQUEST_PROPERTIES,
   };
   return orEmpty(recordSchema(properties, []));
@@ -214,6 +227,9 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     compare: COMPARE_SCHEMA,
     errors: errorsSchema(
       'What the errors of all operations mean, by code, HTTP status or contained text, as in `{sold out: refused}`.',
+    ),
+    errorsIn: errorFieldsSchema(
+      'The fields of a reply, at any depth, that hold an error unless they are empty. It is a refusal unless a row of `errors` matches.',
     ),
     finalRead: {
       description:

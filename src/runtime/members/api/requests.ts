@@ -32,6 +32,8 @@ export interface RequestConventions
   > {
   /** The headers that the results of each operation have, spelled as its references do. */
   recordedHeaders: Record<string, string[]>;
+  /** The fields of `errorsIn`, by operation. */
+  errorFields?: Record<string, string[]>;
 }
 
 /** The shortest pause between two attempts. */

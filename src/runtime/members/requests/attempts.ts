@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
-import { DIFFERENT_ERRORS, findReportedError } from '../../../history/error-table.js';
+import { DIFFERENT_ERRORS } from '../../../history/error-table.js';
 import { DeadlineError, ReplyLimitError, UnsentRequestError, withDeadline } from '../adapter/adapter.js';
 import { type DeclaredRequest, REQUEST_RETRY_PAUSE_MS } from '../api/requests.js';
 
@@ -10,13 +9,12 @@ type Fields = Record<string, unknown>;
  * Sends a request, and repeats it while `send` throws. All attempts together count as one request, whose outcome must
  * be true for all of them. Suppose that a DELETE times out and its retry gets a 404. The first attempt may have deleted
  * the row, so the outcome is unknown, and the timeout is thrown. After such an attempt, only a success is returned.
- * With `retriedBodyErrors`, an error in the body of a reply, as in GraphQL, is no success.
  *
  * If `spread` is set, the retries are spread over the request's timeout. Otherwise they follow each other closely.
  */
 export async function sendWithRetries(
   { retries, timeoutMs }: DeclaredRequest,
-  { totalMs, spread, retriedBodyErrors }: { totalMs: number; spread: boolean; retriedBodyErrors: boolean },
+  { totalMs, spread, isRefusal }: { totalMs: number; spread: boolean; isRefusal(result: Fields): boolean },
   send: (signal: AbortSignal) => Promise<Fields>,
 ): Promise<Fields> {
   const start = performance.now();
@@ -29,8 +27,7 @@ export async function sendWithRetries(
     const leftMs = deadline - performance.now();
     try {
       const result = await sendOnce(Math.min(timeoutMs ?? leftMs / (retriesLeft + 1), leftMs), send);
-      const isRefusal = isRefusedResult(result) || (retriedBodyErrors && findReportedError(result) !== undefined);
-      if (uncertainError === undefined || !isRefusal) return result;
+      if (uncertainError === undefined || !isRefusal(result)) return result;
       throw uncertainError;
     } catch (error) {
       if (error === uncertainError || error instanceof ReplyLimitError) throw error;

@@ -174,6 +174,15 @@ describe('over HTTP', () => {
     },
   );
 
+  test('so does a retry that gets an error in a field of "errorsIn"', async () => {
+    const retry = (userErrors: object[]) => {
+      replies = [[500], [200, {}, JSON.stringify({ data: { book: { userErrors } } })]];
+      return open({ retries: 1 }, undefined, { errorFields: { op: ['userErrors'] } })();
+    };
+    expect(await retry([{ message: 'already booked' }])).toMatchObject({ code: 13, [HTTP_STATUS]: 500 });
+    expect(await retry([])).toMatchObject({ status: 200 });
+  });
+
   const ZOE = '{"name":"Zoë"}';
   const encodedAs = (coding: string) => ({ 'content-encoding': coding });
   const inCharset = (charset: string) => ({ 'content-type': `application/json; charset=${charset}` });

@@ -1,5 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
+import { findReportedError, listErrorsIn } from '../../../history/error-table.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { unwrapResult } from '../../../history/references.js';
 import type { Adapter, AdapterCluster, AdapterMember, AdapterRequest, AdapterRoute } from '../adapter/adapter.js';
@@ -55,7 +57,7 @@ export function createDeclaredAdapter(
     const host = server.host;
     const port = declared.port ? server.ports[declared.port] : 0;
     const listCookies = () => sessions.cookiesOf(client);
-    const { filledKeys, spreadRetries, retriedBodyErrors, recordedHeaders } = conventions;
+    const { filledKeys, spreadRetries, recordedHeaders } = conventions;
     const scope = {
       client,
       config: cluster.config,
@@ -93,7 +95,8 @@ export function createDeclaredAdapter(
     }
 
     // A probe is repeated anyway, and long pauses would delay the start.
-    const settings = { totalMs: timeoutMs, spread: spreadRetries && client !== undefined, retriedBodyErrors };
+    const spread = spreadRetries && client !== undefined;
+    const settings = { totalMs: timeoutMs, spread, isRefusal: createRefusalTest(request.type, conventions) };
     return sendWithRetries(declared, settings, method === undefined ? sendOnNats : sendOnHttp);
   }
 
@@ -127,6 +130,14 @@ export function createDeclaredAdapter(
         userAdapter?.close?.(connection.userConnection),
       ]),
   };
+}
+
+/** An error in the body of a reply, as in GraphQL, is no success either. */
+function createRefusalTest(operation: string, { retriedBodyErrors, errorFields }: RequestConventions) {
+  return (result: Record<string, unknown>) =>
+    isRefusedResult(result) ||
+    (retriedBodyErrors && findReportedError(result) !== undefined) ||
+    listErrorsIn(result, errorFields?.[operation] ?? []).length > 0;
 }
 
 /**
