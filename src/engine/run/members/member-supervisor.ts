@@ -121,7 +121,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     canAsk: () => hooks.leader,
   });
   const isRealTime = run.host.kind !== 'sim';
-  let starts = createStartWatch(plan, host, now, isRealTime);
+  const watchStart = () => createStartWatch(plan, host, now, isRealTime, run.scenario.trials !== undefined);
+  let starts = watchStart();
   const wire = createWireWatch();
   const tracksWork = tracksBackgroundWork(run.scenario);
   const work = createWorkTracker(now);
@@ -223,7 +224,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     for (const node of all)
       host.reinstall(node, { isJoining: false, timeout }, () => --installing === 0 && migrate(start));
     function start(): void {
-      starts = createStartWatch(plan, host, now, isRealTime);
+      starts = watchStart();
       Object.assign(work, createWorkTracker(now));
       adapter.call({ hook: 'reset-state' }, timeout, ({ error }) => {
         if (error !== undefined) return run.abort(error);

@@ -32,6 +32,50 @@ test.each([
   expect(measureStart(requests)).toBe(seconds);
 });
 
+describe('before a state is saved', () => {
+  /** Returns after how many ms n1 counts as started, if it sends these commands to Redis at these times. */
+  function measureWithTrials(commands: Record<number, string>, isListening = false): number {
+    const members = { ports: isListening ? ['http'] : [], groups: { redis: { ports: ['client'], exports: {} } } };
+    let ms = 0;
+    const host = {
+      listListening: () => ['redis1', ...(isListening ? ['n1'] : [])],
+      findNetworkUse: () => ({ hasConnected: true, hasUdpPort: false }),
+    };
+    const watch = createStartWatch(
+      { nodes: ['n1'], members } as unknown as MembersPlan,
+      host,
+      () => ms * 1e6,
+      false,
+      true,
+    );
+    for (; ; ms += 100) {
+      const request = commands[ms];
+      const exchange = {
+        protocol: 'redis',
+        request,
+        label: request,
+        role: request?.startsWith('S') ? 'write' : 'read',
+      };
+      if (request) watch.observe({ from: 'n1', exchange } as WireMessage);
+      if (watch.haveAllStarted(ms * 1e6, false)) return ms;
+    }
+  }
+
+  test.each([
+    ['waits for its peers first', { 0: 'BRPOP peers 1', 1400: 'BRPOP jobs 1', 2400: 'BRPOP jobs 1' }, 2400],
+    ['gets an early answer from a peer', { 0: 'BRPOP peers 1', 100: 'BRPOP peers 1', 1400: 'BRPOP jobs 0' }, 1600],
+    ['subscribes during such a wait', { 0: 'PSUBSCRIBE control', 100: 'BRPOP peers 1', 1200: 'SADD queues a' }, 1400],
+    ['waits for jobs at once', { 0: 'BRPOP jobs 5' }, 200],
+  ])('waits for a worker that %s', (_, commands, ms) => {
+    expect(measureWithTrials(commands)).toBe(ms);
+  });
+
+  test('waits for a server only while it makes new kinds of write', () => {
+    expect(measureWithTrials({ 0: 'SET a', 100: 'SET b', 200: 'SET b' }, true)).toBe(300);
+    expect(measureWithTrials({ 0: 'GET a' }, true)).toBe(0);
+  });
+});
+
 test('gives up on a port that is never opened', () => {
   expect(measureStart(['SUB jobs 1'], ['http'])).toBe(30);
 });
