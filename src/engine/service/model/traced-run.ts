@@ -1,5 +1,5 @@
 import type { History } from '../../../history/history.js';
-import type { CapturedTraffic } from '../../../history/traffic/exchange.js';
+import type { CapturedTraffic, TrafficExchange } from '../../../history/traffic/exchange.js';
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 
 /**
@@ -11,6 +11,8 @@ export interface TracedRun {
   log: History;
   /** The statements, commands and messages that the machines sent each other, with their replies. */
   traffic?: CapturedTraffic | undefined;
+  /** Set if the members were shared: the exchanges of their start, which `traffic` may lack. */
+  startup?: readonly TrafficExchange[] | undefined;
   /** Who has connected to whom, as pairs of client and server. If absent, they are read from the simulated history. */
   connections?: readonly (readonly [string, string])[] | undefined;
   /** Set if the members were shared: when the script began and ended, in ns. */

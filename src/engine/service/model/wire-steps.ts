@@ -46,6 +46,8 @@ import {
 export interface WireTrace extends ConnectedTraffic {
   /** For each request under test, the time in ns until the next request or the end. What is caused then belongs to it. */
   windows: readonly { operation: string; from: number; to: number }[];
+  /** What the members sent before any client's request. */
+  startup?: readonly TrafficExchange[];
 }
 
 /**

@@ -5,7 +5,9 @@ import { ADAPTER_NAME, GIVEN_CLIENT } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
+import { listBeforeRequests, omitRoutine } from '../model/routine.js';
 import type { TracedRun } from '../model/traced-run.js';
+import type { WireTrace } from '../model/wire-steps.js';
 import { isVisibleWrite } from '../plan/unseen-writes.js';
 import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
 import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
@@ -45,9 +47,10 @@ type Evidence = 'unsent' | 'refused' | 'works' | 'no-write-seen';
 
 /**
  * Returns the two passes, which hand each row to `inputs.onOperation`. The operations may be traced more than once, so `reported`
- * holds the names of those that already have a row. The passes add to it.
+ * holds the names of those that already have a row. The passes add to it. `idle` is the traffic of the members without requests.
  */
-export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported: Set<string>) {
+export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported: Set<string>, idle: WireTrace) {
+  const unprompted = [...(idle.startup ?? []), ...idle.exchanges];
   const { updates, reads } = listScriptedOperations(inputs);
   const listUnreported = (names: string[]) =>
     inputs.onOperation === undefined ? [] : names.filter((name) => isObserved(inputs, name) && !reported.has(name));
@@ -68,7 +71,10 @@ export function createRowReporter(inputs: ScriptInputs, trace: Tracer, reported:
       kind: updates.includes(operation) ? 'update' : 'read',
       after: preparation?.after ?? [],
       ...(request && { request }),
-      wrote: listWritten(traced.steps.map(({ exchange }) => exchange)),
+      wrote: listWritten(
+        traced.steps.map(({ exchange }) => exchange),
+        unprompted,
+      ),
     };
     return { row, traced, evidence: classifyTrace(traced, row.kind) };
   }
@@ -173,6 +179,7 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
   const sent = [...invoke.keys()].filter((i) => log.processes[log.process[invoke[i]]].participant === GIVEN_CLIENT);
   const isDone = (i: number) => operationClassesOf(log)[i].class === 'acknowledged';
   const shown = sent.filter((i) => isDone(i) || i === sent.at(-1)).slice(-count);
+  const unprompted = listBeforeRequests(traffic?.exchanges ?? []);
   return shown.map((i) => {
     const from = log.time[invoke[i]];
     const to = log.time[invoke[i + 1]] ?? Infinity;
@@ -183,15 +190,15 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
       kind: 'given',
       after: [],
       request,
-      wrote: listWritten(caused),
+      wrote: listWritten(caused, unprompted),
       ...((!isDone(i) || hasOnlyError(request)) && { problem: { cause: 'refused', output } }),
     };
   });
 }
 
-/** Names each distinct write, such as `INSERT bookings` or `POST /charges at payments`. */
-function listWritten(caused: readonly TrafficExchange[]): string[] {
-  const names = caused
+/** Names each distinct write, such as `INSERT bookings` or `POST /charges at payments`. A worker's polls and heartbeats are left out. */
+function listWritten(caused: readonly TrafficExchange[], unprompted: readonly TrafficExchange[]): string[] {
+  const names = omitRoutine(caused, unprompted)
     .filter(isOwnWrite)
     .map(({ protocol, to, label, message, request }) =>
       protocol === 'http' ? `${message} at ${to}` : (label ?? request),

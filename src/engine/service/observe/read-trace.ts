@@ -8,6 +8,7 @@ import { readExitStatus } from '../../../history/recorded-why.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { listConnections } from '../../explore/generate/member-pilot.js';
 import { workloadStartTime } from '../../explore/shrink/timeline.js';
+import { listBeforeRequests } from '../model/routine.js';
 import type { GroupLookup } from '../model/step-address.js';
 import { omitTimerWork } from '../model/timer-work.js';
 import type { TracedRun } from '../model/traced-run.js';
@@ -77,7 +78,13 @@ function describeExit(log: History): string | undefined {
 
 /** Returns the traffic from the start of the workload on. `tested` are the numbers of the requests under test, if there are any. */
 export function readTrace(
-  { log, traffic, window: sharedPart, connections = listConnections(log) }: TracedRun,
+  {
+    log,
+    traffic,
+    startup = listBeforeRequests(traffic?.exchanges ?? []),
+    window: sharedPart,
+    connections = listConnections(log),
+  }: TracedRun,
   tested: readonly number[] = [],
 ): WireTrace {
   // `sharedPart` is set if the members serve many scripts. It is the part of their run that belongs to this script.
@@ -92,5 +99,5 @@ export function readTrace(
   const outlastsStartup = (one: TrafficExchange) =>
     (one.replied ?? (one.outcome === 'unanswered' ? Infinity : one.start)) >= start;
   const exchanges = (traffic?.exchanges ?? []).filter((one) => sharedPart !== undefined || outlastsStartup(one));
-  return { start, end, windows, exchanges, connections, isRealTime: log.header.host !== 'sim' };
+  return { start, end, windows, exchanges, startup, connections, isRealTime: log.header.host !== 'sim' };
 }

@@ -156,7 +156,7 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
   const tryTrace: Tracer = (script) =>
     trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced));
   // The user sees a table with a row for each operation. The updates that work alone are shown before the search for preparations.
-  const rows = createRowReporter(passInputs, tryTrace, tracing.reported);
+  const rows = createRowReporter(passInputs, tryTrace, tracing.reported, idle);
   await rows.reportWorking();
   const preparations = await findPreparations(passInputs, tryTrace);
   await rows.reportOthers(preparations);

@@ -4,6 +4,7 @@ import { parseHistory } from '../../../../history/io/read.js';
 import type { CapturedTraffic } from '../../../../history/traffic/exchange.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import { listBeforeRequests } from '../../model/routine.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { EventRange } from '../trial/excerpt.js';
 import { collectTrace, keepRecentExchanges } from '../trial/trial-traffic.js';
@@ -72,7 +73,8 @@ export async function traceOnSession(
   const hasFailedAssertion = runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail');
   if (hasFailedAssertion) await session.close();
   const traffic = selectScriptTraffic(scenario, { exchanges, omitted }, window);
-  return { log, traffic, connections: session.listConnections(), window, changed, output };
+  const startup = listBeforeRequests(before);
+  return { log, traffic, startup, connections: session.listConnections(), window, changed, output };
 }
 
 /**
