@@ -90,6 +90,7 @@ export const compare: Checker = {
     const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listPartlyCompared(results)];
     const comparison = {
       usedWaivers: [...serial.listUsedWaivers(), ...usedAllowWaivers],
+      jobQueues: serial.queues.listUses(),
       bookkeeping,
       varying,
       omissions,
@@ -172,6 +173,9 @@ function listNotes(
     const compensating = listNeededCompensations(result.observations, serial);
     for (const route of result.observations.flatMap(serial.listUnexpectedRoutes))
       add(compensating.includes(route) ? 'compensated' : 'unexpected-call', `${subject} with ${route}`);
+    const left =
+      result.problem === undefined ? serial.queues.listLeftJobs(findFinalObservation(result.observations)) : [];
+    for (const { table, state } of left) add('left-job', `${subject} in ${table} (${state})`);
     if (anomaly === undefined) continue;
     const residue = findResidueOfAnomaly(result, serial);
     if (residue === undefined) add(anomaly, subject);

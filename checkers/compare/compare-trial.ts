@@ -1,7 +1,7 @@
 import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
-import { sum } from '../../src/support/numbers.js';
 import { isResidue } from './judgments/residue.js';
 import { isSecondSuccessHarmful } from './judgments/two-successes.js';
+import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
@@ -25,7 +25,7 @@ import { listChangedPaths, listRowsOfState, subtractStates } from './state/state
  * trial has, and -1 for those that only the serial run has.
  *
  * The entry point is `findAnomaly`. The engine calls it after each trial, and adds observations or serial runs while the trial fails.
- * The checker later calls it on the recorded events. For a trial that fails, `listNearestRuns` shows what differs, and `hasLeasedJob`
+ * The checker later calls it on the recorded events. For a trial that fails, `listNearestRuns` shows what differs, and `findHeldJob`
  * says whether a queue may still change the state.
  */
 
@@ -87,7 +87,11 @@ export function listNeededCompensations(observations: readonly TrialEvent[], ser
 export function findAnomaly(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly | undefined {
   const { requests, outlastsLock } = observations[0];
   // Early observations count too, because masks that were learned later may show that their state was allowed all along.
-  const matches = observations.filter((one) => !isAfterResend(one)).flatMap((one) => findMatches(one, serial));
+  // That does not hold for one with an unfinished job, which may have repeated its work since.
+  const final = findFinalObservation(observations);
+  const counts = (one: TrialEvent) =>
+    one === final || (!isAfterResend(one) && listUnfinishedJobs(one, serial).length === 0);
+  const matches = observations.filter(counts).flatMap((one) => findMatches(one, serial));
   if (matches.length === 0) return classifyWrongState(observations, serial);
   if (requests.length < 2) return undefined;
   const anomaly = findReplyAnomaly(requests, matches, serial);
@@ -242,18 +246,17 @@ export function listDifferingPaths(observations: readonly TrialEvent[], serial: 
   return listChangedPaths(listNearestRuns(observations, serial)[0]?.rows ?? []).map(({ path }) => path);
 }
 
-/** The key in which Celery lists the jobs that workers have taken. Unlike a service's own leases, these are known to expire. */
-const LEASE_KEY = /unacked_index$/;
+/** Returns the jobs that an observation has left over and that may still run, so that its state is not final. */
+export function listUnfinishedJobs(trial: TrialEvent, serial: SerialRuns): LeftJobs[] {
+  return serial.queues.listLeftJobs(trial).filter(({ state }) => state !== 'dead');
+}
 
 /**
- * Returns whether a fault has left a job that its queue will deliver again, so that the state is not final. That is so if, after the
- * long wait, the trial has added more entries to `LEASE_KEY` than any serial run of its request. `changes` is the unfiltered record
- * of what each table or key has gained and lost, so `compare.ignore` does not hide such a job.
+ * Returns a job that its queue has held back until the end of a trial's watch, and will deliver later. A job that only waits for a worker
+ * has had its time. A periodic job may be under way at any moment, so the last two observations must both have one.
  */
-export function hasLeasedJob(observations: readonly TrialEvent[], serial: SerialRuns): boolean {
-  const countLeases = ({ changes }: TrialEvent) =>
-    sum(changes.map(({ kind, name, added }) => (kind === 'key' && LEASE_KEY.test(name) ? added.length : 0)));
-  const late = observations.findLast(({ stage }) => stage === 'late');
-  if (late?.requests.length !== 1) return false;
-  return countLeases(late) > Math.max(0, ...serial.find(late.requests).map(countLeases));
+export function findHeldJob(observations: readonly TrialEvent[], serial: SerialRuns): LeftJobs | undefined {
+  const lastTwo = observations.filter((one) => !isAfterResend(one)).slice(-2);
+  const held = lastTwo.map((one) => listUnfinishedJobs(one, serial).find(({ state }) => state !== 'waiting'));
+  return held.includes(undefined) ? undefined : held.at(-1);
 }

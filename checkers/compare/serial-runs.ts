@@ -21,6 +21,7 @@ import { renumberIds } from './noise/id-counters.js';
 import { learnIdLinks } from './noise/id-links.js';
 import { listUncomparedPaths, type UncomparedPath } from './noise/uncompared.js';
 import { learnVariation, type Mask } from './noise/variation.js';
+import { learnQueueData, type QueueData } from './queues/queue-data.js';
 import { createRowReader } from './state/row-reader.js';
 import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './state/rows.js';
 import { indexRuns, keyOfOrder, type RunIndex } from './state/run-index.js';
@@ -48,6 +49,8 @@ export interface SerialRuns {
    */
   succeedBackToBack(pair: readonly TrialRequest[]): boolean;
   settings: CompareSettings;
+  /** What known job queues store for themselves, and the jobs that a trial has left in them. */
+  queues: QueueData;
   /** Returns the changed rows that are compared, before masking. */
   rowsOf(trial: TrialEvent): ChangedRow[];
   mask: Mask;
@@ -114,7 +117,7 @@ export function isUpdateRequest({ spec }: ComparedSystem, { operation }: TrialRe
  *
  * The changes of an observation pass through these stages, each of which builds on the one before:
  *
- * 1. `readRows` turns them into added and removed rows, drops what the user ignores, and finds the IDs from counters and within names.
+ * 1. `readRows` turns them into added and removed rows, drops what the user ignores and what job queues store for themselves, and finds the IDs from counters and within names.
  * 2. `rowsOf` also drops the bookkeeping, and the calls to stubs and the replies of reads that differ between equal runs.
  * 3. `stateOf` masks the values and counts equal rows. A booking may give the row `{id: <id>, seat: 1}` of `bookings` the count 1.
  * 4. `differenceOf` subtracts the state of a serial run from that of a trial, and drops harmless rows, such as a missing cache entry.
@@ -123,7 +126,9 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const settings = system.spec.compare || {};
   const repeatable = settings.repeatable ?? [];
   const index = indexRuns(events);
-  const reader = createRowReader(system.nodes, system.spec);
+  const references = events.filter(({ test }) => test === undefined);
+  const queues = learnQueueData(references, index);
+  const reader = createRowReader(system.nodes, system.spec, queues.readRows);
   const readRows = createIdAwareReader(index, reader.readRows);
   const hasUpdate = ({ requests }: TrialEvent) => requests.some((request) => isUpdateRequest(system, request));
   const bookkeeping = learnBookkeeping(index, readRows, hasUpdate, listSelfRaced(system));
@@ -141,11 +146,19 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
       readRows(trial).flatMap(({ table, source }) => (source.kind === 'call' && !routes.has(table) ? table : [])),
     ),
   ];
+  // A worker's heartbeat is no effect of a request, but the record of its job is one.
+  const idleQueueTables = new Set(
+    references
+      .filter((run) => !hasUpdate(run))
+      .flatMap((run) => flattenChanges(run.changes.filter((change) => queues.isQueueChange(run, change))))
+      .map(({ table }) => table),
+  );
 
   return {
     find: index.find,
     succeedBackToBack: (pair) => [pair, pair.toReversed()].some((order) => succeededOrders.has(keyOfOrder(order))),
     settings,
+    queues,
     rowsOf,
     mask,
     stateOf,
@@ -170,7 +183,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     replyOf: createReplyReader(index),
     hasEffect({ requests, changes }) {
       if (!requests.every(isAcknowledged)) return false;
-      return toNetState(omitPaths(flattenChanges(changes), (path) => bookkeeping.paths.has(path))).size > 0;
+      const isBookkeeping = (path: string) => bookkeeping.paths.has(path) || idleQueueTables.has(path);
+      return toNetState(omitPaths(flattenChanges(changes), isBookkeeping)).size > 0;
     },
     unsteady: index.settled.map((runs) => findUnsteadiness(runs, maskedStateOf)).find(Boolean),
     bookkeeping: [...bookkeeping.paths],
@@ -180,7 +194,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     varying: compared.varying,
     noise: index.noise,
     erratic: compared.erratic,
-    listUncompared: () => listUncomparedPaths(index, bookkeeping, compared, settings),
+    listUncompared: () => listUncomparedPaths(index, bookkeeping, compared, settings, queues.listUses()),
     listUsedWaivers: () => [
       ...reader.listUsedPatterns(),
       ...repeatable.filter((pattern) => [...routes].some((route) => matchesIgnored(pattern, route))),

@@ -18,11 +18,12 @@ import {
   type Anomaly,
   findAnomaly,
   findFinalObservation,
-  hasLeasedJob,
+  findHeldJob,
   isFailingAnomaly,
   listAllowedOrders,
 } from './compare-trial.js';
 import { trialEventSchemas } from './event-schemas.js';
+import type { LeftJobs } from './queues/queue-data.js';
 import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
 
 /**
@@ -65,9 +66,6 @@ export interface TrialResults extends TrialsEvent {
   /** The trials with a race or a fault. */
   tests: TrialResult[];
 }
-
-const STILL_LEASED =
-  'Celery still held the job in "unacked" when limits.patience ended. It delivers it again after its visibility timeout, by default an hour. For the test, set broker_transport_options = {"visibility_timeout": 10} in the application, or raise limits.patience to 2 minutes more than that timeout';
 
 export function hasTrials({ header }: History): boolean {
   return Object(header.scenario).trials !== undefined;
@@ -147,10 +145,17 @@ function decideTrial(
   if (!isSuspect) return { anomaly };
   // If a job queue still holds a job for a worker (a lease), it will deliver that job again, so the state is not final. But a hurried
   // run must keep its finding, because only a finding causes the patient run that may outlast the lease.
-  if (!round.isHurried && hasLeasedJob(observations, serial)) return { problem: STILL_LEASED, isSuspect };
+  const held = round.isHurried ? undefined : findHeldJob(observations, serial);
+  if (held !== undefined) return { problem: explainHeldJob(held), isSuspect };
   if (!hasWaitedForRecovery(observations, final.requests, serial))
     return { problem: 'it differed from the serial runs, but the run did not wait for it to recover', isSuspect };
   return { anomaly };
+}
+
+function explainHeldJob({ queue: { library, leaseSetting }, table, state }: LeftJobs): string {
+  const remedy =
+    state === 'taken' ? `shorten its lease${leaseSetting ? ` (${leaseSetting})` : ''}` : 'shorten its delay';
+  return `${library} still held the job in "${table}" when limits.patience ended, and may deliver it later. For the test, ${remedy} in the application, or raise limits.patience`;
 }
 
 /**

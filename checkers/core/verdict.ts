@@ -97,6 +97,8 @@ export interface CoverageFacts {
 export interface ComparisonFacts {
   /** The entries of `ignore`, `allow` and `repeatable` that have matched something. */
   usedWaivers: string[];
+  /** The known job queues that the service uses, with the tables and keys that each stores for itself. */
+  jobQueues: { library: string; paths: string[] }[];
   /** The tables and columns that change without any update. */
   bookkeeping: string[];
   /** The columns whose generated values are masked. */

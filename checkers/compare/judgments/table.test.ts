@@ -210,7 +210,8 @@ function givingUp(fields: Partial<TrialEvent>): Check {
   );
 }
 
-const leavingJobIn = (key: string) => paying(() => [credit(5)], addKey(key, { value: 'job' }));
+const leavingJobIn = (key: string, ...done: StoreChange[]) =>
+  paying(() => [credit(5)], ...done, addKey(key, { value: 'job' }));
 
 const CASES: Record<JudgmentName, Case> = {
   compensated: {
@@ -266,6 +267,11 @@ const CASES: Record<JudgmentName, Case> = {
     accused: replyingToLoser({ status: 200 }),
   },
   'expired-lock': { spared: givingUp({ outlastsLock: true }), accused: givingUp({}) },
+  'left-job': {
+    spared: leavingJobIn('unacked_index', credit(5)),
+    noted: 'pay + fault in unacked_index (taken)',
+    accused: leavingJobIn('processing', credit(5)),
+  },
   'leased-job': { spared: leavingJobIn('unacked_index'), verdict: 'unknown', accused: leavingJobIn('processing') },
 };
 

@@ -123,9 +123,15 @@ export const JUDGMENTS = {
     hides: 'A server error at that moment',
   },
   'leased-job': {
-    rule: 'A trial is undecided while Celery holds its job for redelivery',
+    rule: 'A trial with wrong data is undecided while a known job queue holds its job for redelivery',
     spares: 'A visibility timeout of an hour',
     hides: 'Nothing, because the run does not pass',
+  },
+  'left-job': {
+    rule: 'If the data is right, a job may be dead, or may still be in a known job queue after `limits.patience`',
+    spares: 'A sweep does the work of a job whose worker has crashed',
+    hides: 'A job that repeats its work an hour later',
+    note: 'the data was right, but a job was left there, and what it would do if it ran was not tested',
   },
 } as const satisfies Record<string, Judgment>;
 

@@ -1,4 +1,5 @@
 import type { CompareSettings } from '../../../src/history/trials.js';
+import type { QueueUse } from '../queues/queue-data.js';
 import { pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { type Bookkeeping, RUNS_TO_CONTEST } from './bookkeeping.js';
@@ -13,6 +14,8 @@ export interface UncomparedPath {
   reason: UncomparedReason;
   /** With the reason `read`, the reads that change it. */
   operations?: string[];
+  /** With the reason `queue`, the library that stores it. */
+  library?: string | undefined;
 }
 
 /** If several reasons apply to one path, the first counts. */
@@ -21,6 +24,8 @@ export const UNCOMPARED_REASONS = [
   'contested',
   /** `compare.ignore` names it. */
   'ignored',
+  /** A known job queue stores it for itself. */
+  'queue',
   /** It changes without any request. */
   'idle',
   /** A read changes it, and no update changes it in another way. */
@@ -46,6 +51,7 @@ export function listUncomparedPaths(
   bookkeeping: Bookkeeping,
   compared: ComparedRows,
   { ignore = [] }: CompareSettings,
+  queues: readonly QueueUse[],
 ): UncomparedPath[] {
   const maskedCells = index.all
     .flatMap(compared.rowsOf)
@@ -58,6 +64,7 @@ export function listUncomparedPaths(
   const pathsByReason: Record<UncomparedReason, readonly string[]> = {
     contested: bookkeeping.listContested(RUNS_TO_CONTEST),
     ignored: ignore,
+    queue: queues.flatMap(({ paths }) => paths),
     idle: [...bookkeeping.paths].filter((path) => bookkeeping.listReads(path).length === 0),
     read: [...bookkeeping.paths],
     duration: compared.durations,
@@ -70,6 +77,7 @@ export function listUncomparedPaths(
   };
   return [...new Set(Object.values(pathsByReason).flat())].map((path) => {
     const reason = UNCOMPARED_REASONS.find((one) => pathsByReason[one].includes(path))!;
+    if (reason === 'queue') return { path, reason, library: queues.find(({ paths }) => paths.includes(path))!.library };
     return { path, reason, ...(reason === 'read' && { operations: bookkeeping.listReads(path) }) };
   });
 }

@@ -1,7 +1,7 @@
 import type { Header } from '../../../src/history/header.js';
 import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { type Cell, type ChangedRow, flattenChanges, isReplyCell, omitPaths } from './rows.js';
+import { type Cell, type ChangedRow, isReplyCell, omitPaths } from './rows.js';
 
 /**
  * Reads the rows that a trial or a serial run has changed. It omits what `compare.ignore` names, and replaces the name of a member
@@ -16,8 +16,15 @@ export interface RowReader {
   listUsedPatterns(): string[];
 }
 
-/** `nodes` and `spec.members.others` together are the names that are replaced. Each observation is read once, and then cached. */
-export function createRowReader(nodes: Header['nodes'], spec: Pick<Header['spec'], 'compare' | 'members'>): RowReader {
+/**
+ * `nodes` and `spec.members.others` together are the names that are replaced. `flatten` returns all rows of an observation, which is read
+ * once and then cached.
+ */
+export function createRowReader(
+  nodes: Header['nodes'],
+  spec: Pick<Header['spec'], 'compare' | 'members'>,
+  flatten: (trial: TrialEvent) => ChangedRow[],
+): RowReader {
   const { ignore = [] } = spec.compare || {};
   const memberNames = new Set<unknown>([...nodes, ...(spec.members?.others ?? [])]);
   const patternsByPath = new Map<string, string[]>();
@@ -37,8 +44,7 @@ export function createRowReader(nodes: Header['nodes'], spec: Pick<Header['spec'
   }
 
   return {
-    readRows: (trial) =>
-      getOrCreate(rowsByTrial, trial, () => omitPaths(flattenChanges(trial.changes), isIgnored).map(normalizeRow)),
+    readRows: (trial) => getOrCreate(rowsByTrial, trial, () => omitPaths(flatten(trial), isIgnored).map(normalizeRow)),
     listUsedPatterns: () => [...new Set([...patternsByPath.values()].flat())],
   };
 }

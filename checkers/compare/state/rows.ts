@@ -88,7 +88,8 @@ function listCells(given: unknown, column = '', position = ''): Cell[] {
   );
 }
 
-function parseEmbeddedJson(value: unknown): unknown {
+/** Returns the object or list that a string holds as JSON, or else the value itself. */
+export function parseEmbeddedJson(value: unknown): unknown {
   if (typeof value !== 'string' || !/^\s*[[{]/.test(value)) return value;
   try {
     return JSON.parse(value);

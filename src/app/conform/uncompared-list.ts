@@ -11,6 +11,7 @@ const STILL_OPEN = 'The comparison needs more runs or a change for these values:
 /** For each reason, its heading and the words that precede its paths. */
 const DESCRIPTIONS: Record<PreviewedPath['reason'], [heading: string, label: string]> = {
   ignored: [NOT_COMPARED, 'named by compare.ignore'],
+  queue: [NOT_COMPARED, 'the records of the job queue'],
   idle: [NOT_COMPARED, 'changed by idle members'],
   read: [NOT_COMPARED, 'changed by'],
   duration: [NOT_COMPARED, 'durations, which grow with the delay of the network'],
@@ -52,7 +53,9 @@ function describe(group: readonly PreviewedPath[]): string {
   const names = group.map(({ path, isSometimesCompared }) =>
     isSometimesCompared ? `${path} (in some scenarios)` : path,
   );
-  return `${label}${reads.length > 0 ? readNames : ''}: ${shorten(names, MAX_PATHS_PER_REASON).join(', ')}`;
+  const libraries = [...new Set(group.flatMap(({ library }) => library ?? []))];
+  const subject = libraries.length > 0 ? `${label} ${joinWithAnd(libraries)}` : label;
+  return `${subject}${reads.length > 0 ? readNames : ''}: ${shorten(names, MAX_PATHS_PER_REASON).join(', ')}`;
 }
 
 function shorten(names: readonly string[], max: number): string[] {

@@ -90,6 +90,13 @@ export function summarizeComparison(
       }),
     ),
     notes: Object.fromEntries(notes.filter(([, subjects]) => subjects.length > 0)),
+    jobQueues: Array.from(
+      groupByKey(
+        coverages.flatMap(({ comparison }) => comparison!.jobQueues ?? []),
+        ({ library }) => library,
+      ),
+      ([library, uses]) => ({ library, paths: [...new Set(uses.flatMap(({ paths }) => paths))].sort() }),
+    ),
     bookkeeping: collect((facts) => facts.bookkeeping),
     varying: collect((facts) => facts.varying),
     omissions: collect((facts) => facts.omissions),
@@ -130,6 +137,7 @@ export function listComparisonSections({
   unrepeated,
   serverErrors,
   waivers,
+  jobQueues,
   notes,
 }: ComparisonSummary): SummarySection[] {
   const allowed = waivers.flatMap(({ key, entry }) => (key === 'allow' ? entry : []));
@@ -164,6 +172,9 @@ export function listComparisonSections({
       items: [
         ...waivers.map(({ key, entry, matched }) => ({
           text: `compare.${key} has "${entry}"${matched === false ? ', which matched nothing. Correct or remove it' : ''}.`,
+        })),
+        ...jobQueues.map(({ library, paths }) => ({
+          text: `What ${library} stores for itself is not compared, except for jobs that serial runs leave queued: ${abridgePaths(paths)}.`,
         })),
         ...(findings.length > 1
           ? [{ text: 'If all these findings are intended, put this in the system file:', code }]

@@ -1,4 +1,3 @@
-import { load } from 'js-yaml';
 import { convertComposeText as convert } from '../../../../test/support/compose-projects.js';
 
 const Dockerfile = 'FROM python:3\nWORKDIR /app\nCOPY . .\nEXPOSE 8000\nCMD ["serve"]\n';
@@ -177,9 +176,10 @@ test('migrates a Django project once, even if Compose does not', () => {
   ]);
 });
 
-test("leaves Celery's bookkeeping out of the comparison", () => {
+test('gives Celery no waiver, but advice on its lease', () => {
   const { text } = convert('services: {worker: {build: ., command: celery worker}, queue: {image: redis}}');
-  expect(load(text)).toMatchObject({ compare: { strict: 'errors', ignore: ['_kombu.*'] } });
+  expect(text).toContain('visibility_timeout');
+  expect(text).not.toContain('ignore');
 });
 
 test('runs jobs in order, with their own variables', () => {

@@ -91,12 +91,8 @@ export function convertCompose(
       ],
     },
     compare: {
-      comments: [
-        'With "strict: errors", a server error that only a race causes is a finding.',
-        ...(hasCeleryOnRedis ? ['Celery rewrites the ignored keys whenever a worker starts.'] : []),
-      ],
+      comments: ['With "strict: errors", a server error that only a race causes is a finding.'],
       strict: 'errors',
-      ...(hasCeleryOnRedis && { ignore: ['_kombu.*'] }),
     },
     tolerates: { crashes: true, loss: true },
     members,

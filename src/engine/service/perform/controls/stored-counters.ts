@@ -70,6 +70,7 @@ export function* findStoredCounters(round: Round, request: OperationStep): Trial
   const mayBeSource = ({ change }: RaisedNumber) =>
     keys.some(({ row }) => row.source.name !== change.name || change.removed.length > 0);
   const candidates = first.changes
+    .filter((change) => !round.serial.queues.isQueueChange(first, change))
     .flatMap(listRaisedNumbers)
     .filter(mayBeSource)
     .sort((a, b) => Number(isNearKey(b)) - Number(isNearKey(a)));

@@ -6,6 +6,7 @@ import {
   listDifferingPaths,
   listDifferingTables,
   listNearestRuns,
+  listUnfinishedJobs,
 } from '../../../../../checkers/compare/compare-trial.js';
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
@@ -27,8 +28,8 @@ import type { PerformedTrial } from '../trial/trial-runner.js';
  * finding. Suppose that a crash leaves a payment without its receipt. The service may add the receipt a minute later, or when the
  * client sends the request again. Each check records further observations, from which the checker later derives its verdict.
  *
- * The caller performs the trial and reads the state once. If `isFailingTrial`, it calls `investigate`, and then asks `isFailingTrial`
- * again. Last it calls `awaitRecovery`, because the service must also work again after a fault.
+ * The caller performs the trial and reads the state once. If `isFailingTrial` or a job is unfinished, it calls `investigate`, and
+ * then asks `isFailingTrial` again. Last it calls `awaitRecovery`, because the service must also work again after a fault.
  *
  * A plan with two requests is a race, and a plan with one is a trial with a fault. An observation of the payment looks like
  * `{stage: 'settled', test: {name: 'crash after COMMIT'}, requests: [{operation: 'pay', outcome: 'timeout'}], changes}`, and
@@ -82,7 +83,8 @@ export function* investigate(
   const longWait = Math.max(pace.wait, Math.min(waitAfterFault, pace.long));
   const investigation = { trial, observations, plan, waitAfterFault, longWait, changedAfter: 0 };
   // These continue the trial, so they come first. Every other check restores the stores, which destroys the trial's state.
-  const continuations = [watchState, sendAgain];
+  yield* watchState(round, investigation);
+  if (isFailingTrial(round, observations)) yield* sendAgain(round, investigation);
   // These need no healthy connection. `replaceBrokenConnections` then repairs any, for the runs that send requests.
   const runsWithoutRequests = [restartWithoutRequest, watchSlowTimers];
   // These may come in any order, and the costliest are last.
@@ -93,18 +95,26 @@ export function* investigate(
     repeatSerialRuns,
     repeatSerialRunsPatiently,
   ];
-  const checks = [...continuations, ...runsWithoutRequests, replaceBrokenConnections, ...runsWithRequests];
+  const checks = [...runsWithoutRequests, replaceBrokenConnections, ...runsWithRequests];
   for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
 }
 
-/** The service may repair the state later, so it is read again after waits that double. */
+/**
+ * The service may repair the state later, so it is read again after waits that double. So is a state that looks right, as long as a job
+ * is unfinished, because its queue may deliver it again.
+ */
 function* watchState(round: Round, investigation: Investigation): TrialTask {
   const { runner } = round;
   const { trial, observations, plan } = investigation;
   const limit = plan.requests.length > 1 ? investigation.longWait : investigation.waitAfterFault;
   let waited = 0;
-  while (waited < limit && isFailingTrial(round, observations)) {
-    const wait = Math.min(Math.max(runner.pace.firstRecheck, waited), limit - waited);
+  for (;;) {
+    const jobLimit = limitJobWatch(round, observations);
+    const remaining = Math.max(jobLimit, isFailingTrial(round, observations) ? limit : 0) - waited;
+    if (remaining <= 0) break;
+    // The delivery comes at no particular time, and a real wait should not outlast it by much.
+    const usualWait = jobLimit > 0 && runner.pace.isRealTime ? waited / 4 : waited;
+    const wait = Math.min(Math.max(runner.pace.firstRecheck, usualWait), remaining);
     waited += wait;
     const problem = yield* runner.settle(wait);
     const previous = observations.at(-1)!;
@@ -112,6 +122,23 @@ function* watchState(round: Round, investigation: Investigation): TrialTask {
     observations.push(latest);
     if (haveDifferentStates(round, latest, previous)) investigation.changedAfter = waited;
   }
+  for (const { table } of listUnfinishedJobs(observations.at(-1)!, round.serial))
+    runner.crossTrial.stuckJobs.add(table);
+}
+
+/**
+ * Returns for how many ns a trial is watched because of its unfinished jobs, even in a hurried run. Simulated time is cheap enough to
+ * outlast a queue's default lease. A place in which one job has outlasted the watch is not waited for again if the data is right.
+ */
+function limitJobWatch(round: Round, observations: TrialEvent[]): number {
+  const { pace, crossTrial } = round.runner;
+  const jobs = listUnfinishedJobs(observations.at(-1)!, round.serial).filter(
+    ({ table }) => !crossTrial.stuckJobs.has(table) || (!pace.isHurried && isFailingTrial(round, observations)),
+  );
+  const limits = jobs.map(({ queue: { redeliveryMinutes = 0 }, state }) =>
+    Math.max(pace.patience, pace.isRealTime || state === 'waiting' ? 0 : redeliveryMinutes * 60e9),
+  );
+  return Math.max(0, ...limits);
 }
 
 /**

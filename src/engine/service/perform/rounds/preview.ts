@@ -136,9 +136,9 @@ function explainUnsteadiness(
 function mergePaths(found: readonly PreviewedPath[], compared: ReadonlySet<string>): PreviewedPath[] {
   const byReason = (a: PreviewedPath, b: PreviewedPath) => REASONS.indexOf(a.reason) - REASONS.indexOf(b.reason);
   const merged = Array.from(groupByKey(found, ({ path }) => path).values(), (same): PreviewedPath => {
-    const [{ path, reason }] = same.toSorted(byReason);
+    const [{ path, reason, library }] = same.toSorted(byReason);
     // The reason `read` means that read requests change this path. `operations` names them.
-    if (reason !== 'read') return { path, reason };
+    if (reason !== 'read') return { path, reason, ...(library && { library }) };
     const operations = [...new Set(same.flatMap((one) => one.operations ?? []))].sort();
     return { path, reason, operations, ...(compared.has(path) && { isSometimesCompared: true }) };
   });

@@ -1,4 +1,9 @@
-import { findAnomaly, hasLeasedJob, listDifferingPaths } from '../../../../../checkers/compare/compare-trial.js';
+import {
+  findAnomaly,
+  findHeldJob,
+  listDifferingPaths,
+  listUnfinishedJobs,
+} from '../../../../../checkers/compare/compare-trial.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
 import {
   findWaiver,
@@ -72,12 +77,14 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     }
     const known = knownSymptoms.get(subject);
     const isKnown = () => known !== undefined && listSymptoms(round, observations).every((one) => known.has(one));
-    if (trial.problem === undefined && isFailingTrial(round, observations) && !isKnown()) {
+    const hasUnfinishedJob = listUnfinishedJobs(observations[0], round.serial).length > 0;
+    const needsInvestigation = isFailingTrial(round, observations) ? !isKnown() : hasUnfinishedJob;
+    if (trial.problem === undefined && needsInvestigation) {
       // This may add observations or serial runs, after which the trial no longer fails.
       yield* investigate(round, trial, observations, plan);
       // If a job still awaits redelivery after all of the patience, the trial has no verdict. Its symptoms are then not remembered,
       // because they would hide a later finding in the same data.
-      const isUndecided = !runner.pace.isHurried && hasLeasedJob(observations, round.serial);
+      const isUndecided = !runner.pace.isHurried && findHeldJob(observations, round.serial) !== undefined;
       if (isFailingTrial(round, observations) && !isUndecided)
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
     }

@@ -41,6 +41,8 @@ export interface CrossTrialState {
   generatedColumns: Map<string, Set<string>>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
+  /** The tables and keys of job queues in which a job has outlasted a whole watch. */
+  stuckJobs: Set<string>;
   /** How often the trials have started all members anew. */
   freshStarts: number;
   /** Where each table or key that has changed so far was read, by its name. */
@@ -87,6 +89,7 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),
     columnsDifferingBetweenStarts: new Set(),
+    stuckJobs: new Set(),
     freshStarts: 0,
     sources: new Map(),
     usedSerialRuns: [],
