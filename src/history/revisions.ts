@@ -115,6 +115,10 @@ export const REVISION_CHANGES = {
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
   retriedBodyErrors: [8, 'A retry that gets an error in the body of a reply below 400 counts as refused.'],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
+  ownFrames: [
+    8,
+    "A member's exception is placed in the application, also if only the exception that wraps it shows that.",
+  ],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

@@ -1,4 +1,7 @@
-/** Reads the stack traces of Python, Java, Go, Node.js, Rust and Ruby. */
+/**
+ * Reads the stack traces of Python, Java, Go, Node.js, Rust and Ruby. Histories and baselines store what `readStackTraces` returns, so
+ * it must not change. exception-chains.ts extends its formats for reports.
+ */
 
 /** An exception, and the innermost frame of the program's own code. */
 export interface StackTrace {
@@ -8,7 +11,7 @@ export interface StackTrace {
   function: string | undefined;
 }
 
-interface TraceFormat {
+export interface TraceFormat {
   /** The first line, which may stand behind a prompt. Its group `message` is the exception, if it is on that line. */
   start: RegExp;
   /** The line with the exception, if that comes later. It ends the trace. */
@@ -29,46 +32,47 @@ const JAVA: TraceFormat = {
   library: /at (?:java|jdk|sun)\./,
 };
 
-const FORMATS: readonly TraceFormat[] = [
-  {
-    start: /Traceback \(most recent call last\):$/,
-    message: /^(?:[\w<>]+\.)*(?:[A-Z]\w*(?=: )|\w*(?:Error|Exception|Empty|Full|timeout|error)\b).*/,
-    frame: /^\s+File "(?<file>[^"]+)", line (?<line>\d+)/,
-    function: /, in (\w+)$/,
-    library: /\/lib\/python\d|<frozen /,
-    isInnermostLast: true,
-  },
-  JAVA,
-  {
-    start: /(?:^|> |http: )(?<message>panic(?:: | serving ).+)/,
-    frame: /^\t(?<file>\S+\.go):(?<line>\d+)/,
-    function: /\.(\w+)(?:\.func[\d.]+)?\([^()]*\)\n/,
-    library: /(?:\t|\/src\/)(?:runtime|net|sync)\/|\/pkg\/mod\//,
-  },
-  {
-    start: /(?:^|> |Uncaught )(?<message>\w*Error(?: \[\w+\])?: .+)/,
-    frame: /^\s+at (?:.* \()?(?<file>[^\s()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
-    function: /([\w$]+)(?: \[as \w+\])? \(.*$/,
-    library: /node:|\/node_modules\//,
-  },
-  {
-    start: /thread '[^']*' (?:\(\d+\) )?panicked at (?:'(?<message>.*)', )?\S+$/,
-    message: /^.+/,
-    frame: /panicked at (?:'.*', )?(?<file>\S+?):(?<line>\d+):\d+:?$/,
-  },
-];
+const PYTHON: TraceFormat = {
+  start: /Traceback \(most recent call last\):$/,
+  message: /^(?:[\w<>]+\.)*(?:[A-Z]\w*(?=: )|\w*(?:Error|Exception|Empty|Full|timeout|error)\b).*/,
+  frame: /^\s+File "(?<file>[^"]+)", line (?<line>\d+)/,
+  function: /, in (\w+)$/,
+  library: /\/lib\/python\d|<frozen /,
+  isInnermostLast: true,
+};
+
+const GO: TraceFormat = {
+  start: /(?:^|> |http: )(?<message>panic(?:: | serving ).+)/,
+  frame: /^\t(?<file>\S+\.go):(?<line>\d+)/,
+  function: /\.(\w+)(?:\.func[\d.]+)?\([^()]*\)\n/,
+  library: /(?:\t|\/src\/)(?:runtime|net|sync)\/|\/pkg\/mod\//,
+};
+
+const NODE: TraceFormat = {
+  start: /(?:^|> |Uncaught )(?<message>\w*Error(?: \[\w+\])?: .+)/,
+  frame: /^\s+at (?:.* \()?(?<file>[^\s()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
+  function: /([\w$]+)(?: \[as \w+\])? \(.*$/,
+  library: /node:|\/node_modules\//,
+};
+
+const RUST: TraceFormat = {
+  start: /thread '[^']*' (?:\(\d+\) )?panicked at (?:'(?<message>.*)', )?\S+$/,
+  message: /^.+/,
+  frame: /panicked at (?:'.*', )?(?<file>\S+?):(?<line>\d+):\d+:?$/,
+};
+
+const RUBY: TraceFormat = {
+  start: /\.rb:\d+:in [`'][^']*': (?<message>.+ \([A-Z][\w:]*\))$/,
+  frame: /(?:^|from )(?<file>\S+\.rb):(?<line>\d+):in /,
+  function: /:in [`'][^'\n]*?(\w+)[?!]?'.*$/,
+  library: /\/(?:lib\/ruby|gems)\//,
+};
+
+export const TRACE_FORMATS = { PYTHON, JAVA, GO, NODE, RUST, RUBY };
+const FORMATS: readonly TraceFormat[] = [PYTHON, JAVA, GO, NODE, RUST];
 
 /** Programs also log handled exceptions in the added forms, so those count only just before an exit. */
-const EXIT_FORMATS: readonly TraceFormat[] = [
-  ...FORMATS,
-  { ...JAVA, start: /^Caused by: (?<message>.+)/ },
-  {
-    start: /\.rb:\d+:in [`'][^']*': (?<message>.+ \([A-Z][\w:]*\))$/,
-    frame: /(?:^|from )(?<file>\S+\.rb):(?<line>\d+):in /,
-    function: /:in [`'][^'\n]*?(\w+)[?!]?'.*$/,
-    library: /\/(?:lib\/ruby|gems)\//,
-  },
-];
+const EXIT_FORMATS: readonly TraceFormat[] = [...FORMATS, { ...JAVA, start: /^Caused by: (?<message>.+)/ }, RUBY];
 
 export const MAY_HAVE_TRACE = /Traceback|Exception in thread|panic|Error(?: \[\w+\])?: /;
 const MAX_TRACES = 200;

@@ -1,4 +1,3 @@
-import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { explainFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { describeTrialReply, trialResultsOf } from '../../../checkers/compare/trial-results.js';
@@ -9,7 +8,8 @@ import { maskReportText, rememberHistorySecrets } from '../../history/output-mas
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import type { TrialEvent, TrialRequest } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
-import { findFinalException, readStackTraces } from '../../support/stack-traces.js';
+import { placeException, readExceptionChains } from '../../support/exception-chains.js';
+import { findFinalException } from '../../support/stack-traces.js';
 import { escapeTerminal } from '../escape.js';
 import { LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import { quoteLogLine } from './log-steps.js';
@@ -140,14 +140,18 @@ export function selectExceptionSteps(history: History, run: ComparedRun, logs: r
     }));
 }
 
-/** Of a chain of exceptions, Python prints the root cause first. Without a trace, words must choose the line. */
+/** `first` quotes the root cause of the first exception, and `last` what was printed last. Without a trace, words must choose the line. */
 export function findLoggedException(
   lines: readonly string[],
   which: 'first' | 'last' = 'first',
 ): { message: string; place?: string; hasTrace: boolean } | undefined {
   const index = which === 'first' ? 0 : -1;
-  const trace = readStackTraces(lines).at(index);
-  if (trace) return { message: trace.message, place: `${basename(trace.file)}:${trace.line}`, hasTrace: true };
+  const chain = readExceptionChains(lines).at(index);
+  if (chain) {
+    const { message } = which === 'first' ? chain[0] : chain.reduce((a, b) => (a.index > b.index ? a : b));
+    const { place, isOwn } = placeException(chain);
+    return { message, place: isOwn ? place : `${place}, in a library`, hasTrace: true };
+  }
   const final = findFinalException(lines);
   const message = final ?? lines.filter((text) => startsMessage(text) && looksLikeError({ text })).at(index);
   return message === undefined ? undefined : { message, hasTrace: final !== undefined };

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { MemberOutputGaps, RepeatedError } from '../../history/member-output.js';
+import type { RevisionSettings } from '../../history/revisions.js';
 import { truncateText } from '../../support/format-text.js';
 import { splitStamp } from '../hosts/sim/lockstep/stamped-log.js';
 import { findPrintedException, LOST_CONNECTION } from './printed-exceptions.js';
@@ -8,6 +9,7 @@ import { findPrintedException, LOST_CONNECTION } from './printed-exceptions.js';
 
 export function findPrintedErrors(
   members: readonly { name: string; readPrinted(): string }[],
+  revision?: RevisionSettings,
 ): Pick<MemberOutputGaps, 'exceptions' | 'repeatedErrors' | 'falseAssertions'> {
   const logs = members.map((member) => [member.name, member.readPrinted()] as const);
   const repeatedErrors = logs.flatMap(([name, log]) => findRepeatedError(name, log) ?? []);
@@ -16,7 +18,7 @@ export function findPrintedErrors(
     return line === undefined ? [] : { member, line: truncateText(splitStamp(line).text.trim(), MAX_QUOTED_LENGTH) };
   });
   return {
-    exceptions: logs.flatMap(([name, log]) => findPrintedException(name, log) ?? []),
+    exceptions: logs.flatMap(([name, log]) => findPrintedException(name, log, revision) ?? []),
     ...(repeatedErrors.length > 0 && { repeatedErrors }),
     ...(falseAssertions.length > 0 && { falseAssertions }),
   };

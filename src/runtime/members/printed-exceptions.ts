@@ -1,6 +1,8 @@
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { PrintedException } from '../../history/member-output.js';
+import { LATEST_SETTINGS } from '../../history/revisions.js';
+import { type ChainedException, placeException, readExceptionChains } from '../../support/exception-chains.js';
 import { truncateText } from '../../support/format-text.js';
 import { MAY_HAVE_TRACE, readStackTraces } from '../../support/stack-traces.js';
 import { splitStamp } from '../hosts/sim/lockstep/stamped-log.js';
@@ -10,7 +12,11 @@ export const LOST_CONNECTION = /Connection ?(?:reset|refused|aborted)|Broken ?pi
 const MAX_MESSAGE_LENGTH = 160;
 
 /** Returns the first exception in a member's log. A thread may die of one while its process lives on. A lost connection counts only if there is no other. */
-export function findPrintedException(member: string, log: string): PrintedException | undefined {
+export function findPrintedException(
+  member: string,
+  log: string,
+  { ownFrames } = LATEST_SETTINGS,
+): PrintedException | undefined {
   if (!MAY_HAVE_TRACE.test(log)) return undefined;
   const lines = stripVTControlCharacters(log)
     .split(/\r*\n/)
@@ -18,11 +24,14 @@ export function findPrintedException(member: string, log: string): PrintedExcept
   const traces = readStackTraces(lines);
   const chosen = traces.find(({ message }) => !LOST_CONNECTION.test(message)) ?? traces[0];
   if (chosen === undefined) return undefined;
+  const isChosen = ({ message }: ChainedException) => message.startsWith(chosen.message);
+  const chain = ownFrames ? readExceptionChains(lines).find((one) => one.some(isChosen)) : undefined;
+  const { place, isOwn } = chain ? placeException(chain) : {};
   return {
     member,
     message: truncateText(chosen.message, MAX_MESSAGE_LENGTH),
     // The folder differs between machines, and a history must not.
-    location: `${basename(chosen.file)}:${chosen.line}`,
+    location: isOwn ? place! : `${basename(chosen.file)}:${chosen.line}`,
     ...(LOST_CONNECTION.test(chosen.message) && { isLostConnection: true }),
   };
 }
