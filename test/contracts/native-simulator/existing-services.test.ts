@@ -133,6 +133,27 @@ for (const [name, host, members, text] of CASES)
     expect(await run(write('system.yaml', system), host)).toMatch(text);
   });
 
+for (const host of ['sim', 'nats'])
+  testService(`the log of a member has what its migration printed on the host ${host}`, async () => {
+    const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
+    const migrate = ['echo no colours >&2', 'echo "loaded with $API_TOKEN"'];
+    const members = {
+      count: 1,
+      command: `echo up; ${IDLE}`,
+      ready: 'up',
+      migrate,
+      env: { API_TOKEN: 'k3y-0f-the-api' },
+      groups,
+    };
+    const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
+    const out = mkdtempSync(join(folder, 'out-'));
+    await runCli(['run', write('scenario.yaml', { system, host, steps: ['ask'] }), '--out', out]);
+    const log = readdirSync(out, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('n1.member.log'))!;
+    expect(readFileSync(join(out, log), 'utf8').replace(/^\[t=\S+ /gm, '')).toMatch(
+      /^no colours\nloaded with \*\*\*\nup\n/,
+    );
+  });
+
 for (const [mode, only, text] of [
   ['exits', 'pay + fault', /n1 exited and was restarted/],
   ['cached', 'compare', /each trial got fresh members/],

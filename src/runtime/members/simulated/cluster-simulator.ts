@@ -164,6 +164,7 @@ export function createClusterSimulator(
         copyInstallation(installation, disk, clock.epoch);
         byName.get(name)!.diskTrace.take();
       }
+      for (const member of all) member.setMigrationOutput(result.outputs[member.name] ?? '');
     },
     start: (name) => byName.get(name)!.start(),
     end: (name, how, stream) => byName.get(name)!.end(how === 'power-loss', stream),
@@ -200,7 +201,7 @@ export function createClusterSimulator(
     findOutputGaps: () => ({
       unmatched: terminals.listUnmatched(),
       emptyFiles: findEmptyEventFiles(all.flatMap((member) => member.listEventFiles())),
-      ...findPrintedErrors(all),
+      ...findPrintedErrors(all, options.revision),
       ...(listDeadEnds().length > 0 && { deadEnds: listDeadEnds() }),
     }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),

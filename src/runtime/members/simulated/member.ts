@@ -45,6 +45,8 @@ export interface SimulatedMember
   finishStartup(): void;
   diskTrace: DiskTrace;
   listExecutables(): string[];
+  /** Its log begins with this text, which its `migrate` commands have printed. */
+  setMigrationOutput(text: string): void;
   /** Returns what its finished incarnations have printed, and its log files. */
   readLogs(): NodeOutput[];
 }
@@ -68,6 +70,7 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
   const { simulator } = ports;
   const { name } = setup.scope.member;
   const { revision } = setup.machine;
+  let migrationOutput = '';
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
   const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
@@ -201,8 +204,12 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     explainAddress: () => explainWrongAddress(setup.scope, listSockets()),
     tail,
     listExecutables: () => [...executables].filter((path) => path !== realpathSync('/bin/sh')),
+    setMigrationOutput(text) {
+      migrationOutput = text;
+    },
     readLogs() {
       const log = createStampedLog();
+      log.append(migrationOutput, 0);
       for (let life = 1; life <= incarnation; life++) {
         const ended = simulator().output.find((one) => one.node === name && one.incarnation === life);
         const text = ended?.text ?? (life === incarnation && isRunning ? machine().latestCode?.outputText?.() : '');

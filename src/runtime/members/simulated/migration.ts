@@ -1,6 +1,7 @@
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
 import type { FileData, FrozenContents } from '../../hosts/sim/disk-contents.js';
+import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import { leftoversOf } from '../../hosts/sim/native/leftovers.js';
 import { createSimulator, type Simulator } from '../../hosts/sim/simulator.js';
 import type { NetworkLayout } from '../../network/streams/layout.js';
@@ -19,6 +20,8 @@ interface MigrationResult<File = FileData> {
   installations: [member: string, installation: Installation<File>][];
   /** In ns. The servers have stored times up to this one. */
   duration: number;
+  /** What the commands of each member have printed, without the times of this simulation. */
+  outputs: Record<string, string>;
 }
 
 /** A run with the same seed would generate the IDs of the migration's rows again. */
@@ -61,6 +64,8 @@ function simulateMigration(
   const { plan, machine } = setups[0]!;
   const servers = migration.servers.flat();
   const setupOf = (member: string) => setups.find(({ scope }) => scope.member.name === member)!;
+  // A machine runs one program at a time.
+  const machineOfJobs = (member: string) => (servers.includes(member) ? `${member}.migrate` : member);
   let problem: string | undefined;
   let finishedJobs = 0;
   const simulator: Simulator = createSimulator(
@@ -107,8 +112,7 @@ function simulateMigration(
 
   function runJob(index: number): void {
     const { member, command } = jobs[index]!;
-    // A machine runs one program at a time.
-    const name = servers.includes(member) ? `${member}.migrate` : member;
+    const name = machineOfJobs(member);
     if (name !== member) network.addGuest(name, member);
     simulator.start(name, index + 1, createCommandProgram(command, setupOf(member), {}));
     const explain = () =>
@@ -141,5 +145,11 @@ function simulateMigration(
       return [name, { disk: readDisk(disk), leftovers: leftoversOf(disk) }];
     }),
     duration: now(),
+    outputs: Object.fromEntries(jobs.map(({ member }) => [member, readOutputOf(simulator, machineOfJobs(member))])),
   };
+}
+
+function readOutputOf({ output }: Simulator, machine: string): string {
+  const lines = output.flatMap(({ node, text }) => (node === machine && text ? text.trimEnd().split('\n') : []));
+  return lines.map((line) => `${splitStamp(line).text}\n`).join('');
 }
