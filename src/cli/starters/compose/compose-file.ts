@@ -2,12 +2,13 @@
  * Reads Compose files into one form. Each file is interpolated, its short forms are expanded and its paths made absolute.
  * Only then are services merged, for `extends` and for further files.
  */
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { FAILSAFE_SCHEMA, load, mergeTag, nullCoreTag, YAMLException } from 'js-yaml';
 import { UsageError } from '../../../app/usage-error.js';
 import { isPlainMap } from '../../../engine/scenario/system-file/source.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { interpolateVariables } from '../../../support/env-file.js';
+import { formatKeyMark, markKeys, TOP_LEVEL_KEYS } from './key-table.js';
 import { COMPOSE_MERGE_TAGS, dropReplacedKeys, stripMergeTags } from './merge-tags.js';
 import {
   findEnvFile,
@@ -36,11 +37,14 @@ export interface ComposeProject {
   unset: string[];
   /** The value of COMPOSE_PROFILES in `.env`. */
   profiles: string | undefined;
+  /** The marked lines about keys at the top level. */
+  todos: string[];
 }
 
 /** What the files have defined so far. */
 interface ProjectParts {
   files: Set<string>;
+  todos: string[];
   definitions: Map<string, Definition[]>;
   /** The secrets and configs, by the names that `grants` has. They belong to the project, whichever file defines them. */
   sources: Map<string, { file: string | undefined; content: string | undefined }>;
@@ -50,19 +54,38 @@ interface ProjectParts {
 export function readComposeFiles(repository: Repository, files: string[]): ComposeProject {
   const folder = dirname(files[0]!);
   const scope = createScope(repository, folder, [join(folder, '.env')]);
-  const parts: ProjectParts = { files: new Set(), definitions: new Map(), sources: new Map() };
+  const parts: ProjectParts = { files: new Set(), todos: [], definitions: new Map(), sources: new Map() };
   for (const file of files) addFile(parts, file, scope);
   const services = [...parts.definitions].flatMap(([name, all]) => mergeDefinitions(name, all) ?? []);
   if (services.length === 0)
     throw new UsageError(`${files[0]} has no "services". Expected a Compose file, such as compose.yaml.`);
-  for (const { grants, mounts, contents } of services)
+  addLinkAliases(services);
+  for (const { grants, mounts, contents } of services.flatMap((service) => [service, ...service.preStart]))
     for (const [target, name] of Object.entries(grants)) {
       const { file, content } = parts.sources.get(name) ?? {};
       mounts[target] = file ?? '';
       if (content !== undefined) contents[target] = content;
     }
   const name = scope.plain(parseDocument(repository, files[0]!).name);
-  return { name, services, unset: [...scope.unset], profiles: scope.plain(scope.variables.get('COMPOSE_PROFILES')) };
+  const profiles = scope.plain(scope.variables.get('COMPOSE_PROFILES'));
+  return { name, services, unset: [...scope.unset], profiles, todos: parts.todos };
+}
+
+/** In Compose, only the linking service knows such a name. Here all do, so it must not stand for two services. */
+function addLinkAliases(services: ComposeService[]): void {
+  for (const { links, marks } of services)
+    for (const [alias, name] of Object.entries(links)) {
+      const owner = services.find((other) => other.name === alias || other.aliases.includes(alias));
+      if (owner === undefined) services.find((other) => other.name === name)?.aliases.push(alias);
+      else if (owner.name !== name)
+        marks.links = { advice: `Here ${alias} stands for ${owner.name}, so correct the addresses that mean ${name}` };
+    }
+}
+
+/** Returns a step of `pre_start` as a service. It inherits what it does not set, except for what only a server has. */
+export function inheritFromService(service: ComposeService, step: ComposeService, name: string): ComposeService {
+  const base = { ...service, ...(step.image && { build: undefined }), marks: {} };
+  return { ...mergeFields(base, step), name, aliases: [], published: [], exposed: [], preStart: [] };
 }
 
 /** An included project has files of variables of its own, but the variables of the `including` one take precedence. */
@@ -92,6 +115,8 @@ function addFile(parts: ProjectParts, file: string, scope: FileScope): void {
   const resolvePaths = (value: unknown) => listOf(value).map((path) => resolve(base, plain(path) ?? ''));
   const document = parseDocument(repository, file);
   parts.files.add(file);
+  for (const [key, mark] of Object.entries(markKeys(TOP_LEVEL_KEYS, mapOf(stripMergeTags(document)))))
+    parts.todos.push(formatKeyMark(relative(repository.folder, file), key, mark));
   for (const entry of listOf(document.include)) {
     const include = longFormOf(entry, 'path');
     const paths = resolvePaths(include.path);

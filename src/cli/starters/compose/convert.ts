@@ -8,6 +8,7 @@ import { type AddressTarget, createAddressWriter } from './addresses.js';
 import { type Conversion, listServiceTodos, listSharedPath, writeApplication, writeJob } from './applications.js';
 import { readComposeFiles } from './compose-file.js';
 import { checkReferences } from './environment-checks.js';
+import { formatKeyMark } from './key-table.js';
 import { type Repository, revealEnvReferences } from './repository.js';
 import {
   chooseEntryService,
@@ -42,7 +43,7 @@ export function convertCompose(
       group: service === entry ? undefined : nameGroup(service.name, taken),
       login: service.store ? findStoreLogin(repository, service, services) : {},
     }));
-  const hasDisabled = enabled.size < services.length;
+  const hasDisabled = enabled.size < project.services.length;
   if (targets.length === 0)
     throw new UsageError(
       `${files[0]} has neither an application nor a store. Pass the Compose file that has them${hasDisabled ? ', or name their profiles in COMPOSE_PROFILES' : ''}.`,
@@ -56,7 +57,7 @@ export function convertCompose(
     tools: new Map(),
     migrations: new Set(),
   };
-  const members = writeMembers(conversion, targets, entry);
+  const members = writeMembers(conversion, targets, entry, project.todos);
   const preparations = [...conversion.tools.values(), ...conversion.preparations];
 
   const name = slugify(project.name ?? basename(dirname(files[0]!)), 24).replace(/-$/, '');
@@ -104,6 +105,7 @@ function writeMembers(
   conversion: Conversion,
   targets: AddressTarget[],
   entry: PlannedService | undefined,
+  fileTodos: string[],
 ): SystemSection {
   const { repository, services } = conversion;
   const main = targets.find(({ service }) => service === entry);
@@ -134,9 +136,24 @@ function writeMembers(
     ...(own.todos ?? []),
     ...jobTodos,
     ...services.flatMap((service) => describeMissingServer(conversion, service) ?? []),
+    ...services.flatMap(listKeyTodos),
+    ...fileTodos,
     ...checkReferences(repository, JSON.stringify(members)),
   ];
   return { ...members, todos: [...new Set(todos)] };
+}
+
+/** Returns a marked line for each key of a service that matters and is not translated. */
+function listKeyTodos({ name, role, marks, preStart }: PlannedService): string[] {
+  if (role === 'left out') return [];
+  const runsRepository = role === 'application' || role === 'job';
+  const entries = Object.entries(marks).filter(([, { concernsStores }]) => runsRepository || concernsStores);
+  if (!runsRepository && preStart.length > 0)
+    entries.push([
+      'pre_start',
+      { advice: 'If it does more than prepare a volume, move its work to "schema" or "files"' },
+    ]);
+  return entries.map(([key, mark]) => formatKeyMark(name, key, mark));
 }
 
 /** Returns a marked line for a server that does not run, although the applications may need it. */
@@ -145,7 +162,7 @@ function describeMissingServer(
   { name, image, role, store }: PlannedService,
 ): string | undefined {
   if (role === 'unknown')
-    return `${name} (${image}) has no ready-made group. If the test needs it, add a group with its "command"`;
+    return `${name} (${image ?? 'without an image'}) has no ready-made group. If the test needs it, add a group with its "command"`;
   if (role !== 'left out' || store === undefined) return undefined;
   const namesIt = ([variable, value]: [string, string]) =>
     /HOST|SERVER|ADDR|UR[IL]|DSN/.test(variable) &&

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { isPlainMap } from '../../../engine/scenario/system-file/source.js';
 import { splitShellWords, unquoteShellWord } from '../../../support/shell-words.js';
+import { type KeyMark, markKeys, SERVICE_KEYS } from './key-table.js';
 import { findEnvFile, type Repository } from './repository.js';
 
 export interface ComposeService {
@@ -23,6 +24,8 @@ export interface ComposeService {
   command: string[] | undefined;
   workdir: string | undefined;
   environment: Record<string, string>;
+  /** The names that `environment` lists without a value. They hide those of `env_file`. */
+  valueless: string[];
   envFiles: { path: string; isRaw: boolean }[];
   /** TCP ports within the container. */
   published: number[];
@@ -40,6 +43,12 @@ export interface ComposeService {
   restart: string | undefined;
   replicas: string | undefined;
   stopSignal: string | undefined;
+  /** The services that it reaches under another name, by that name. */
+  links: Record<string, string>;
+  /** The steps of `pre_start`, each with only the fields that it sets. */
+  preStart: ComposeService[];
+  /** The keys that are not translated. */
+  marks: Record<string, KeyMark>;
 }
 
 export const mapOf = (value: unknown): Record<string, unknown> => (isPlainMap(value) ? value : {});
@@ -78,6 +87,9 @@ export function expandService(name: string, written: Record<string, unknown>, sc
     command: words(written.command),
     workdir: plain(written.working_dir),
     environment: expandVariables(written.environment, scope),
+    valueless: listVariableEntries(written.environment, scope).flatMap(([name, value]) =>
+      name && value === undefined ? name : [],
+    ),
     envFiles: listOf(written.env_file).flatMap((entry) => {
       const { path, required, format } = longFormOf(entry, 'path');
       const file = resolve(scope.base, plain(path) ?? '.env');
@@ -96,6 +108,11 @@ export function expandService(name: string, written: Record<string, unknown>, sc
     restart: deploy.restart_policy ? (plain(mapOf(deploy.restart_policy).condition) ?? 'any') : plain(written.restart),
     replicas: plain(deploy.replicas ?? written.scale),
     stopSignal: plain(written.stop_signal),
+    links: Object.fromEntries(
+      names(written.links).flatMap((link) => (link.includes(':') ? [link.split(':').reverse()] : [])),
+    ),
+    preStart: listOf(written.pre_start).map((step) => expandService(name, mapOf(step), scope)),
+    marks: markKeys(SERVICE_KEYS, written),
   };
 }
 
@@ -112,10 +129,15 @@ function expandBuild(build: Record<string, unknown>, scope: FileScope): ComposeS
   };
 }
 
-function expandVariables(written: unknown, { text, variables, unset }: FileScope): Record<string, string> {
-  const entries = isPlainMap(written)
+function listVariableEntries(written: unknown, { text }: FileScope): (string | undefined)[][] {
+  return isPlainMap(written)
     ? Object.entries(written).map(([name, value]) => [name, text(value)])
     : listOf(written).map((line) => (text(line) ?? '').split(/=(.*)/s));
+}
+
+function expandVariables(written: unknown, scope: FileScope): Record<string, string> {
+  const { variables, unset } = scope;
+  const entries = listVariableEntries(written, scope);
   for (const [name, value] of entries) if (name && value === undefined && !variables.has(name)) unset.add(name);
   return Object.fromEntries(
     entries.map(([name, value]) => [name, value ?? variables.get(name!)]).filter(([, value]) => value !== undefined),

@@ -1,5 +1,6 @@
 /** Decides what each service of a Compose file becomes. */
 import { join } from 'node:path';
+import { inheritFromService } from './compose-file.js';
 import { type Container, describeContainer } from './container.js';
 import { findHealthRequest, type HealthRequest } from './health-check.js';
 import {
@@ -49,14 +50,31 @@ export function planServices(
 ): PlannedService[] {
   const plan = (service: ComposeService, context?: string) =>
     planService(repository, all, service, enabled.has(service), context);
+
+  /** Each step of `pre_start` becomes a job, which the next step or the service waits for. */
+  function addPreStartJobs(service: PlannedService, index: number): PlannedService[] {
+    if (service.role !== 'application' && service.role !== 'job') return [service];
+    let { dependsOn } = service;
+    const jobs = service.preStart.map((step, i): PlannedService => {
+      const name = `${service.name}.pre_start${i > 0 ? `.${i + 1}` : ''}`;
+      const job = { ...inheritFromService(all[index]!, step, name), dependsOn };
+      dependsOn = { ...dependsOn, [name]: { condition: undefined, isRequired: true } };
+      const context = service.isPrebuilt && !step.image ? folder : undefined;
+      return { ...planService(repository, all, job, true, context), role: 'job', reason: undefined };
+    });
+    return [...jobs, { ...service, dependsOn }];
+  }
+
   const services = all.map((service) => plan(service));
-  if (services.some(({ role }) => role === 'application')) return services;
+  if (services.some(({ role }) => role === 'application')) return services.flatMap(addPreStartJobs);
   // Nothing is built, so the likeliest image is the application. Its workers and jobs have the same one.
   const candidates = services.filter(
     ({ role, image = '' }) => role === 'unknown' && !THIRD_PARTY_IMAGE.test(nameImage(image)),
   );
   const own = chooseEntryService(candidates)?.image;
-  return all.map((service, i) => (own !== undefined && service.image === own ? plan(service, folder) : services[i]!));
+  return all
+    .map((service, i) => (own !== undefined && service.image === own ? plan(service, folder) : services[i]!))
+    .flatMap(addPreStartJobs);
 }
 
 function planService(
@@ -76,10 +94,12 @@ function planService(
   const fileVariables = Object.fromEntries(
     service.envFiles.flatMap(({ path }) => [...listEnvReferences(repository, path)]),
   );
+  const hidden = service.valueless.filter((variable) => Object.hasOwn(fileVariables, variable));
   const variables = {
     ...listPumaDefaults(repository, start),
     ...container.env,
     ...fileVariables,
+    ...Object.fromEntries(hidden.map((variable) => [variable, ''])),
     ...service.environment,
   };
   const store = findStoreImage(container.image);
