@@ -102,11 +102,15 @@ export const compare: Checker = {
 
 /**
  * Chooses the trial to report, which is the one that differs in the most tables. A harmless log of attempts may differ in many
- * trials, and a trial that shows a real bug differs in further tables.
+ * trials, and a trial that shows a real bug differs in further tables. Among those, different requests are preferred: two equal
+ * requests that both set a password mislead nobody, but of two different ones, one is lost.
  */
 function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): TrialResult {
   const countTables = (result: TrialResult) => listDifferingTables(result.observations, serial).length;
-  return failed.reduce((widest, result) => (countTables(result) > countTables(widest) ? result : widest));
+  const countRequests = ({ observations }: TrialResult) => new Set(observations[0].requests.map(({ id }) => id)).size;
+  const isBetter = (a: TrialResult, b: TrialResult) =>
+    (countTables(a) - countTables(b) || countRequests(a) - countRequests(b)) > 0;
+  return failed.reduce((best, result) => (isBetter(result, best) ? result : best));
 }
 
 /** What is worth knowing but does not fail, the most important first. */

@@ -54,6 +54,8 @@ export interface ComparisonDetails {
   paths: string[];
   /** The same for all failing trials of the subject, sorted. */
   allPaths: string[];
+  /** A sentence on which masked arguments of the two requests are equal. */
+  maskedArguments?: string;
   /** What an `ignore` would need to accept this trial, if all of that looks like bookkeeping. */
   ignorable: string[];
   /** The routes of stubs that a fault has made the service call again. */
@@ -80,4 +82,6 @@ export interface StateDifference {
   row?: string;
   observed?: string;
   expected?: string;
+  /** Set if `table` is a call that undoes a surplus call on this route, but with a wrong amount. No serial run has either. */
+  undoes?: string;
 }

@@ -1,7 +1,10 @@
 import { maskQuotedData, nameStoredField } from '../../../src/history/output-masking.js';
 import { clipWireText } from '../../../src/history/traffic/masking.js';
+import type { TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import type { StateDifference } from '../../core/violation-details.js';
+import { listWrongCompensations } from '../judgments/compensations.js';
+import type { SerialRuns } from '../serial-runs.js';
 import { type Cell, type ChangedRow, KEY_COLUMN, listColumnValues } from '../state/rows.js';
 import { listChangedCells } from '../state/states.js';
 
@@ -18,11 +21,37 @@ const MAX_PAIRED_ROWS = 100;
 const MAX_SHOWN_CELLS = 4;
 const MAX_VALUE_LENGTH = 40;
 
+/** Describes `rows`, in which `trial` differs from `run`. If a surplus call was undone with a wrong amount, that amount takes its place. */
+export function describeRunDifferences(
+  trial: TrialEvent,
+  run: TrialEvent,
+  rows: readonly ChangedRow[],
+  serial: SerialRuns,
+): StateDifference[] {
+  const unexpected = serial.listUnexpectedRoutes(trial);
+  const surplus = rows.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
+  const blamed = [...groupByKey(surplus, ({ table }) => table)].flatMap(([route, calls]) =>
+    listWrongCompensations(trial, run, route, (name) => unexpected.includes(name))
+      .slice(0, calls.length)
+      .map((match, i) => ({ ...match, row: calls[i] })),
+  );
+  return [
+    ...blamed.map(({ later, row, wrongAmount: { sent, expected } }) => ({
+      table: later.table,
+      column: sent.column,
+      observed: formatColumn({ ...later, cells: [sent] }, sent.column),
+      expected: formatColumn({ ...later, cells: [expected] }, sent.column),
+      undoes: row.table,
+    })),
+    ...describeStateDifferences(rows.filter((row) => !blamed.some((one) => one.row === row))),
+  ];
+}
+
 /**
  * Returns the differences in the order in which a report should show them, with secrets hidden. `rows` have the sign 1 if only the
  * trial has them, and -1 if only the serial run has.
  */
-export function describeStateDifferences(rows: readonly ChangedRow[]): StateDifference[] {
+function describeStateDifferences(rows: readonly ChangedRow[]): StateDifference[] {
   const all = [...groupByKey(rows, ({ table }) => table)].flatMap(([table, tableRows]) =>
     describeTable(table, tableRows),
   );

@@ -1,8 +1,9 @@
-import { add, type FakeService, post, set } from '../../../test/support/fake-service/program.js';
+import { MEMBER } from '../../../test/support/fake-service/machines.js';
+import { add, type FakeService, get, post, set, setIfAbsent } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario, runFakeService } from '../../../test/support/fake-service/run-fake.js';
 import { LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 
-import { findComparisonFinding, listWaiverChoices } from './explain-finding.js';
+import { findComparisonFinding, listRunDifferences, listWaiverChoices } from './explain-finding.js';
 
 const FAULTS = createFakeScenario(['pay']);
 
@@ -63,4 +64,63 @@ test('"allPaths" has the data of every failing trial, and "paths" only that of t
   const { paths, allPaths } = compareFakeService(addingTo('balance', 'points', 'receipts'), FAULTS);
   expect(paths).toHaveLength(1);
   expect(allPaths).toEqual(['balance', 'receipts']);
+});
+
+test('a refund of a wrong amount is blamed, and not the charge that it should undo', () => {
+  const refunding: FakeService = {
+    *pay() {
+      if (yield* get('paid')) return 409;
+      const id = yield* post('/charges', { amount: 5 });
+      if (yield* setIfAbsent('paid', 1)) return 200;
+      yield* post('/refunds', { charge: id, amount: 3 });
+      return 409;
+    },
+  };
+  const { serial } = compareFakeService(refunding, createFakeScenario(['pay', 'pay']));
+  expect(listRunDifferences(serial![0], Infinity)).toEqual([
+    expect.stringMatching(
+      /^provider POST \/refunds undoes an extra provider POST \/charges, but its \S*amount is 3 instead of 5$/,
+    ),
+  ]);
+});
+
+describe('masked arguments', () => {
+  const changing: FakeService = {
+    *pay() {},
+    *change() {
+      const changes = yield* get('changes');
+      yield* set('changes', changes + 1);
+    },
+  };
+  const change = (password: string) => ({
+    change: { old_password: 'first-0000', password, note: 1 },
+  });
+  const race = (...passwords: string[]) =>
+    passwords.map((password, i) => ({ client: `c${i + 1}`, at: MEMBER, do: change(password) }));
+  function explain(...races: ReturnType<typeof race>[]) {
+    const { checks } = runFakeService(changing, createFakeScenario([change('a'), change('b')], { races }));
+    return findComparisonFinding(checks)!;
+  }
+
+  test('are said to be equal', () => {
+    expect(explain(race('second-1111', 'second-1111')).details.maskedArguments).toBe(
+      'Behind the masks, the two requests have the same old_password and password.',
+    );
+  });
+
+  test('differ in the trial that is shown, although one with equal arguments failed first', () => {
+    const finding = explain(race('second-1111', 'second-1111'), race('second-1111', 'third-22222'));
+    expect(finding.details.maskedArguments).toBe(
+      'Behind the masks, the two requests differ in password, and have the same old_password.',
+    );
+    expect(JSON.stringify(finding)).not.toMatch(/first-|second-|third-/);
+  });
+
+  test('are not said to be equal if the history has only their masks', () => {
+    const [first, second] = race('***', '***');
+    const other = { ...second, do: { change: { ...second.do.change, note: 0 } } };
+    expect(explain([first, other]).details.maskedArguments).toBe(
+      'Behind the masks, the two requests have the same old_password.',
+    );
+  });
 });

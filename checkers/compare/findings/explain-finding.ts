@@ -2,6 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { clipWireText } from '../../../src/history/traffic/masking.js';
 import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import { SECRET_MASK } from '../../../src/support/seen-secrets.js';
 import { type Diagnosis, failingStep, step } from '../../core/findings.js';
 import type { Verdict, Violation } from '../../core/verdict.js';
 import type { ComparedRun, ComparisonDetails, StateDifference } from '../../core/violation-details.js';
@@ -12,7 +13,8 @@ import { isAcknowledged } from '../serial-runs.js';
 import type { ChangedRow } from '../state/rows.js';
 import { listChangedPaths } from '../state/states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from '../trial-results.js';
-import { describeStateDifferences } from './describe-differences.js';
+import { describeRunDifferences } from './describe-differences.js';
+import { compareMaskedArguments } from './masked-arguments.js';
 import { findIgnorableRows, listRepeatedCalls } from './waiver-hints.js';
 
 /**
@@ -61,12 +63,14 @@ export function explainFinding(
     .filter(isAcknowledged)
     .flatMap(({ reply }) => formatReportedErrorRow(reply, meaning) ?? []);
 
+  const maskedArguments = compareMaskedArguments(history, trial);
+
   const details: ComparisonDetails = {
     kind: 'comparison',
     test: trial.test!,
     trial: describeRun(trial),
     serial: nearest.map(({ run, rows: difference }) => {
-      const described = describeStateDifferences(difference);
+      const described = describeRunDifferences(trial, run, difference, serial);
       const differences = described.slice(0, MAX_DIFFERENCES);
       return { ...describeRun(run), differences, omittedDifferences: described.length - differences.length };
     }),
@@ -75,6 +79,7 @@ export function explainFinding(
     ignorable: listPaths(findIgnorableRows(observations, serial)),
     repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(observations, serial),
     ...(errorRow && { errorRow }),
+    ...(maskedArguments && { maskedArguments }),
     waiver: formatWaiver('allow', [result.subject]),
   };
   const diagnosis: Diagnosis = [
@@ -198,9 +203,16 @@ export function findComparisonFinding(checks: readonly Verdict[]): ComparisonFin
  * A difference is either a cell, as in `{table: 'seats', column: 'free', row: 'id 1', observed: '9', expected: '8'}`, or, without
  * `column`, a whole row that only the trial (`observed`) or only the serial run (`expected`) has.
  */
-function formatStateDifference({ table, column, row, observed, expected }: StateDifference): string {
+function formatStateDifference({ table, column, row, observed, expected, undoes }: StateDifference): string {
+  if (undoes !== undefined)
+    return `${table} undoes an extra ${undoes}, but its ${column} is ${observed} instead of ${expected}`;
   if (column !== undefined && table.startsWith(LINK_TABLE))
     return `for one ID in ${table.slice(LINK_TABLE.length)}, ${column} is ${observed} instead of ${expected}`;
-  if (column !== undefined) return `${table}.${column}${row ? ` (${row})` : ''} is ${observed} instead of ${expected}`;
+  if (column !== undefined) {
+    // The two values differ, so they look the same only if the part that differs is masked.
+    const looksEqual = observed === expected && observed!.includes(SECRET_MASK);
+    const values = `${observed} instead of ${expected}${looksEqual ? ' (the masked values differ)' : ''}`;
+    return `${table}.${column}${row ? ` (${row})` : ''} is ${values}`;
+  }
   return observed === undefined ? `${table} lacks a row (${expected})` : `${table} has an extra row (${observed})`;
 }

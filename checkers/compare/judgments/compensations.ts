@@ -42,16 +42,43 @@ export function listCompensations(
   route: string,
   mayCompensate: (route: string) => boolean,
 ): ChangedRow[] {
+  const exact = matchCompensations(trial, run, route, mayCompensate).filter(({ wrongAmount }) => !wrongAmount);
+  const undone = new Set(exact.map(({ call }) => call));
+  // One refund may match several charges, but it undoes only one.
+  return [...new Set(exact.map(({ later }) => later))].slice(0, undone.size);
+}
+
+/** Returns the calls that would be compensations if their amounts were right. A report blames these, and not the surplus call. */
+export function listWrongCompensations(...args: Parameters<typeof listCompensations>): Required<CompensationMatch>[] {
+  const matches = matchCompensations(...args);
+  return [...groupByKey(matches, ({ later }) => later).values()].flatMap((own) =>
+    own.every(({ wrongAmount }) => wrongAmount) ? [own[0] as Required<CompensationMatch>] : [],
+  );
+}
+
+/** A call, and a later one that identifies it. */
+interface CompensationMatch {
+  call: ChangedRow;
+  later: ChangedRow;
+  /** The first field in which they contradict each other. */
+  wrongAmount?: { sent: Cell; expected: Cell };
+}
+
+function matchCompensations(
+  ...[trial, run, route, mayCompensate]: Parameters<typeof listCompensations>
+): CompensationMatch[] {
   const candidates = listCalls(trial, (name) => stubOf(name) === stubOf(route) && mayCompensate(name));
   const serialCells = listCalls(run, (name) => name === route).flatMap(({ cells }) => cells);
   const idsInUse = findIdsInUse(trial, run, listValues(serialCells.filter(isReplyCell)));
-  const undoes = (later: ChangedRow, call: ChangedRow) =>
-    identifiesCall(later, call, serialCells, idsInUse) && hasSameAmounts(later, call, serialCells);
   const calls = listCalls(trial, (name) => name === route);
-  const undone = calls.filter((call) => candidates.some((later) => undoes(later, call)));
-  const compensations = candidates.filter((later) => calls.some((call) => undoes(later, call)));
-  // One refund may match several charges, but it undoes only one.
-  return compensations.slice(0, undone.length);
+  return candidates.flatMap((later) =>
+    calls
+      .filter((call) => identifiesCall(later, call, serialCells, idsInUse))
+      .map((call) => {
+        const [wrongAmount] = listWrongAmounts(later, call, serialCells);
+        return { call, later, ...(wrongAmount && { wrongAmount }) };
+      }),
+  );
 }
 
 /**
@@ -161,18 +188,20 @@ function refersToCall(later: ChangedRow, call: ChangedRow, serialCells: readonly
 }
 
 /**
- * Returns whether `later` contradicts no amount of `call`. An amount is a number that the serial run has sent too, unlike a timestamp
+ * Returns the amounts of `call` that `later` contradicts. An amount is a number that the serial run has sent too, unlike a timestamp
  * or a nonce. A refund may negate it or omit it.
  */
-function hasSameAmounts(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]): boolean {
+function listWrongAmounts(later: ChangedRow, call: ChangedRow, serialCells: readonly Cell[]) {
   const isInSerialRun = (cell: Cell) =>
     serialCells.some(({ column, value }) => column === cell.column && value === cell.value);
   const amounts = listSentCells(call).filter((cell) => isAmount(cell) && isInSerialRun(cell));
   const magnitudeOf = ({ value }: Cell) => Math.abs(readAmount(value)!);
-  const differs = (cell: Cell) =>
-    isAmount(cell) &&
-    amounts.some((amount) => amount.column === cell.column && magnitudeOf(amount) !== magnitudeOf(cell));
-  return !listSentCells(later).some(differs);
+  return listSentCells(later)
+    .filter(isAmount)
+    .flatMap((sent) => {
+      const expected = amounts.find((one) => one.column === sent.column && magnitudeOf(one) !== magnitudeOf(sent));
+      return expected ? { sent, expected } : [];
+    });
 }
 
 /** Such as 25, `-$1,010.00`, `EUR 25` or `25 points`, but not `order-17`. */

@@ -10,10 +10,11 @@ const MAX_DIFFERENCE_LINES = 6;
 /** Formats the requests of a trial, and how it differs from each serial run. Other violations have no such lines. */
 export function formatComparison({ details }: Violation, layout: TextLayout): string[] {
   if (details?.kind !== 'comparison') return [];
-  const { trial, serial } = details;
+  const { trial, serial, maskedArguments } = details;
   const limit = layout.isVerbose ? Infinity : Math.ceil(MAX_DIFFERENCE_LINES / serial.length);
   return [
     ...trial.requests.flatMap((one) => wrapText('request  ', 9, `${one.name} ${one.arguments} ${one.reply}`, layout)),
+    ...(maskedArguments ? wrapText('', 2, maskedArguments, layout, 0) : []),
     ...serial.flatMap((run) => [
       ...wrapText('', 2, `Compared with "${run.title}":`, layout, 0),
       ...listRunDifferences(run, limit).flatMap((text) => wrapText('  ', 4, text, layout, 2)),

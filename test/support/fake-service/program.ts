@@ -60,7 +60,7 @@ type Handler = (
   args?: Record<string, unknown>,
 ) => FakeTask<FakeReply | number | undefined> | FakeTask;
 
-export type FakeOperation = 'pay' | 'cancel' | 'show' | 'deposit';
+export type FakeOperation = 'pay' | 'cancel' | 'show' | 'deposit' | 'change';
 
 export interface FakeService {
   pay: Handler;
@@ -69,6 +69,8 @@ export interface FakeService {
   show?: Handler;
   /** It has an idempotency key, as the argument `key`. */
   deposit?: Handler;
+  /** It has passwords as arguments. */
+  change?: Handler;
   /** What the requests of `given` have sent and received. */
   given?: unknown[];
   /** What the store's traffic looks like. By default it is Redis. */

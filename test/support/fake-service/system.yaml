@@ -5,6 +5,7 @@ operations:
   cancel: {http: POST /cancel}
   show: {http: GET /show}
   deposit: {http: POST /deposit, args: {key: tx}}
+  change: {http: POST /change, args: {old_password: {const: a}, password: {const: b}, note: {int: [0, 1]}}}
 tolerates: {crashes: true, loss: true}
 limits: {patience: 20s, timeout: 2s}
 members:

@@ -132,9 +132,14 @@ function moveToFront(tests: readonly PlannedTest[], first: string | undefined, r
   return [...repeated, ...tests.filter((test) => !isFirst(test))];
 }
 
-/** Returns the rule that a failing trial violates, and the tables or columns that differ, such as `['not-atomic', 'seats.free']`. */
+/**
+ * Returns the rule that a failing trial violates, and the tables or columns that differ, such as `['not-atomic', 'seats.free']`. That its
+ * requests differ is a symptom too, because a report prefers such a trial, and can show only one that was investigated.
+ */
 function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
-  return [findAnomaly(observations, serial)!, ...listDifferingPaths(observations, serial)];
+  const [a, b = a] = observations[0].requests;
+  const requests = a.id === b.id ? [] : ['different requests'];
+  return [findAnomaly(observations, serial)!, ...listDifferingPaths(observations, serial), ...requests];
 }
 
 /**
