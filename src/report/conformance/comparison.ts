@@ -5,7 +5,7 @@ import { formatWaiver } from '../../../checkers/compare/trial-results.js';
 import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { type ComparisonFacts, SERVER_ERROR_NOTES } from '../../../checkers/core/verdict.js';
-import { type CompareSettings, findWaiver } from '../../history/trials.js';
+import { type CompareSettings, findWaiver, matchesIgnored } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
 import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -184,8 +184,16 @@ export function listComparisonSections({
   ].filter(({ items }) => items.length > 0);
 }
 
-export function listUncompared({ bookkeeping, varying, omissions }: ComparisonSummary): string[] {
-  const describe = (what: string, paths: string[]) => (paths.length > 0 ? [`${what}: ${abridgePaths(paths)}.`] : []);
+/** A column that has a finding was compared, even if another scenario, or a part of its values, was not. So it is not listed. */
+export function listUncompared({ bookkeeping, varying, omissions, findings }: ComparisonSummary): string[] {
+  const differing = findings.flatMap(({ paths }) => paths);
+  // A finding names a key by a pattern, as in `job:*.attempts`.
+  const isUncompared = (path: string) =>
+    !differing.some((one) => one === path || (one.includes('*') && matchesIgnored(one, path)));
+  function describe(what: string, all: string[]): string[] {
+    const paths = all.filter(isUncompared);
+    return paths.length > 0 ? [`${what}: ${abridgePaths(paths)}.`] : [];
+  }
   return [
     'A bug that serial runs share: the comparison takes them to be right, so it does not find one.',
     ...describe('The comparison of data that changes without any update', bookkeeping),

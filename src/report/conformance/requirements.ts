@@ -12,7 +12,7 @@ import { violationsInReportOrder } from '../../../checkers/core/violation-order.
 import type { Requirement } from '../../history/requirement.js';
 import { groupByKey } from '../../support/collections.js';
 import type { Report } from '../report.js';
-import { type RunCoverage, scenarioNameOf } from './conformance-run.js';
+import { type ConformanceRun, type RunCoverage, scenarioNameOf } from './conformance-run.js';
 
 export interface PlannedRequirement extends Requirement {
   /** The names of the scenarios that test it. */
@@ -30,7 +30,7 @@ export interface RequirementResult
 
 /** What the assessment reads of a run's report. */
 type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
-  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'>>;
+  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'> & Pick<ConformanceRun, 'isWarning'>>;
 
 /** A violated rule or an unmet expectation of one run. */
 interface Problem {
@@ -125,8 +125,9 @@ function whyNotTested({ name, whyUntested, rules }: Requirement, own: readonly R
   if (whyUntested !== undefined) return whyUntested;
   if (own.length === 0) return 'no matching scenario ran';
   const unpassed = own.filter(({ asExpected }) => !asExpected);
-  if (unpassed.some(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0))
-    return 'a matching scenario failed';
+  const broken = unpassed.filter(({ checks, unmet }) => unmet.length > 0 || violatedRules(checks).length > 0);
+  if (broken.length > 0)
+    return `a matching scenario ${broken.every(({ isWarning }) => isWarning) ? 'gave a warning' : 'failed'}`;
   if (unpassed.length > 0) return `${scenarioNameOf(unpassed[0].file!)} is undecided (${unpassed[0].because})`;
   const declined = own.flatMap((run) => run.declined ?? []).find(({ requirement }) => requirement === name);
   if (declined !== undefined)

@@ -141,3 +141,22 @@ test('gives the reason why a derived scenario is undecided', () => {
     'Scenarios that are undecided (2): a redelivery was due.',
   ]);
 });
+
+test.each([
+  [true, 'a matching scenario gave a warning'],
+  [false, 'a matching scenario failed'],
+])('says why a requirement is not tested if its scenario breaks another (warning: %s)', (isWarning, why) => {
+  const requirements = ['broken', 'other'].map((name) => ({
+    name,
+    level: 'should' as const,
+    sentence: name,
+    link: '',
+    rules: [],
+    scenarios: ['a'],
+  }));
+  const unmet = [{ where: 'step 1', summary: 'no reply', events: [], requirement: 'broken' }];
+  const run = passingRun(1);
+  const report = { ...run.report, file: 'a.yaml', asExpected: false, unmet };
+  const summary = summarizeConformance({ ...PLAN, requirements }, [{ ...run, report, isWarning }], 'fail-fast');
+  expect(summary.requirements).toMatchObject([{ status: 'broken' }, { status: 'not-tested', why }]);
+});

@@ -148,8 +148,8 @@ export function summarizeConformance(
   );
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
   const warned = results.filter(({ own }) => own.some(({ isWarning }) => isWarning)).length;
-  const finished = runs.flatMap(({ report, interrupted, coverage }) =>
-    interrupted ? [] : { ...report, declined: coverage?.declined ?? [] },
+  const finished = runs.flatMap(({ report, interrupted, coverage, isWarning = false }) =>
+    interrupted ? [] : { ...report, isWarning, declined: coverage?.declined ?? [] },
   );
   const exits = listNotes(completed, 'member-exit');
   const elections = listNotes(completed, 'election');
