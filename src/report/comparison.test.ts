@@ -3,7 +3,7 @@ import type { ComparisonDetails } from '../../checkers/core/violation-details.js
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 import type { TrafficExchange } from '../history/traffic/exchange.js';
 import type { CompareSettings } from '../history/trials.js';
-import { listComparisonSections, summarizeComparison } from './conformance/comparison.js';
+import { listComparisonSections, listUncompared, summarizeComparison } from './conformance/comparison.js';
 import { explainChecks } from './explanation/explain.js';
 import { renderHtmlReport } from './html/page.js';
 import type { Report } from './report.js';
@@ -74,6 +74,21 @@ describe('a finding of the comparison', () => {
     ]);
   });
 
+  test("has all clauses of an ORM's statement in the comparison and the diagram, and its columns on request", () => {
+    const columns = Array.from({ length: 50 }, (_, i) => `"users"."attribute_${i}"`).join(', ');
+    const clauses = `FROM users ${Array.from({ length: 9 }, (_, i) => `JOIN t${i} ON t${i}.id = users.t${i}_id`).join(' ')} WHERE users.id = 1 FOR SHARE`;
+    const details = `SELECT "users"."id", ${columns} ${clauses}`;
+    const read = {
+      ...statement(`${details.slice(0, 399)}…`, 1, 2),
+      role: 'read' as const,
+      resources: ['users'],
+      details,
+    };
+    const page = renderHtmlReport(report, history, '', undefined, [], '', { exchanges: [read], omitted: 0 });
+    expect(page).toContain(`<summary><code>SELECT users.id, … ${clauses}</code></summary><pre>SELECT &quot;users`);
+    expect(page).toContain(`</b> SELECT users.id, … ${clauses}`);
+  });
+
   test('has its runs on the page, but no stored row there or in a listing', () => {
     const page = renderHtmlReport(report, history, '', undefined, [], '', traffic);
     expect(page.match(/(?<=<h3>)(?:Trial|Serial)[^<]*/g)).toEqual([
@@ -105,6 +120,13 @@ describe('the summary of the comparison', () => {
       summarize([['pay', 'earn']], passed).waivers.map(({ matched }) => matched);
     expect(listMatches('a')).toEqual([undefined, true, undefined]);
     expect(listMatches('a', 'b')).toEqual([false, true, false]);
+  });
+
+  test('does not list the column of a finding as not compared', () => {
+    const uncompared = { varying: ['users.total', 'users.id'], bookkeeping: ['users.total'] };
+    const text = listUncompared({ ...summarize([['pay', 'tip']], []), ...uncompared }).join();
+    expect(text).toContain('users.id');
+    expect(text).not.toMatch(/users.total|without any update/);
   });
 
   test('lists the calls that may be repeated', () => {

@@ -12,7 +12,7 @@ import {
 } from './decoder.js';
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats/message.js';
-import { RECOGNIZED_BYTES, recognizeProtocol } from './protocols.js';
+import { RECOGNIZED_BYTES, recognizeProtocol, serverKindOf } from './protocols.js';
 import type { RedisWireCall } from './redis/call.js';
 
 /** Turns the bytes of one connection into exchanges. `isClient` always names the sender of the bytes. */
@@ -57,6 +57,8 @@ export interface WireMessage {
 const MAX_LINE_LENGTH = 400;
 /** Of the request and of the reply, each. */
 const MAX_DETAILS_LENGTH = 2000;
+/** An ORM names every column with its table, so its statements need more. */
+const MAX_STATEMENT_LENGTH = 2900;
 /** In a stream that is not decoded, a pause of this many ns ends a turn. */
 const TURN_PAUSE = 50e6;
 
@@ -153,7 +155,10 @@ function decodeConversation(start: string, beginsAtClient: boolean, options: Con
     /** Records the request (0) or the reply (1), and calls `onArrival` unless it has been replaced by then. */
     function record(part: 0 | 1, { role, details: text }: DecodedMessage, onArrival: (time: number) => void): void {
       if (role !== undefined) exchange.role = role;
-      details[part] = clip(text ?? '', MAX_DETAILS_LENGTH);
+      details[part] =
+        part === 0 && serverKindOf(protocol) === 'database'
+          ? clipStatement(text ?? '', clip)
+          : clip(text ?? '', MAX_DETAILS_LENGTH);
       if (details.some(Boolean)) exchange.details = joinPresent(details, '\n\n');
       const sender = part === 0 ? side : other;
       const version = ++versions[part]!;
@@ -292,4 +297,16 @@ function createArrivalWatch() {
       if (2 * next >= waiting.length) [waiting, next] = [waiting.slice(next), 0];
     },
   };
+}
+
+/** A statement begins with its columns, and ends with its tables, its condition and its lock. So a long one loses a part of its first half. */
+function clipStatement(text: string, clip: TextClipper): string {
+  // The whole text is masked first, because the cut could separate a secret from its name.
+  const masked = clip(text, Infinity);
+  if (masked.length <= MAX_STATEMENT_LENGTH) return masked;
+  const third = Math.floor(MAX_STATEMENT_LENGTH / 3);
+  const head = masked.slice(0, third).replace(/,[^,]{0,200}$/, ',');
+  const tail = masked.slice(3 - 2 * third).replace(/^[^,]{0,200}(?=,)/, '');
+  // A slice would keep the whole text in memory.
+  return Buffer.from(`${head} …${tail}`).toString();
 }

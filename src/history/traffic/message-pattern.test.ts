@@ -35,7 +35,10 @@ test('IDs are generalized, but names and versions are not', () => {
   expect(generalizeIds('/v1/users/deadbeef-17ab/order-17/c1-2/items')).toBe('/v1/users/*/order-*/*/items');
 });
 
-const encodeMessage = (type: string, body: string) => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+function encodeMessage(type: string, body: string): string {
+  const length = body.length + 4;
+  return `${type}\0\0${String.fromCharCode(length >> 8, length & 0xff)}${body}`;
+}
 const encodeArray = (text: string) => {
   const words = text.split(' ');
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
@@ -108,4 +111,13 @@ test.each<[text: string, revisions: number[], segments: string[]]>([
     return matchesExchange(text, written.at(-1)!.message.exchange);
   };
   expect([5, 6].filter(matchesIn)).toEqual(revisions);
+});
+
+test('the details of a very long statement keep its condition, and lose only columns', () => {
+  const columns = Array.from({ length: 300 }, (_, i) => `"users"."attribute_${i}"`).join(', ');
+  const { details } = decodeSegments(sql(`SELECT ${columns} FROM users WHERE password = 'hunter2' FOR UPDATE`)).at(-1)!;
+  expect(details).toMatch(
+    /^SELECT "users"."attribute_0", .*\d", …, "users.* FROM users WHERE password = '\*\*\*' FOR UPDATE$/,
+  );
+  expect(details!.length).toBeLessThan(3000);
 });

@@ -5,6 +5,8 @@ export interface LineText {
   /** The actor, the route of a message such as `n1 → n2`, or `fault`. It is empty for an event of the run. */
   subject: string;
   text: string;
+  /** Takes the place of `text` on a page, where a statement need not be cut to fit a line. */
+  pageText?: string;
   /** The circumstances, such as `on a timer`. */
   context: string[];
   /** What was unusual, such as `lost (partition)`. */

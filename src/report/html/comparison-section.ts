@@ -2,9 +2,11 @@ import { listRunDifferences, listWaiverChoices } from '../../../checkers/compare
 import type { ComparedRun, ComparisonDetails } from '../../../checkers/core/violation-details.js';
 import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
-import { escapeXml } from '../escape.js';
+import { escapeTerminal, escapeXml } from '../escape.js';
+import { formatExchange } from '../exchange-text.js';
 import { labelEvent } from '../explanation/event-label.js';
 import type { ServerError } from '../explanation/server-errors.js';
+import type { ExchangeLine } from '../explanation/traffic/exchange-lines.js';
 import { groupTraffic } from '../explanation/traffic/traffic-story.js';
 import { describeComparedRun, listTrialFaultRows } from '../explanation/traffic/trial-lines.js';
 
@@ -13,6 +15,7 @@ const CSS = `
 .compared > div { display: grid; grid-row: span 4; grid-template-rows: subgrid; padding: .5rem .7rem; border: 1px solid var(--line); border-radius: .4rem; overflow-wrap: anywhere; }
 .compared > div:first-child { border-color: var(--bad); } .compared h3 { margin: 0; } .compared :is(ul, ol) { margin: .4rem 0 0; padding: 0; list-style: none; }
 .compared li { padding: .2rem .3rem; } .compared ol li { border-top: 1px solid var(--line); } .compared .cells li { background: var(--bad-tint); } .compared .cause { border-left: 3px solid var(--bad); } .compared strong { color: var(--open); }
+.compared details { padding: 0; border: 0; } .compared summary code { color: var(--text); } .compared pre { margin: .2rem 0 0; font-size: 12px; white-space: pre-wrap; }
 `;
 
 /** Renders a trial beside the serial runs that it may equal, each with its requests, differing cells and statements. */
@@ -28,7 +31,7 @@ export function renderComparisonSection(
     const statements = describeComparedRun(history, tasks, run, details).map((line) => ({
       time: line.time,
       isCause: line.causeRank !== undefined,
-      html: `<small>${escapeXml([line.subject, ...line.context].join(', '))}</small> <strong>${escapeXml(line.warnings.join('; '))}</strong><br><code>${escapeXml(line.text)}</code>`,
+      html: `<small>${escapeXml([line.subject, ...line.context].join(', '))}</small> <strong>${escapeXml(line.warnings.join('; '))}</strong><br>${renderStatement(line)}`,
     }));
     const faults = listTrialFaultRows(history, run).map((row) => ({
       time: history.time[row],
@@ -39,18 +42,28 @@ export function renderComparisonSection(
       .sort((a, b) => a.time - b.time)
       .map(({ html, isCause }) => `<li${isCause ? ' class="cause"' : ''}>${html}</li>`);
     const requests = run.requests.map((one) => `${one.name} ${one.arguments} ${one.reply}`);
+    if (run === details.trial && details.maskedArguments) requests.push(details.maskedArguments);
     return `<div><h3>${heading}: ${escapeXml(run.title)}</h3><ul>${toItems(requests)}</ul><ul class="cells">${toItems(cells.map((text) => `In the trial, ${text}`))}</ul><ol>${steps.join('')}</ol></div>`;
   }
 
   return [
     `<section><style>${CSS}</style><h2>The trial and its serial runs</h2>`,
-    '<p>The trial must end like one of these serial runs. A bar marks the last writes of what differs, and the reads before them.</p>',
+    '<p>The trial must end like one of these serial runs. A bar marks the last writes of what differs, and the reads on which they depend. Reads of data that no request changes are listed only under Traffic.</p>',
     `<div class="compared">${renderRun('Trial', details.trial, [])}`,
     ...details.serial.map((run) => renderRun('Serial', run, listRunDifferences(run, Infinity))),
     '</div>',
     ...listWaiverChoices(details).map(({ when, line }) => `<p>${when} <code>${escapeXml(line)}</code></p>`),
     '</section>',
   ].join('\n');
+}
+
+/** A text that lacks something opens to all that was captured. */
+function renderStatement({ text, pageText = text, call: { exchange } }: ExchangeLine): string {
+  const code = `<code>${escapeXml(pageText)}</code>`;
+  if (!pageText.includes('…')) return code;
+  const whole = exchange.details ?? formatExchange(exchange);
+  const lines = whole.split(/\r?\n/).map((line) => escapeXml(escapeTerminal(line)));
+  return `<details><summary>${code}</summary><pre>${lines.join('\n')}</pre></details>`;
 }
 
 /** The section of a run's page, and the one of an overview that links to those pages. */

@@ -142,10 +142,10 @@ function selectLanes(history: History, lines: readonly DiagramRow[]): string[] {
   );
 }
 
-function renderLabel({ subject, text, context, warnings }: LineText): string {
+function renderLabel({ subject, text, pageText = text, context, warnings }: LineText): string {
   return [
     subject !== '' && `<b>${escapeXml(subject)}</b>`,
-    escapeXml(text),
+    escapeXml(pageText),
     warnings.length > 0 && `<em>${escapeXml(warnings.join('; '))}</em>`,
     context.length > 0 && `<small>${escapeXml(context.join('; '))}</small>`,
   ]

@@ -12,6 +12,7 @@ import { explainViolation } from '../explanation/explain.js';
 import { kindNameAt } from '../explanation/messages.js';
 import { explainServerErrors } from '../explanation/server-errors.js';
 import { type ExplanationStep, RELEVANCE } from '../explanation/step.js';
+import { listDifferingColumns } from '../explanation/traffic/trial-lines.js';
 import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -88,8 +89,10 @@ export function renderHtmlReport(
   );
   const openingFault = findOpeningFault(history, explained[0]?.explanation.steps ?? []);
   const focusTime = history.time[openingFault ?? focus.at(-1) ?? 0] ?? 0;
+  const columns = opening?.details?.kind === 'comparison' ? listDifferingColumns(opening.details) : [];
   // The page of one violation is an excerpt for sharing.
-  const packed = traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime) : undefined;
+  const packed =
+    traffic && violationNumber === undefined ? packTraffic(traffic, new Set(cited), focusTime, columns) : undefined;
   const comparisons = leading.flatMap(({ violation: { details } }) =>
     details?.kind === 'comparison' ? renderComparisonSection(history, details, traffic) : [],
   );

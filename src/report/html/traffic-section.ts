@@ -1,5 +1,7 @@
-import type { CapturedTraffic } from '../../history/traffic/exchange.js';
+import type { CapturedTraffic, TrafficExchange } from '../../history/traffic/exchange.js';
+import { serverKindOf } from '../../history/traffic/protocols.js';
 import { findRoutineExchanges } from '../explanation/traffic/routine.js';
+import { foldColumnLists, readWholeReply, readWholeRequest } from '../explanation/traffic/wire-text.js';
 import type { PackedTraffic } from './packed-format.js';
 
 /** These bound the size of a page. The exchanges nearest to the violation are kept. */
@@ -7,11 +9,15 @@ const MAX_EXCHANGES = 20_000;
 const MAX_TEXT_LENGTH = 4e6;
 const MAX_DETAILS_LENGTH = 2e6;
 
-/** Selects the traffic for a page. The exchanges with the indexes `explained` come first, then those nearest to `focusTime`. */
+/**
+ * Selects the traffic for a page. The exchanges with the indexes `explained` come first, then those nearest to `focusTime`.
+ * `columns` are those in which a trial differs.
+ */
 export function packTraffic(
   { exchanges, omitted }: CapturedTraffic,
   explained: ReadonlySet<number>,
   focusTime: number,
+  columns: readonly string[],
 ): PackedTraffic {
   const routine = findRoutineExchanges(exchanges);
   const distanceOf = (index: number) => (explained.has(index) ? -1 : Math.abs(exchanges[index]!.start - focusTime));
@@ -20,7 +26,9 @@ export function packTraffic(
   let textLength = 0;
   let detailsLength = 0;
   const kept = nearest.slice(0, MAX_EXCHANGES).flatMap((index) => {
-    const { details, ...exchange } = exchanges[index]!;
+    const { details, ...exchange } = explained.has(index)
+      ? withAllClauses(exchanges[index]!, columns)
+      : exchanges[index]!;
     textLength += exchange.request.length + (exchange.reply?.length ?? 0);
     detailsLength += details?.length ?? 0;
     const marks = { index, isRoutine: rankOf(index) > 0, isExplained: explained.has(index) };
@@ -30,13 +38,24 @@ export function packTraffic(
   return { exchanges: kept.sort((a, b) => a.index - b.index), omitted: omitted + exchanges.length - kept.length };
 }
 
+/** The line of a long statement is cut before its condition, which the evidence needs more than its columns. */
+function withAllClauses(exchange: TrafficExchange, columns: readonly string[]): TrafficExchange {
+  if (serverKindOf(exchange.protocol) !== 'database') return exchange;
+  const { request, reply } = exchange;
+  return {
+    ...exchange,
+    ...(request.endsWith('…') && { request: foldColumnLists(readWholeRequest(exchange), columns) }),
+    ...(reply?.endsWith('…') && { reply: foldColumnLists(readWholeReply(exchange), columns) }),
+  };
+}
+
 const TRAFFIC_CSS = `
 #traffic-filter { display: flex; flex-wrap: wrap; gap: .3rem .5rem; align-items: center; margin-bottom: .4rem; font-size: 13px; } #traffic-count { margin-left: auto; color: var(--faint); }
 #traffic-window { position: relative; flex: 1; min-height: 0; max-height: 85vh; overflow-y: auto; font-size: 12px; } #traffic-window > button:not([hidden]) { display: block; margin: .3rem auto; }
 #traffic-lanes, #exchanges a { display: grid; grid-template-columns: 5.4rem clamp(var(--lanes) * var(--heading), 30%, var(--lanes) * 52px) minmax(0, 1fr); column-gap: .4rem; }
 #traffic-lanes { position: sticky; top: 0; z-index: 2; border-bottom: 1px solid var(--line); background: var(--page); } #exchanges { margin: 0; padding: 0; list-style: none; }
 #exchanges a { color: inherit; line-height: 22px; text-decoration: none; } #exchanges a:hover { background: var(--panel); } #exchanges small { text-align: right; font-size: 11px; white-space: nowrap; }
-#exchanges code { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; margin: 3px 0; overflow: hidden; font-size: 12px; line-height: 16px; } #exchanges .explained { background: var(--bad-tint); }
+#exchanges code { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; margin: 3px 0; overflow: hidden; font-size: 12px; line-height: 16px; } #exchanges .explained { background: var(--bad-tint); } #exchanges .explained code { display: block; }
 #exchanges a[aria-current] { background: var(--past-tint); box-shadow: inset 3px 0 var(--past); } #exchanges :is(.failed, .fault) { color: var(--open); --ink: var(--open); } #exchanges .fault code { font-weight: 600; }
 .route { position: relative; background: linear-gradient(to right, transparent calc(50% - .5px), var(--line) 0 calc(50% + .5px), transparent 0) 0 0 / calc(100% / var(--lanes)) 100%; }
 .route > * { position: absolute; left: calc((var(--first) + .5) * 100% / var(--lanes)); } .route b { width: 14px; height: 100%; margin-left: -7px; background: var(--open); opacity: .35; }

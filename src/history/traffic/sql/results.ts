@@ -2,7 +2,7 @@ import { type DecodedMessage, joinPresent, type TextClipper } from '../decoder.j
 import { WIRE_MASK } from '../masking.js';
 import { formatSqlValue, type SqlValue } from './statement.js';
 
-const MAX_COLUMNS = 40;
+const MAX_COLUMNS = 100;
 const MAX_NAME_LENGTH = 63;
 export const MAX_SHOWN_ROWS = 10;
 const MAX_ROWS_IN_LINE = 3;

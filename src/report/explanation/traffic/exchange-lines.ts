@@ -11,6 +11,7 @@ import type { WireActivity } from './rank-tasks.js';
 import type { WireCall } from './tasks.js';
 import {
   abbreviateWireText,
+  foldColumnLists,
   isDelivery,
   isEmptyReply,
   isUndecoded,
@@ -55,8 +56,8 @@ const MIN_SUMMARIZED = 3;
 const TICK_NS = 1e6;
 /** A longer wait is worth a note. */
 const DELAY_NS = 25e6;
-/** The lengths of a text that fits on one line of a report and on two, the least room for a reply, and that for a count. */
-const LENGTHS = { short: 76, long: 150, reply: 40, summary: 68 };
+/** The lengths of a text that fits on one line of a report and on two, the least room for a reply, that for a count, and that for a reply on a page. */
+const LENGTHS = { short: 76, long: 150, reply: 40, summary: 68, replyOnPage: 300 };
 /** MULTI, EXEC and as many commands as stay legible on two lines. */
 const MAX_QUEUED_CALLS = 5;
 /** The second occurrence may be the bug, and the third adds nothing. */
@@ -83,7 +84,15 @@ export function describeActivities(
     const { from: machine, to } = call.exchange;
     const isFamiliar = !addIfAbsent(shapes, call.shape);
     const from = machine === ADAPTER_NAME ? (activity.operation?.client ?? machine) : machine;
-    const line = { call, activity, from, time, score, subject: `${from} → ${to}` };
+    const line = {
+      call,
+      activity,
+      from,
+      time,
+      score,
+      subject: `${from} → ${to}`,
+      ...formatForPage(draft, keptColumns),
+    };
     if (draft.summary) return { ...line, text: escapeTerminal(draft.summary), context: [], warnings: [] };
     const text = escapeTerminal(formatDraft(draft, isFamiliar, keptColumns));
     return { ...line, text, context: describeContext(draft, kept), warnings: describeProblems(draft, kept) };
@@ -289,6 +298,19 @@ function formatDraft(
     reply === '' ? '' : ` ⇒ ${reply}`,
     commit === undefined ? '' : `; ${commit.exchange.request}`,
   ].join('');
+}
+
+/** A page has the room for all clauses of a statement. */
+function formatForPage({ call: { exchange }, begin, commit, summary }: Draft, keptColumns: readonly string[]) {
+  if (summary !== undefined || serverKindOf(exchange.protocol) !== 'database') return {};
+  const reply = isAsRequested(exchange) ? '' : foldColumnLists(readWholeReply(exchange), keptColumns);
+  const statement = foldColumnLists(readWholeRequest(exchange), keptColumns);
+  const parts = [
+    begin?.exchange.request.replace(/;$/, ''),
+    reply === '' ? statement : `${statement} ⇒ ${truncateText(reply, LENGTHS.replyOnPage)}`,
+    commit?.exchange.request,
+  ];
+  return { pageText: escapeTerminal(parts.filter(Boolean).join('; ')) };
 }
 
 function describeContext(draft: Draft, all: readonly Draft[]): string[] {

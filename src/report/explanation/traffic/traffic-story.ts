@@ -253,7 +253,7 @@ function selectMinorSteps(activities: readonly WireActivity[], callers: readonly
 function toSteps(lines: readonly ExchangeLine[], low: number, high: number): ExplanationStep[] {
   const ranked = lines.toSorted((a, b) => b.score - a.score);
   return lines.map((line) => {
-    const { call, from, time, subject, text, context, warnings } = line;
+    const { call, from, time, subject, text, pageText = text, context, warnings } = line;
     const { protocol, to, arrival } = call.exchange;
     return {
       kind: 'exchange',
@@ -261,6 +261,7 @@ function toSteps(lines: readonly ExchangeLine[], low: number, high: number): Exp
       time,
       subject,
       text,
+      ...(pageText !== text && { pageText }),
       context,
       warnings,
       proves: [],

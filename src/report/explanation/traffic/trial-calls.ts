@@ -6,6 +6,7 @@ import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { groupByKey } from '../../../support/collections.js';
 import { formatMilliseconds } from '../../format.js';
 import { type FaultSpan, faultSpansOf } from '../faults.js';
+import { createReadRating, isPlainRead } from './contested-reads.js';
 import { findEmptyPolls, findIdlePolls } from './routine.js';
 import type { WireCall, WireTask } from './tasks.js';
 import { type CauseMark, findCauseStatements, touchesTable } from './trial-cause.js';
@@ -34,7 +35,7 @@ export interface AssessedCalls {
   isSuspect(call: WireCall): boolean;
   /** Returns whether a suspect call has found nothing, although it always finds something in the serial runs. */
   isMiss(call: WireCall): boolean;
-  /** Returns whether a call belongs to the run, and is more than a poll that has found nothing. */
+  /** Returns whether a call belongs to the run, and is more than a poll that has found nothing or a read of constant data. */
   isShown(call: WireCall, task: WireTask): boolean;
 }
 
@@ -74,7 +75,8 @@ export function assessRunCalls(
   const isObserving = createObserverTest(history, tasks, run);
   const ofRequests = candidates.filter(({ exchange }) => !isObserving(exchange.start));
   const ofObservers = candidates.filter(({ exchange }) => isObserving(exchange.start));
-  const causes = findCauseStatements(ofRequests, serial[0]?.differences ?? [], owners, ofObservers);
+  const rateRead = createReadRating([calls, ...serial.map((one) => listCallsIn(history, allCalls, one))]);
+  const causes = findCauseStatements(ofRequests, serial[0]?.differences ?? [], owners, ofObservers, rateRead);
 
   const hasFailed = ({ exchange }: WireCall) => exchange.outcome !== 'ok' && exchange.outcome !== 'sent';
   const isSuspect = (call: WireCall) =>
@@ -83,6 +85,8 @@ export function assessRunCalls(
 
   function isShown(call: WireCall, task: WireTask): boolean {
     if (!isInRun(call)) return false;
+    // Without serial runs, nothing shows which data is constant.
+    if (serial.length > 0 && isPlainRead(call) && rateRead(call) === 0 && !isSuspect(call)) return false;
     const isEmptyPoll = idleTasks.has(task) || emptyPolls.has(call);
     return (
       !isEmptyPoll || isHeldOrLost(call) || call.exchange.outcome === 'reply-lost' || causes.has(call) || isMiss(call)
@@ -93,15 +97,19 @@ export function assessRunCalls(
   return { calls, held, causes, owners, isObserving, wasHit, isSuspect, isMiss, isShown };
 }
 
+function listCallsIn(history: History, calls: readonly WireCall[], { events }: ComparedRun): WireCall[] {
+  const [first, last] = events.map((row) => history.time[row]);
+  return calls.filter(({ exchange: { start } }) => start >= first && start <= last);
+}
+
 /** Returns a test of whether a call has found nothing, although calls of its shape always find something in the serial runs. */
 function createUnusuallyEmptyTest(
   history: History,
   allCalls: readonly WireCall[],
   serial: readonly ComparedRun[],
 ): (call: WireCall) => boolean {
-  const isInSerialRun = ({ exchange: { start } }: WireCall) =>
-    serial.some(({ events: [first, last] }) => start >= history.time[first] && start <= history.time[last]);
-  const byShape = groupByKey(allCalls.filter(isInSerialRun), ({ shape }) => shape);
+  const serialCalls = serial.flatMap((run) => listCallsIn(history, allCalls, run));
+  const byShape = groupByKey(serialCalls, ({ shape }) => shape);
   const isEmpty = ({ exchange }: WireCall) => isEmptyReply(exchange);
   return (call) => isEmpty(call) && byShape.has(call.shape) && !byShape.get(call.shape)!.some(isEmpty);
 }

@@ -5,14 +5,16 @@ import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { matchesIgnored } from '../../../history/trials.js';
 import { groupByKey } from '../../../support/collections.js';
+import type { ReadRating } from './contested-reads.js';
 import type { WireCall } from './tasks.js';
 import type { TrialSender } from './trial-owners.js';
-import { readWholeRequest, stripMemberNumber } from './wire-text.js';
+import { listResources, readWholeRequest, stripMemberNumber } from './wire-text.js';
 
 /**
  * Finds the statements that explain why a trial's state differs from a serial run. The cause of a wrong cell is its
  * last write, the write that this has overwritten, and what their requests had read before. For a lost update, those
- * are two `SELECT balance` and two `UPDATE accounts SET balance`.
+ * are two `SELECT balance` and two `UPDATE accounts SET balance`. The wrong value may also stem from another table, so the
+ * contested reads before those writes are part of the cause too. See contested-reads.ts.
  *
  * An ORM buries them among dozens of other statements, often on the same table, and a statement's text does not always
  * show which row or column it changes. So the candidates are narrowed by one test after another, such as for the row
@@ -27,6 +29,7 @@ export interface CauseMark {
 }
 
 const MAX_EXPLAINED_DIFFERENCES = 3;
+const MAX_READ_SOURCES = 3;
 /** Matches the made-up table of a reference between rows, such as `links of lines.order_id`. */
 const LINKS = new RegExp(`^${LINK_TABLE}(?<table>.+)\\.(?<column>[^.]+)$`);
 /** Matches the made-up table of the calls to a stub, such as `mail POST /send`. */
@@ -58,11 +61,18 @@ export function findCauseStatements(
   differences: readonly StateDifference[],
   owners: Owners,
   observed: readonly WireCall[],
+  rateRead: ReadRating,
 ): Map<WireCall, CauseMark> {
   const statements = calls.filter(({ exchange }) => exchange.from !== ADAPTER_NAME && exchange.role !== 'transaction');
   const writes = statements.filter(({ exchange }) => exchange.role !== 'read' && exchange.role !== 'housekeeping');
   const marks = new Map<WireCall, CauseMark>();
   const mark = (call: WireCall | undefined, cause: CauseMark) => call && !marks.has(call) && marks.set(call, cause);
+  /** These are marked last, because they may also be the very cause of another difference. */
+  const furtherReads: (readonly [WireCall, CauseMark])[] = [];
+  function finish(): Map<WireCall, CauseMark> {
+    for (const [read, cause] of furtherReads) mark(read, cause);
+    return marks;
+  }
 
   /** Marks the last of `candidates`, the one that it has overwritten, and the reads before each that pass `readTests`. */
   function markWrites(
@@ -76,8 +86,11 @@ export function findCauseStatements(
     const previous = narrow(candidates.slice(0, -1), [(call) => mayServeOtherRequest(call, last, owners)]).at(-1);
     mark(last, { rank, ...(note && { note }) });
     mark(previous, { rank });
-    for (const write of previous ? [previous, last] : [last])
-      for (const read of findReadsBefore(write, statements, readTests, owners)) mark(read, { rank });
+    for (const write of previous ? [previous, last] : [last]) {
+      const { likeliest, others } = findReadsBefore(write, statements, readTests, owners, rateRead);
+      for (const read of likeliest) mark(read, { rank });
+      furtherReads.push(...others.map((read) => [read, { rank: rank + 1 }] as const));
+    }
   }
 
   const firstOfEachTable = [...groupByKey(differences, ({ table }) => table).values()].map(([first]) => first);
@@ -98,7 +111,7 @@ export function findCauseStatements(
     markWrites(chosen, [isOfTable, isOfRow], marks.size === 0 ? 0 : i, chosen.some(hasEffect) ? note : undefined);
     if (onTable.length === 0 && !table.startsWith('reply of ')) unwrittenTables.push(realTable);
   }
-  if (marks.size > 0) return marks;
+  if (marks.size > 0) return finish();
 
   // No write names a table that differs. The write may be missing, or be that of a trigger, a cascade or a procedure. Or only a
   // reply is wrong, or a statement has failed. So the last writes of any related data are shown.
@@ -111,7 +124,7 @@ export function findCauseStatements(
   markWrites(related, related.slice(-1).map(sharesResourceWith), 0, note);
   // A deadlock takes two writes of each request.
   if (failed) for (const write of related.slice(-4)) mark(write, { rank: 0 });
-  return marks;
+  return finish();
 }
 
 function mayServeOtherRequest(call: WireCall, other: WireCall, owners: Owners): boolean {
@@ -120,13 +133,17 @@ function mayServeOtherRequest(call: WireCall, other: WireCall, owners: Owners): 
   return !hasSameOwner && !isInSameTransaction;
 }
 
-/** Returns the read on which a write is based, or the last two candidates if the last may be the other request's. */
+/**
+ * Returns the reads on which a write may be based. Each source of data gives its last read, or the last two if the last may be the
+ * other request's. The `likeliest` source is the most contested one, and among equals the data that passes `tests`.
+ */
 function findReadsBefore(
   write: WireCall,
   statements: readonly WireCall[],
   tests: readonly CallTest[],
   owners: Owners,
-): WireCall[] {
+  rateRead: ReadRating,
+): { likeliest: WireCall[]; others: WireCall[] } {
   const owner = owners.get(write);
   const areBothInTransactions = (read: WireCall) => read.transaction !== undefined && write.transaction !== undefined;
 
@@ -137,11 +154,28 @@ function findReadsBefore(
 
   const earlier = statements.slice(0, statements.indexOf(write));
   const reads = earlier.filter((call) => call.exchange.role === 'read' && mayServeSameRequest(call));
-  const related = narrow(reads, [...tests, ({ exchange }) => exchange.from === write.exchange.from]);
-  const last = related.at(-1);
-  if (last === undefined) return [];
-  const isCertain = (owner !== undefined && owners.has(last)) || areBothInTransactions(last);
-  return isCertain ? [last] : related.slice(-2);
+  const isOfSender = ({ exchange }: WireCall) => exchange.from === write.exchange.from;
+
+  function chooseLast(candidates: readonly WireCall[]): WireCall[] {
+    const last = candidates.at(-1)!;
+    const isCertain = (owner !== undefined && owners.has(last)) || areBothInTransactions(last);
+    return isCertain ? [last] : candidates.slice(-2);
+  }
+
+  const [isOfData = () => false] = tests;
+  const ofData = narrow(reads.filter(isOfData), [...tests, isOfSender]);
+  const contested = reads.filter((read) => !isOfData(read) && isOfSender(read) && rateRead(read) > 0);
+  const bySource = groupByKey(contested.toReversed(), ({ exchange }) => listResources(exchange).join());
+  const rate = (source: readonly WireCall[]) => Math.max(...source.map(rateRead));
+  const ofOtherData = Array.from(bySource.values(), (source) =>
+    narrow(source.toReversed(), [(read) => rateRead(read) === rate(source)]),
+  );
+  const [likeliest = [], ...others] = [ofData, ...ofOtherData]
+    .filter(({ length }) => length > 0)
+    .sort((a, b) => rate(b) - rate(a))
+    .slice(0, MAX_READ_SOURCES)
+    .map(chooseLast);
+  return { likeliest, others: others.flat() };
 }
 
 function sharesResourceWith(other: WireCall): CallTest {

@@ -153,6 +153,50 @@ describe('the cause of a finding', () => {
     expect(screen.match(/ → /g)).toHaveLength(1);
   });
 
+  describe('that is a read of another table', () => {
+    const difference = { table: 'moves', column: 'running', row: 'id <id>', observed: '37', expected: '67' };
+    const lookups = (from: number) =>
+      Array.from({ length: 10 }, (_, i): Sent => [from + i, `SELECT * FROM lookup_${from + i}`]);
+    const receive = (start: number, connection: number, read: string, total: number): Sent[] => {
+      const sent: Sent[] = [
+        [0, 'BEGIN', { transaction: 'begin' }],
+        ...lookups(10),
+        [30, read, { reply: `1 row: total=${total}` }],
+        [35, 'SELECT name FROM sessions', { reply: '1 row: name=ann' }],
+        [36, 'SELECT id FROM moves LIMIT 0', { reply: '0 rows' }],
+        ...lookups(40),
+        [200, `INSERT INTO moves (running) VALUES (${total + 30})`],
+        [210, 'UPDATE stock SET total = total + 30'],
+        [211, 'UPDATE sessions SET seen = 1'],
+        ...lookups(220),
+        [240, 'COMMIT', { transaction: 'end' }],
+      ];
+      return sent.map(([ms, request, fields]) => [start + ms, request, { ...fields, connection }]);
+    };
+    const explainRace = (read: string) =>
+      explain([...receive(1100, 1, read, 7), ...receive(1200, 2, read, 7)], {
+        difference,
+        alone: { pay: receive(10, 1, read, 7), earn: receive(10, 1, read, 37) },
+      });
+
+    test('is on a full screen, before reads whose results do not depend on the order', () => {
+      const { screen, lines } = explainRace('SELECT total FROM stock');
+      expect(screen.match(/SELECT \w+ FROM \w+/g)).toEqual(Array(2).fill('SELECT total FROM stock'));
+      expect(lines.join()).not.toContain('lookup');
+      expect(lines.filter((line) => line.startsWith('BEGIN; '))).toHaveLength(2);
+    });
+
+    test('is kept if it goes through a view', () => {
+      const { lines } = explainRace('SELECT total FROM levels');
+      expect(lines.filter((line) => line.includes('FROM levels'))).toHaveLength(2);
+    });
+  });
+
+  test('is beside a lock on constant data', () => {
+    const { lines } = explain([[1100, 'SELECT id FROM shops FOR UPDATE'], ...LOST_UPDATE]);
+    expect(lines[0]).toContain('FOR UPDATE');
+  });
+
   test('is said to be missing if the capture has dropped it', () => {
     expect(explain([[9e6, 'SELECT 1 FROM log']], { omitted: 5 }).screen).toContain('statements are missing');
   });

@@ -35,11 +35,15 @@ export function describeComparedRun(
   { serial }: Pick<ComparisonDetails, 'serial'>,
 ): ExchangeLine[] {
   const assessed = assessRunCalls(history, tasks, run, serial);
-  const differences = serial.flatMap((serialRun) => serialRun.differences);
-  const columns = differences.flatMap(({ column }) => column?.split('.')[0] ?? []);
+  const columns = listDifferingColumns({ serial });
   const causes = new Set(assessed.causes.keys());
   const lines = describeActivities(listActivities(tasks, assessed), effectTimeOf, columns, causes);
   return lines.map((line) => annotateLine(line, run, assessed));
+}
+
+/** An abbreviated statement keeps these. */
+export function listDifferingColumns({ serial }: Pick<ComparisonDetails, 'serial'>): string[] {
+  return serial.flatMap(({ differences }) => differences.flatMap(({ column }) => column?.split('.')[0] ?? []));
 }
 
 /** Returns the tasks that have calls to show, each with those calls. */

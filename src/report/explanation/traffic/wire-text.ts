@@ -86,12 +86,28 @@ const ENCODED = /[A-Za-z0-9+]{64,}/g;
 
 /** Each removes what a reader misses least among what is left. */
 const ABBREVIATIONS: readonly ((text: string) => string)[] = [
-  (text) => text.replace(/^(SELECT [^(),]{1,24},)[^()]{8,}?( FROM )/i, '$1 …$2'),
+  foldSelectList,
   (text) => text.replace(/( RETURNING [^,]{1,24},).{4,}$/i, '$1 …'),
   (text) => text.replace(/(['"])([^'"]{24})[^'"]{8,}\1(?=[,)}\]]|$)/g, '$1$2…$1'),
   (text) => text.replace(/^(INSERT INTO \S+ ?\()[^()]{4,}\)/i, '$1…)'),
   (text) => text.replace(/^(\d+ rows: \([^()]*\), )\(.*/, '$1…'),
 ];
+
+function foldSelectList(text: string): string {
+  return text.replace(/^(SELECT [^(),]{1,24},)[^()]{8,}?( FROM )/i, '$1 …$2');
+}
+
+/** A page shows a text of this length in a few lines. */
+const MAX_UNFOLDED_LENGTH = 240;
+
+/**
+ * Shortens a statement or a row for a page, which can wrap it. Only the lists of a long one are folded, to `columns` where those
+ * occur. Its tables, joins, condition and lock stay whole.
+ */
+export function foldColumnLists(text: string, columns: readonly string[]): string {
+  const simple = simplifyNames(text);
+  return simple.length <= MAX_UNFOLDED_LENGTH ? simple : keepColumns(foldSelectList(simple), columns);
+}
 
 /** The date may be just what differs. */
 function followsColumn(before: string, columns: readonly string[]): boolean {
