@@ -112,6 +112,7 @@ export const REVISION_CHANGES = {
   spreadRetries: [7, 'The retries of a request are spread over its `timeout`.'],
   wholeRequests: [7, 'In trials and in the shell, the parts of a request travel together.'],
 
+  cpuLimit: [8, "`RLIMIT_CPU` counts a native program's virtual CPU time, not the host's."],
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
   retriedBodyErrors: [8, 'A retry that gets an error in the body of a reply below 400 counts as refused.'],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],

@@ -111,6 +111,21 @@ bool write_time(const Thread *thread, long address, long ns, long unit);
 void shorten_naps(Thread *thread);
 Handler get_clock_time, get_time_of_day, get_seconds, get_process_times, get_usage, sleep_thread, yield_call;
 
+// cpu-time.c
+// The process or the thread whose CPU time a clock measures.
+typedef struct {
+  int id;
+  bool is_thread;
+} CpuAccount;
+CpuAccount find_cpu_account(const Thread *thread, int clock);
+// Returns 0 if the owner has ended.
+long read_cpu_account(CpuAccount account);
+// Returns how long the thread has been held in a busy loop since its last turn, and forgets that.
+long take_busy_time(Thread *thread);
+// This may kill the thread's process.
+void charge_cpu_time(Thread *thread, long time);
+Handler use_cpu_limit;
+
 // timers.c
 // Fires the timers that are due, and returns the time of the next one.
 long fire_timers(void);

@@ -14,7 +14,8 @@ typedef struct Timer {
   int pid;
   int id;  // For a timerfd: the descriptor in `pid` at which it was last seen.
   int clock;
-  long due, interval;
+  CpuAccount account;  // For a CPU clock.
+  long due, interval;  // On the scale of read_timer_clock.
   bool follows_wall;
   int overruns;
   struct sigevent event;
@@ -23,9 +24,15 @@ typedef struct Timer {
 
 static Timer *timers;
 
+static long read_timer_clock(const Timer *timer) {
+  return is_cpu_clock(timer->clock) ? read_cpu_account(timer->account) : shared->now;
+}
+
+static bool is_timer_due(const Timer *timer) { return timer->due != NEVER && timer->due <= read_timer_clock(timer); }
+
 static Timer *add_timer(const Thread *thread, TimerKind kind, int id, int clock) {
   Timer *timer = allocate(sizeof *timer);
-  *timer = (Timer){timers, kind, thread->process->pid, id, clock, .due = NEVER, .counter = -1};
+  *timer = (Timer){timers, kind, thread->process->pid, id, clock, find_cpu_account(thread, clock), .due = NEVER, .counter = -1};
   timer->event = (struct sigevent){.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM, .sigev_value.sival_int = id};
   timers = timer;
   return timer;
@@ -107,7 +114,7 @@ static void send_timer_signal(const Timer *timer) {
 
 static void fire_timer(Timer *timer) {
   note_disturbance();
-  long count = timer->interval == 0 ? 1 : 1 + (shared->now - timer->due) / timer->interval;
+  long count = timer->interval == 0 ? 1 : 1 + (read_timer_clock(timer) - timer->due) / timer->interval;
   timer->due = timer->interval == 0 ? NEVER : timer->due + count * timer->interval;
   timer->overruns = (int)MIN(count - 1, INT_MAX);
   if (timer->kind == TIMERFD) eventfd_write(timer->counter, count);
@@ -118,18 +125,19 @@ long fire_timers(void) {
   long earliest = NEVER;
   for (Timer *timer = timers, *next; timer; timer = next) {
     next = timer->next;
-    if (timer->due <= shared->now && is_closed_timerfd(timer)) {
+    if (is_timer_due(timer) && is_closed_timerfd(timer)) {
       delete_timer(timer);
       continue;
     }
-    if (timer->due <= shared->now) fire_timer(timer);
-    earliest = MIN(earliest, timer->due);
+    if (is_timer_due(timer)) fire_timer(timer);
+    // CPU time passes only while threads take turns, so such a timer need not wake the machine.
+    if (!is_cpu_clock(timer->clock)) earliest = MIN(earliest, timer->due);
   }
   return earliest;
 }
 
 static long time_left(const Timer *timer, long at_least) {
-  return timer->due == NEVER ? 0 : MAX(at_least, timer->due - shared->now);
+  return timer->due == NEVER ? 0 : MAX(at_least, timer->due - read_timer_clock(timer));
 }
 
 // An itimerspec or itimerval has the interval, and then the time left.
@@ -146,20 +154,22 @@ static Outcome set_timer(Thread *thread, Timer *timer, bool is_absolute, const l
   long interval = read_time(thread, addresses[0], unit);
   long time = read_time(thread, addresses[0] + TIME_LEFT_OFFSET, unit);
   if (interval < 0 || time < 0) return finish(thread, MIN(interval, time));
-  if (time > 0 && is_cpu_clock(timer->clock)) refuse_variant(thread, thread->call.args[0]);
   write_timer(thread, timer, addresses[1], unit);
   timer->interval = interval;
-  timer->due = time == 0 ? NEVER : shared->now + time - (is_absolute ? read_clock(shared, timer->clock) : 0);
+  timer->due = time == 0 ? NEVER : read_timer_clock(timer) + time - (is_absolute ? read_clock(shared, timer->clock) : 0);
   timer->follows_wall = is_absolute && is_wall_clock(timer->clock);
   eventfd_t expirations;
   if (timer->kind == TIMERFD && is_ready(timer->counter, POLLIN)) eventfd_read(timer->counter, &expirations);
-  if (timer->due <= shared->now) fire_timer(timer);
+  if (is_timer_due(timer)) fire_timer(timer);
   return finish(thread, 0);
 }
 
 static Timer *find_or_add_alarm(const Thread *thread, int which) {
+  static const int signals[] = {[ITIMER_REAL] = SIGALRM, [ITIMER_VIRTUAL] = SIGVTALRM, [ITIMER_PROF] = SIGPROF};
   Timer *timer = find_timer(thread, ALARM, which);
-  return timer ? timer : add_timer(thread, ALARM, which, which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID);
+  if (!timer) timer = add_timer(thread, ALARM, which, which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID);
+  timer->event.sigev_signo = signals[which];
+  return timer;
 }
 
 Outcome set_alarm(Thread *thread, const long *args) {

@@ -85,6 +85,7 @@ typedef struct {
   bool long_startups;
   bool closed_udp_ports, counted_bytecodes, tcp_send_queue, lasting_inodes;
   bool dozing;
+  bool cpu_limit;
 } Revision;
 extern Revision revision;
 void parse_settings(const Frame *start);

@@ -34,6 +34,7 @@ static void enable_change(const char *name) {
   else if (equals(name, "countedBytecodes")) revision.counted_bytecodes = true;
   else if (equals(name, "tcpSendQueue")) revision.tcp_send_queue = true;
   else if (equals(name, "lastingInodes")) revision.lasting_inodes = true;
+  else if (equals(name, "cpuLimit")) revision.cpu_limit = true;
   else refuse("internal", "change %s", name);
 }
 

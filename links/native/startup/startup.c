@@ -216,7 +216,7 @@ void end_startup(void) {
   skip_inode_numbers();
   FOR_EACH_THREAD(thread) {
     if (thread->state == POLLING) thread->state = READY;
-    thread->spun_at = 0;
+    thread->spun_at = thread->busy_since = 0;
   }
   last_frame_at = shared->now;
 }

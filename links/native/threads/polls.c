@@ -65,6 +65,7 @@ static void follow_counters(const Thread *thread) {
 
 void hold_for_nap(Thread *thread, long since) {
   thread->busy_calls = 0;
+  thread->busy_since = shared->now;
   hold(thread, shared->now + MIN(MAX((shared->now - since) / NAP_DIVISOR, 100 * MICROSECOND), LONGEST_POLL_NAP));
 }
 

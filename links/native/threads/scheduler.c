@@ -25,6 +25,7 @@ void hold(Thread *thread, long until) {
 void yield_thread(Thread *thread) {
   hold(thread, shared->now + (MICROSECOND << MIN(thread->yields / 2, MAX_YIELD_DOUBLINGS)));
   thread->yields++;
+  thread->busy_since = shared->now;
   // A call has been counted already.
   if (!thread->progress.is_open) count_stop(thread, YIELD_EFFORT);
 }
@@ -148,7 +149,9 @@ bool run_some_thread(void) {
   Thread *thread = choose_thread();
   if (!thread) return false;
   note_turn(thread);
+  long busy_since = shared->now - take_busy_time(thread);
   take_turn(thread);
+  charge_cpu_time(thread, shared->now - busy_since);
   begin_rest(thread);
   release_unfinished_lines();
   consider_dozing();

@@ -2,6 +2,7 @@
 #pragma once
 #include <poll.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/user.h>
 #include <sys/wait.h>
 
@@ -25,6 +26,8 @@ typedef struct {
   int pid, pidfd, thread_count;
   Image image;
   bool stops_at_close;
+  long cpu_time;  // In virtual ns. See cpu-time.c.
+  struct rlimit cpu_limit;
 } Process;
 
 typedef struct {
@@ -105,6 +108,8 @@ typedef struct Thread {
   long polls;        // Its calls in a row that only looked whether something is ready.
   long polls_since;  // When it began to take naps as a polling thread, or 0.
   long busy_calls;   // Its calls since it last waited.
+  long busy_since;   // When it was held in place of a busy loop, or 0.
+  long cpu_time;     // In virtual ns.
   PythonLoop loop;
   Cycle cycle;
   int pending_syncs;

@@ -161,7 +161,7 @@ void resume(Thread *thread, int how) {
 
 static Process *create_process(int pid, Image image) {
   Process *process = allocate(sizeof *process);
-  *process = (Process){.pid = pid, .image = image};
+  *process = (Process){.pid = pid, .image = image, .cpu_limit = {RLIM_INFINITY, RLIM_INFINITY}};
   process->pidfd = require(syscall(SYS_pidfd_open, pid, 0), "ptrace", "pidfd_open");
   return process;
 }
@@ -188,6 +188,7 @@ void adopt_child(Thread *parent) {
   MUST(ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, &tid));
   long flags = parent->call.number == SYS_clone ? parent->call.args[0] : 0;
   Process *process = flags & CLONE_THREAD ? parent->process : create_process((int)tid, parent->process->image);
+  process->cpu_limit = parent->process->cpu_limit;
   Thread *child = await_first_stop((int)tid, process);
   if (!has_had_threads) {
     has_had_threads = true;

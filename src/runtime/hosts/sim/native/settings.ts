@@ -74,6 +74,7 @@ const LINK_CHANGES: readonly (keyof RevisionSettings)[] = [
   'closedUdpPorts',
   'tcpSendQueue',
   'lastingInodes',
+  'cpuLimit',
 ];
 
 /** Returns the records in the payload of `start` that describe the machine. */
