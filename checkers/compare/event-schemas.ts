@@ -54,6 +54,7 @@ export function trialEventSchemas(length: number) {
             problem: TEXT,
             wasSentInTurn: flag,
             outlastsLock: flag,
+            outlastsClients: flag,
             losesAwaitedStep: flag,
             skipsLocked: listOf(TEXT),
           },

@@ -159,13 +159,13 @@ function explainHeldJob({ queue: { library, leaseSetting }, table, state }: Left
 }
 
 /**
- * Returns whether both requests of a race timed out and changed nothing. `outlastsLock` marks a hold that was long enough for a lock
- * to expire. Such a hold explains the timeouts by itself, so it is no sign of a deadlock.
+ * Returns whether both requests of a race timed out and changed nothing. A hold that outlasts a lock or the clients explains the timeouts
+ * by itself, so they are then no sign of a deadlock.
  */
 function mayBeDeadlocked(trial: TrialEvent, serial: SerialRuns): boolean {
-  const { requests, outlastsLock } = trial;
+  const { requests, outlastsLock, outlastsClients } = trial;
   const haveBothTimedOut = requests.length > 1 && requests.every(({ outcome }) => outcome === 'timeout');
-  return haveBothTimedOut && !outlastsLock && serial.stateOf(trial).size === 0;
+  return haveBothTimedOut && !outlastsLock && !outlastsClients && serial.stateOf(trial).size === 0;
 }
 
 /**

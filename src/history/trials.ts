@@ -58,6 +58,8 @@ export interface TrialEvent {
   wasSentInTurn?: true;
   /** Set if a hold was long enough for a lock to expire. It may also make a correct service time out or give up. */
   outlastsLock?: true;
+  /** The hold was so long that the clients may have given up. */
+  outlastsClients?: true;
   /** Set if the fault has lost a statement for which the client's request waited, so that the service saw it fail. */
   losesAwaitedStep?: true;
 }

@@ -114,6 +114,7 @@ function* runWithFault(runner: TrialRunner, plan: TrialPlan, fault: AimedFault):
     // The checker is more lenient with these two kinds of trials, because they can make a correct service give up or skip a write.
     ...(offset > 0 && { outlastsLock: true }),
     ...(fault.kind === 'lose-request' && !isInBackground && !crashesSender && { losesAwaitedStep: true }),
+    ...(plan.outlastsClients && { outlastsClients: true }),
   };
 }
 

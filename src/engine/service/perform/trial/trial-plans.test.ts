@@ -235,3 +235,26 @@ test('a pair with a request that is always refused is listed as not tested', () 
   ]);
   expect(compareFakeService(cancelingFrom(5), scenario).omissions).toEqual([]);
 });
+
+test('a server that drops abandoned requests passes, although its background work comes late', () => {
+  // A request has the lock from its first command to its last. It rolls back if its client has given up by then.
+  const cancelling = (lagMs: number): FakeService => ({
+    *pay({ readClock, spawn }) {
+      const start = readClock();
+      yield* get('total');
+      while (!(yield* setIfAbsent('lock', 1))) yield* sleep(50);
+      yield* get('total');
+      const isAbandoned = readClock() - start > 1500;
+      if (!isAbandoned) yield* add('total', 5);
+      yield* remove('lock');
+      if (isAbandoned) return yield* sleep(3000);
+      spawn(awardLater(lagMs));
+    },
+  });
+  function* awardLater(lagMs: number): FakeTask {
+    yield* sleep(lagMs);
+    yield* add('points', 1);
+  }
+  const race = createFakeScenario(['pay', 'pay'], { wait: '3s' });
+  for (const lagMs of [1000, 1500]) expect(compareFakeService(cancelling(lagMs), race).verdict).toBe('pass');
+});

@@ -1,3 +1,4 @@
+import { revisionOf } from '../../../../history/revisions.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
@@ -51,6 +52,8 @@ export interface TrialPlan {
   isLeased?: boolean;
   /** Also crashes the sender of a lost request, once it has answered its client. */
   crashesSender?: boolean;
+  /** Whether the hold is so long that the clients may give up. */
+  outlastsClients?: boolean;
 }
 
 export interface PlannedTest {
@@ -132,11 +135,11 @@ export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenari
 }
 
 /**
- * To test whether a lock expires too early, its holder is held for this fraction of `limits.timeout` before the other request is sent.
- * A lock must last for as long as its holder's client waits, and this hold leaves the request enough time to be acknowledged. A longer
- * lock is a lease, and only a process that has given up could outlast it.
+ * A request that is held for this fraction of `limits.timeout` still has enough time to be acknowledged. To test whether a lock expires
+ * too early, its holder is held for that long before the other request is sent, because a lock must last for as long as its holder's
+ * client waits. A longer lock is a lease, and only a process that has given up could outlast it.
  */
-const LOCK_HOLD = 0.6;
+const PATIENT_HOLD = 0.6;
 
 /** Returns the tests in which one request is held at a step while the other runs. */
 function planHoldsOf(
@@ -163,6 +166,19 @@ function planHoldsOf(
       plans: [{ requests: [held.request, other.request], fault, offset }],
     };
   }
+  // A delay waits for the other request's background work, and the held request keeps its locks meanwhile. If both clients gave up
+  // during it, a server that cancels abandoned requests would do nothing at all. So the delay is shortened, and is also tried in full
+  // only if that work comes later.
+  function toPatientTest(hold: PlannedHold, place: string, { atReply = false } = {}): PlannedTest {
+    const full = toTest(hold, place, { atReply });
+    const limitMs = (PATIENT_HOLD * scenario.limits.timeout) / 1e6;
+    const isTooLong = hold.kind === 'delay' && hold.step.afterReplyMs < 0 && hold.limitMs > limitMs;
+    if (!isTooLong || !revisionOf(scenario).patientHolds) return full;
+    const shortened = toTest({ ...hold, limitMs }, place, { atReply });
+    if (other.steps.some(({ lagMs }) => lagMs > limitMs))
+      shortened.plans.push({ ...full.plans[0], outlastsClients: true });
+    return shortened;
+  }
   const possibleHolds = planHoldsAt();
   const stepsWithinLimit = limitSteps(
     possibleHolds.map(({ step }) => step),
@@ -174,16 +190,17 @@ function planHoldsOf(
     omit(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
     );
-  const tests = holds.map((hold) => toTest(hold, labelOf(hold.step)));
+  const tests = holds.map((hold) => toPatientTest(hold, labelOf(hold.step)));
   if (scenario.trials!.maxSteps === 0) return tests;
 
   // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
   const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
-  if (replied) tests.push(toTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, { atReply: true }));
+  if (replied)
+    tests.push(toPatientTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, { atReply: true }));
   // If the request takes and releases a lock, this is its first write in between. The other request is sent `offset` ns into the hold.
   const locked = findWriteUnderLock(held, other);
   if (locked) {
-    const offset = Math.round(LOCK_HOLD * scenario.limits.timeout);
+    const offset = Math.round(PATIENT_HOLD * scenario.limits.timeout);
     tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, { offset }));
     omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
   }

@@ -33,6 +33,7 @@ export type PerformedTrial = Pick<
   | 'problem'
   | 'wasSentInTurn'
   | 'outlastsLock'
+  | 'outlastsClients'
   | 'losesAwaitedStep'
   | 'skipsLocked'
 >;
