@@ -10,8 +10,8 @@ export function probeProgram(what: string, cwd: string, program: string, ...args
 /** Returns a `test` function that skips the test if `probeProgram` gave a reason, or fails it in CI. */
 export function testUnlessMissing(...missing: (string | undefined)[]) {
   const reasons = missing.flatMap((reason) => reason ?? []).join('; ');
-  return (name: string, body: () => Promise<void>): void => {
-    if (reasons === '') test(name, body, 120_000);
+  return (name: string, body: () => Promise<void>, { isConcurrent = false, timeoutMs = 120_000 } = {}): void => {
+    if (reasons === '') (isConcurrent ? test.concurrent : test)(name, body, timeoutMs);
     else if (process.env.CI !== 'true') test.skip(`${name} (${reasons})`, () => {});
     else {
       test(name, () => {

@@ -1,0 +1,87 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
+import { findMissingServer } from '../../../src/runtime/members/requirements.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { killCliProcesses, startCliProcess } from '../../support/cli/cli-process.js';
+import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+
+/**
+ * Each folder of testdata/ has the same shop in another stack, with that stack's default settings and no waiver. An order takes an
+ * item from the stock, and a background job awards its points. The shop is correct, unless SHOP_BUG selects a bug.
+ */
+interface Stack {
+  /** The folder in testdata/. */
+  name: string;
+  /** Commands that succeed if the stack's tools are installed, such as `go version`. */
+  probes: readonly string[];
+  /** A shell command that installs the packages into a copy of the folder, and builds the shop there. */
+  install?: string;
+  /** `race` saves the stock without a lock, and `job` loses or repeats a job. */
+  bugs: Record<'race' | 'job', Bug>;
+}
+
+interface Bug {
+  /** The scenarios that show it, for `--only`. */
+  only: string;
+  /** Matches the report, whose lines are joined by spaces. It must name the wrong data. */
+  finding: RegExp;
+}
+
+// A run in real time mostly waits, for several minutes, so those runs overlap.
+const HOSTS = [
+  { host: 'in simulation', flags: ['--sim'], probeHost: probeNativeLink, isConcurrent: false },
+  { host: 'in real time', flags: [], probeHost: () => undefined, isConcurrent: true },
+];
+const TIMEOUT_MS = 20 * 60_000;
+
+/** Tests that the correct shop passes, and that each bug is found, on both hosts. */
+export function testStack({ name, probes, install, bugs }: Stack): void {
+  const source = join(PACKAGE_ROOT, 'test/contracts/stacks/testdata', name);
+  const scratch = mkdtempSync(join(tmpdir(), `${name}-`));
+  const shop = join(scratch, 'shop');
+  afterAll(() => {
+    killCliProcesses();
+    rmSync(scratch, { recursive: true, force: true });
+  });
+  const missing = [
+    findMissingServer(openSystemFile(join(source, 'system.yaml')).cluster!),
+    ...probes.map((probe) => probeProgram(probe.split(' ')[0]!, scratch, 'sh', '-c', probe)),
+  ];
+
+  let isInstalled = false;
+  function installOnce(): void {
+    if (isInstalled) return;
+    cpSync(source, shop, { recursive: true });
+    const { status, stdout, stderr } = spawnSync('sh', ['-ec', install ?? ''], { cwd: shop, encoding: 'utf8' });
+    if (status !== 0) throw new Error(`cannot install ${name}:\n${stdout}${stderr}`);
+    isInstalled = true;
+  }
+
+  async function conform(env: Record<string, string>, flags: readonly string[]) {
+    installOnce();
+    // Other test files run at the same time.
+    const args = ['conform', 'system.yaml', ...flags, '--jobs', '1', '--out', mkdtempSync(join(scratch, 'runs-'))];
+    const { code, out, err } = await startCliProcess(args, { cwd: shop, env }).ended;
+    return { code, report: (out + err).replace(/\s+/g, ' ') };
+  }
+
+  for (const { host, flags, probeHost, isConcurrent } of HOSTS) {
+    const testShop = (title: string, body: () => Promise<void>) =>
+      testUnlessMissing(...missing, probeHost())(title, body, { isConcurrent, timeoutMs: TIMEOUT_MS });
+
+    testShop(`the correct shop passes ${host}`, async () => {
+      const report = expect.stringMatching(/Ran (\d+) of \1 scenarios .* \1 passed/);
+      expect(await conform({}, flags)).toEqual({ code: 0, report });
+    });
+
+    for (const [bug, { only, finding }] of Object.entries(bugs))
+      testShop(`the bug "${bug}" is found ${host}`, async () => {
+        const report = expect.stringMatching(finding);
+        expect(await conform({ SHOP_BUG: bug }, [...flags, '--only', only])).toEqual({ code: 1, report });
+      });
+  }
+}

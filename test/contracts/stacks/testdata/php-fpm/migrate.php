@@ -1,0 +1,5 @@
+<?php
+
+require __DIR__ . '/database.php';
+
+connect()->exec(file_get_contents(__DIR__ . '/schema.sql'));
