@@ -1,9 +1,11 @@
 import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { isResidue } from './judgments/residue.js';
 import { isSecondSuccessHarmful } from './judgments/two-successes.js';
 import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
+import { keyOfOrder } from './state/run-index.js';
 import { listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
 
 /**
@@ -56,11 +58,12 @@ export function isFailingAnomaly(anomaly: Anomaly | undefined, strict: CompareSe
   return level === 'fails' || level === strict || (strict === true && level !== 'note');
 }
 
-/** Returns the orders of a trial's one or two requests that omit no acknowledged request. */
+/** Returns the orders of a trial's one or two requests that omit no acknowledged request. A request that `follows` is never the first. */
 export function listAllowedOrders(requests: readonly TrialRequest[]): TrialRequest[][] {
   const [a, b] = requests;
   const orders = b === undefined ? [[a], []] : [[a, b], [b, a], [a], [b], []];
-  return orders.filter((order) => requests.filter(isAcknowledged).every((request) => order.includes(request)));
+  const isComplete = (order: TrialRequest[]) => requests.filter(isAcknowledged).every((one) => order.includes(one));
+  return orders.filter((order) => isComplete(order) && !order[0]?.follows);
 }
 
 /** A serial run that has the same state as a trial. */
@@ -72,7 +75,9 @@ interface Match {
 
 function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): Match[] {
   const hasSameState = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
-  return orders.flatMap((order) => serial.find(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])));
+  return orders.flatMap((order) =>
+    serial.findWithEarly(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])),
+  );
 }
 
 /** Returns the routes of the compensations, such as refunds, without which the trial would match no serial run. */
@@ -140,7 +145,7 @@ export function findResidue(
   orders = listAllowedOrders(trial.requests),
 ): ChangedRow[] | undefined {
   if (!isResidueTolerated(trial, serial)) return undefined;
-  const differences = orders.flatMap(serial.find).map((run) => serial.differenceOf(trial, run));
+  const differences = orders.flatMap(serial.findWithEarly).map((run) => serial.differenceOf(trial, run));
   return differences.find((rows) => isResidue(rows, serial.stateOf(trial)));
 }
 
@@ -223,17 +228,16 @@ interface RunDifference {
   rows: ChangedRow[];
 }
 
-/** Returns for each allowed order the serial run that differs least from the trial. The nearest of them comes first. */
+/** Returns for each allowed order, and for each kind of early run, the serial run that differs least from the trial. The nearest of them comes first. */
 export function listNearestRuns(observations: readonly TrialEvent[], serial: SerialRuns): RunDifference[] {
   const trial = findFinalObservation(observations);
   const bySize = (a: RunDifference, b: RunDifference) => a.rows.length - b.rows.length;
-  const nearest = listAllowedOrders(trial.requests).flatMap((order) => {
-    const differences = serial.find(order).map((run) => ({ run, rows: serial.differenceOf(trial, run) }));
+  const allowed = listAllowedOrders(trial.requests).flatMap(serial.findWithEarly);
+  const nearest = [...groupByKey(allowed, ({ requests }) => keyOfOrder(requests)).values()].flatMap((runs) => {
+    const differences = runs.map((run) => ({ run, rows: serial.differenceOf(trial, run) }));
     return differences.sort(bySize).slice(0, 1);
   });
-  // If the two requests are equal, two orders give the same run.
-  const byRun = new Map(nearest.map((difference) => [difference.run, difference]));
-  return [...byRun.values()].sort(bySize);
+  return nearest.sort(bySize);
 }
 
 /** Returns the tables in which a trial differs from the nearest serial run. */

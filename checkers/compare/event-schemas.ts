@@ -21,13 +21,16 @@ const listOf = (items: object, limits: object = {}) => ({ type: 'array', items, 
 export function trialEventSchemas(length: number) {
   const eventIndex = { ...COUNT, maximum: length - 1 };
   const rows = listOf({ type: 'object' });
-  const request = closedRecord({
-    id: COUNT,
-    operation: TEXT,
-    outcome: { enum: [...TRIAL_OUTCOMES] },
-    reply: {},
-    events: listOf(eventIndex, { minItems: 2, maxItems: 2 }),
-  });
+  const request = closedRecord(
+    {
+      id: COUNT,
+      operation: TEXT,
+      outcome: { enum: [...TRIAL_OUTCOMES] },
+      reply: {},
+      events: listOf(eventIndex, { minItems: 2, maxItems: 2 }),
+    },
+    { follows: { type: 'boolean' }, overtakes: closedRecord({ id: COUNT, step: TEXT }) },
+  );
   const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
   const common = { number: COUNT, series: COUNT, since: eventIndex, stage: TEXT, changes: listOf(change) };
   const flag = { type: 'boolean' };

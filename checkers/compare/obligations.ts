@@ -4,6 +4,7 @@ import {
   hasOverlap,
   nameTrialSubject,
   operationOfRequest,
+  type TrialEvent,
   type TrialRequest,
   type WrittenRequest,
 } from '../../src/history/trials.js';
@@ -95,12 +96,18 @@ function adviseOn({ outcome, reply }: TrialRequest): string {
  */
 function requireEffects(history: History): Obligation[] {
   const { eventIndices, serial, tests } = trialResultsOf(history);
-  const runs = [...eventIndices.keys()].filter(({ test, requests }) => test === undefined && requests.length === 1);
-  const updates = runs.filter(({ requests }) => isUpdateRequest(history.header, requests[0]));
-  const ofUpdates = [...groupByKey(updates, ({ requests }) => requests[0].operation)].map(([name, group]) => {
+  // Some updates work only after another request, or even only before its background work.
+  const showsLastRequest = ({ test, requests: [first, second] }: TrialEvent) =>
+    test === undefined && first !== undefined && (second === undefined || second.follows || second.overtakes);
+  const addsChange = (run: TrialEvent) =>
+    run.requests.length === 1 ||
+    serial.find(run.requests.slice(0, 1)).every((alone) => serial.differenceOf(run, alone).length > 0);
+  const runs = [...eventIndices.keys()].filter(showsLastRequest);
+  const updates = runs.filter(({ requests }) => isUpdateRequest(history.header, requests.at(-1)!));
+  const ofUpdates = [...groupByKey(updates, ({ requests }) => requests.at(-1)!.operation)].map(([name, group]) => {
     const obligation = obligate('effect', `"${name}" changes the state`, 'trials');
-    if (group.some(serial.hasEffect)) return obligation.met();
-    const [request] = group[0].requests;
+    if (group.some((run) => serial.hasEffect(run) && addsChange(run))) return obligation.met();
+    const request = group[0].requests.at(-1)!;
     return obligation.open(`"${name}" ${describeTrialReply(request)}, ${adviseOn(request)}`, { cause: 'chance' });
   });
   const why =
@@ -144,10 +151,12 @@ export const SERIAL_ADAPTER_ADVICE =
 
 /**
  * The requests of a pair must overlap in one trial, but not in all: a hold in background work begins only after the
- * first reply.
+ * first reply. A request that `follows` the other never overlaps it.
  */
 function requireOverlaps(history: History): Obligation[] {
-  const races = trialResultsOf(history).tests.filter((result) => result.observations[0].requests.length > 1);
+  const races = trialResultsOf(history).tests.filter(
+    ({ observations: [{ requests }] }) => requests.length > 1 && !requests[1].follows,
+  );
   return [...groupByKey(races, ({ subject }) => subject)].map(([subject, group]) => {
     const obligation = obligate(
       'effect',

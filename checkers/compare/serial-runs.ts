@@ -43,6 +43,7 @@ import { listChangedPaths, listRowsOfState, type NetState, subtractStates, toNet
 export interface SerialRuns {
   /** Returns the runs of these requests in this order. */
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  findWithEarly: RunIndex['findWithEarly'];
   /**
    * Returns whether both requests succeed in some order if the second is sent right after the first's reply, without
    * waiting for its background work. Trials are not compared with the state of such a run, because that work may race.
@@ -156,6 +157,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
 
   return {
     find: index.find,
+    findWithEarly: index.findWithEarly,
     succeedBackToBack: (pair) => [pair, pair.toReversed()].some((order) => succeededOrders.has(keyOfOrder(order))),
     settings,
     queues,

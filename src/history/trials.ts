@@ -115,6 +115,13 @@ export interface TrialRequest {
   reply: unknown;
   /** The indices of its invocation and its completion. */
   events: [number, number];
+  /** Set if it is only ever sent after the reply to the first request, from which it may take an argument. */
+  follows?: true;
+  /**
+   * Set in an early run: a serial run in which this request has ended before the background work of the first one went on. `id` is the
+   * request's usual number, and `step` names the statement or command that the work was to send next.
+   */
+  overtakes?: { id: number; step: string };
 }
 
 /** The body of the event `trials`, which follows the last trial. */

@@ -105,7 +105,13 @@ function describeRunBesideTrial(history: History, run: TrialEvent, lastEvent: nu
     const shown = clipWireText(canonicalJson(args), MAX_ARGUMENTS_LENGTH);
     return { name: nameOf(request), arguments: shown, reply: describeTrialReply(request), events: request.events };
   });
-  const order = run.requests.map(nameOf).join(', then ');
+  const { follows, overtakes } = run.requests[1] ?? {};
+  const timing = overtakes
+    ? ` before its background work at ${overtakes.step}`
+    : follows
+      ? ' after its background work'
+      : '';
+  const order = run.requests.map(nameOf).join(', then ') + timing;
   const titlesByRequestCount = ['no request', `${order} alone`, order];
   return { title: run.test?.name ?? titlesByRequestCount[requests.length], requests, events: [run.since, lastEvent] };
 }
@@ -133,7 +139,10 @@ function describeAnomaly(result: TrialResult): string {
     return isAcknowledged(requests[0])
       ? `${names} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
       : `a ${test!.name} left ${names} neither done once nor undone`;
-  const race = `${names} ran concurrently (${test!.name})`;
+  const [first, second] = requests;
+  const race = second.follows
+    ? `${second.operation} ran during the background work of ${first.operation} (${test!.name})`
+    : `${names} ran concurrently (${test!.name})`;
   if (anomaly === 'no-serial-order') return `${race}, and left a state that no serial order gives`;
   if (anomaly === 'both-succeeded') return `${race}, and both succeeded where a serial run refuses one`;
   return `${race}, and ${anomaly === 'replies' ? 'got replies that no serial order gives' : 'one ended with an error'}`;

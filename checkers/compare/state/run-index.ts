@@ -13,6 +13,8 @@ export interface RunIndex {
   all: TrialEvent[];
   /** Returns those of `all` that have sent these requests in this order. Equal requests have the same `id`. */
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  /** Like `find`, but includes the early runs, in which the second request precedes the background work of the first. */
+  findWithEarly(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
   /** For each order of requests, the observations that were made when the service had settled. */
   settled: TrialEvent[][];
   /** For each order of requests, the observations that were made after a long wait. */
@@ -39,11 +41,13 @@ export function indexRuns(events: readonly TrialEvent[]): RunIndex {
     runs.filter(({ stage }) => stage === wanted);
   const all = events.filter(({ test, stage }) => test === undefined && (stage === 'settled' || stage === 'late'));
   const byOrder = groupByOrder(all);
+  const byUsualOrder = groupByKey(all, ({ requests }) => keyOfOrder(requests.map((one) => one.overtakes ?? one)));
   const listGroups = (stage: TrialEvent['stage']) =>
     [...byOrder.values()].map((runs) => atStage(runs, stage)).filter(({ length }) => length > 0);
   return {
     all,
     find: (order) => byOrder.get(keyOfOrder(order)) ?? [],
+    findWithEarly: (order) => byUsualOrder.get(keyOfOrder(order)) ?? [],
     settled: listGroups('settled'),
     late: listGroups('late'),
     slowed: [...groupByOrder(atStage(events, 'slowed')).values()],

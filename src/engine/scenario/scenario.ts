@@ -223,6 +223,8 @@ export interface OperationStep {
   after?: number;
   /** If true, the next step starts without waiting for the operation. */
   background?: boolean;
+  /** Set for the second request of a race if it is sent after the reply to the first, and races only with its background work. */
+  follows?: true;
   /** The step's name in messages and references. */
   as?: string;
   expect?: AllowedOutcome[];

@@ -149,6 +149,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system.compare', 'setting', 'ignore allow repeatable strict'],
   ['scenario', ['effect'], 'trials'],
   ['scenario.trials', ['effect'], 'races breaks'],
+  ['scenario.trials.races', ['effect'], 'follows'],
   ['scenario.trials', 'setting', 'reads readsAfter wait first fresh maxSteps'],
   [under('scenario.trials', 'races breaks reads readsAfter'), 'setting', 'client at do'],
   ['system.operations.NAME.args.NAME', ['effect'], 'from'],

@@ -25,10 +25,12 @@ export interface CatalogService {
   sensitiveTo: (keyof Style)[];
   /** Two operations race, and a single one gets faults. */
   operations: FakeOperation[];
+  /** Set if the second operation races with the background work of the first. */
+  follows?: boolean;
   create(data: StyledData): Updates;
 }
 
-interface Pair extends Pick<CatalogService, 'sensitiveTo' | 'operations'> {
+interface Pair extends Pick<CatalogService, 'sensitiveTo' | 'operations' | 'follows'> {
   bug: string;
   fix: string;
   create(data: StyledData, isCorrect: boolean): Updates;
@@ -155,7 +157,38 @@ const PAIRS: Pair[] = [
       },
     }),
   },
+  {
+    bug: 'job that overwrites a cancellation',
+    fix: 'job that yields to a cancellation',
+    sensitiveTo: ['timer'],
+    operations: ['pay', 'cancel'],
+    follows: true,
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        yield* write(data.insertAmount('orders', yield* data.createId(member, 'orders'), 25));
+        member.spawn(pack(data, member, isCorrect));
+      },
+      // It succeeds only before the job, so no usual serial run shows its refund.
+      *cancel(member) {
+        if (!(yield* setIfAbsent('state', CANCELLED))) return 409;
+        yield* write(data.insertAmount('refunds', yield* data.createId(member, 'refunds'), 25));
+        return 200;
+      },
+    }),
+  },
 ];
+
+const PACKED = 1;
+const CANCELLED = 2;
+
+function* pack(data: StyledData, member: FakeMember, isConditional: boolean): FakeTask {
+  yield* sleep(10);
+  if (yield* get('state')) return;
+  yield* sleep(20);
+  if (!isConditional) yield* set('state', PACKED);
+  else if (!(yield* setIfAbsent('state', PACKED))) return;
+  yield* write(data.insertAmount('parcels', yield* data.createId(member, 'parcels'), 25));
+}
 
 export const CATALOG: CatalogService[] = PAIRS.flatMap(({ bug, fix, create, ...shared }): CatalogService[] => [
   { ...shared, name: bug, verdict: 'fail', create: (data) => create(data, false) },
@@ -178,7 +211,7 @@ function* lockIf(usesLock: boolean, { memory }: FakeMember, task: FakeTask): Fak
 }
 
 /** Runs the trials of a service in a style. */
-export function compareInStyle({ create, operations }: CatalogService, style: Style, random: Random) {
+export function compareInStyle({ create, operations, follows }: CatalogService, style: Style, random: Random) {
   const { read, timer } = style;
   const data = createStyledData(style, random);
   const { pay, cancel } = create(data);
@@ -197,8 +230,8 @@ export function compareInStyle({ create, operations }: CatalogService, style: St
     ...(timer && { start: (member: FakeMember) => runTimer(timer, member) }),
   };
   const scenario = read
-    ? createFakeScenario(operations, { reads: ['show'] }, ['deposit', 'show'])
-    : createFakeScenario(operations);
+    ? createFakeScenario(operations, { reads: ['show'], follows }, ['deposit', 'show'])
+    : createFakeScenario(operations, { follows });
   return compareFakeService(service, scenario);
 }
 

@@ -44,6 +44,8 @@ interface FakeSettings extends Record<string, unknown> {
   compare?: CompareSettings;
   reads?: FakeOperation[];
   readsAfter?: FakeOperation[];
+  /** Whether the second operation follows the first, and races with its background work. */
+  follows?: boolean | undefined;
 }
 
 const SYSTEM = openSystemFile(join(PACKAGE_ROOT, 'test/support/fake-service/system.yaml'));
@@ -52,10 +54,15 @@ const CLIENTS = ['c1', 'c2'];
 /** Returns a scenario that races two operations, or injects faults into one. The operations `after` prepare its state. */
 export function createFakeScenario(
   operations: readonly Request[],
-  { compare, reads, readsAfter, ...settings }: FakeSettings = {},
+  { compare, reads, readsAfter, follows, ...settings }: FakeSettings = {},
   after: readonly FakeOperation[] = [],
 ): Scenario {
-  const requests = operations.map((name, i) => ({ client: CLIENTS[i], at: MEMBER, do: name }));
+  const requests = operations.map((name, i) => ({
+    client: CLIENTS[i],
+    at: MEMBER,
+    do: name,
+    ...(follows && i > 0 && { follows }),
+  }));
   const tested = requests.length > 1 ? { races: [requests] } : { breaks: requests };
   const toStep = (name: FakeOperation) => ({ client: CLIENTS[0], at: MEMBER, do: name });
   const source = {

@@ -18,7 +18,7 @@ export interface Baseline {
 }
 
 /** The first line of a baseline for a derived suite. It has the version of the suite. Version 1 did not write it. */
-export const DERIVED_FORMAT_LINE = '# derived suite 4';
+export const DERIVED_FORMAT_LINE = '# derived suite 5';
 
 /** The kinds of scenario that all banks got in one release. `*` stands for the rest of a name. */
 const ADDED_TO_ALL_BANKS = ['reference-edge-*', 'reference-must-*', 'reference-peer-*'];

@@ -67,9 +67,13 @@ export function resolveSteps(
     checkInvalidStep(context, Object(step), ['steps', i]);
     return [];
   });
-  // Each trial is rolled back, so none can refer to the result of another.
-  const resolveTrialRequest = (step: RawMap, path: FieldPath) =>
-    resolveOperation({ ...context, earlier: new Set(context.earlier) }, step, path);
+  // Each trial is rolled back, so none can refer to the result of another. A request can refer only to the one that it follows.
+  const resolveTrialRequest = (step: RawMap, path: FieldPath, previous?: OperationStep) =>
+    resolveOperation(
+      { ...context, earlier: new Set([...context.earlier, ...(previous ? [previous.operation] : [])]) },
+      step,
+      path,
+    );
   return { steps, ...(hasTrials && { trials: resolveTrials(document, about.system, resolveTrialRequest) }) };
 }
 

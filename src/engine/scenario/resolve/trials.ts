@@ -12,7 +12,7 @@ type RawTrials = { races?: RawMap[][]; breaks?: RawMap[]; reads?: RawMap[]; read
 export function resolveTrials(
   document: ScenarioDocument,
   system: Pick<System, 'spec'> | undefined,
-  resolveRequest: (step: RawMap, path: FieldPath) => OperationStep,
+  resolveRequest: (step: RawMap, path: FieldPath, previous?: OperationStep) => OperationStep,
 ): ScenarioTrials {
   const { value } = document;
   const { races = [], breaks = [], reads = [], readsAfter, wait, ...settings } = value.trials as RawTrials;
@@ -28,13 +28,20 @@ export function resolveTrials(
     reject([key], `a scenario with trials cannot have "${key}"`, 'two scenarios');
   if (Array.isArray(value.steps) && value.steps.some(isFaultStep))
     reject(['steps'], 'trials inject their own faults', 'steps without faults');
-  for (const [i, [a, b]] of races.entries())
+  for (const [i, [a, b]] of races.entries()) {
     if (a.client === b.client) reject(['trials', 'races', i, 1], 'a client sends one request at a time', 'two clients');
+    if (a.follows) reject(['trials', 'races', i, 0], 'the first request has none to follow', '"follows" in the second');
+  }
+  function resolvePair([a, b]: RawMap[], i: number): OperationStep[] {
+    const first = resolveRequest(a, ['trials', 'races', i, 0]);
+    const second = resolveRequest(b, ['trials', 'races', i, 1], b.follows ? first : undefined);
+    return [first, b.follows ? { ...second, follows: true } : second];
+  }
   const resolveAll = (steps: RawMap[], ...path: FieldPath) =>
     steps.map((step, i) => resolveRequest(step, ['trials', ...path, i]));
   return {
     ...settings,
-    races: races.map((pair, i) => resolveAll(pair, 'races', i)),
+    races: races.map(resolvePair),
     breaks: resolveAll(breaks, 'breaks'),
     reads: resolveAll(reads, 'reads'),
     ...(readsAfter !== undefined && { readsAfter: resolveAll(readsAfter, 'readsAfter') }),

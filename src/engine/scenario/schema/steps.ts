@@ -192,10 +192,16 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
 export function trialsSchema(system: System<any> | undefined): GrammarSchema {
   const { client, at, do: action } = operationStep(system).properties as Record<string, GrammarSchema>;
   const request = recordSchema({ client, at, do: action }, ['client', 'at', 'do']);
+  const follows: GrammarSchema = {
+    type: 'boolean',
+    description:
+      'For the second request: it is sent after the reply to the first, may refer to that result, and races with its background work.',
+  };
+  const raced = recordSchema({ client, at, do: action, follows }, ['client', 'at', 'do']);
   return recordSchema(
     {
       races: {
-        ...listSchema({ ...listSchema(request), minItems: 2, maxItems: 2 }),
+        ...listSchema({ ...listSchema(raced), minItems: 2, maxItems: 2 }),
         description: 'Pairs of requests. Each is sent at once, and with one request held at each conflicting step.',
       },
       breaks: {

@@ -15,4 +15,6 @@ export const INTRODUCED_IN = {
   comparison: 2,
   /** Races in particular states, such as near a limit or before any read. */
   specialRaces: 4,
+  /** Races with the background work of the request that supplies an argument, and races between two users. */
+  furtherRaces: 5,
 };

@@ -86,6 +86,8 @@ export interface WireStep extends CausedExchange {
   lagMs: number;
   /** How long after the reply to the client it began, in ms. It is negative for a step before that reply. */
   afterReplyMs: number;
+  /** Whether it had not ended when the reply to the client left, so that it is background work. */
+  outlastsReply: boolean;
   /** Whether its caller may hold the lease of a job. After a crash, such a job is retried only when the lease ends. */
   isLeased: boolean;
   /** A crash or restart of a member at this step, and the loss of its reply, as far as each is possible. */
@@ -174,7 +176,8 @@ function listRequestSteps(
   { trace, idle, groupOf, transactions, isSentWhileIdle, hasQueuedCommands }: TraceAnalysis,
 ): WireStep[] {
   const exchanges = caused.map(({ exchange }) => exchange);
-  const replyTime = exchanges.findLast(({ from }) => from === ADAPTER_NAME)?.end ?? requestTime;
+  const call = exchanges.findLast(({ from }) => from === ADAPTER_NAME);
+  const replyTime = call?.end ?? requestTime;
   const repeated = findMiddleIterations(exchanges);
   const pollsStore = (one: TrafficExchange) => groupOf(one.to) !== undefined && isSentWhileIdle(one);
   const leased = findLeasedWork(exchanges, transactions, pollsStore);
@@ -222,6 +225,7 @@ function listRequestSteps(
       isRead: exchange.role === 'read',
       lagMs: (time - requestTime) / 1e6,
       afterReplyMs: (time - replyTime) / 1e6,
+      outlastsReply: exchange !== call && (exchange.end ?? time) > (call?.replied ?? Infinity),
       isOfFirstRequest,
       isLeased: leased.has(exchange),
       faults,

@@ -161,7 +161,7 @@ function scriptPair(
   };
 }
 
-function combinePreparations(all: readonly Preparation[]): Preparation {
+export function combinePreparations(all: readonly Preparation[]): Preparation {
   const choice = all.find((one) => one.choice !== undefined)?.choice;
   return { after: [...new Set(all.flatMap(({ after }) => after))], choice };
 }

@@ -105,7 +105,7 @@ export function findWriteUnderLock(held: LoneRequest, other: LoneRequest): WireS
  * Returns whether the other request would use the step's connection during a race, as all requests of a Redis client do. That is never
  * so for a database. Its pool gives concurrent requests different connections, even if they had the same one when they ran alone.
  */
-function sharesConnection({ exchange: { protocol, connection } }: WireStep, other: LoneRequest): boolean {
+export function sharesConnection({ exchange: { protocol, connection } }: WireStep, other: LoneRequest): boolean {
   return (
     serverKindOf(protocol) !== 'database' && other.steps.some(({ exchange }) => exchange.connection === connection)
   );

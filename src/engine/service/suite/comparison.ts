@@ -185,7 +185,6 @@ export function scriptComparison(
     unsharedTitles: unshared.map((subjects) => titleOf(subjects)),
     omissions: [
       ...describeUnshared(unshared.map(nameTrialSubject)),
-      ...describeDependentUpdates(inputs),
       ...describeFaultsOnMemory(faultedUpdates, special),
       ...describeUnseen(inputs.pilot, model),
     ],
@@ -208,7 +207,7 @@ function planPair(
       trialScripts: race.trialScripts,
       suffix: SPECIAL_RACES[race.kind],
       rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
-      since: INTRODUCED_IN.specialRaces,
+      since: race.kind === 'background' ? INTRODUCED_IN.furtherRaces : INTRODUCED_IN.specialRaces,
       isCold: race.kind === 'cold' || race.kind === 'memory',
       readsAfter: race.readsAfter,
     })),
@@ -310,15 +309,6 @@ function describeUnshared(pairs: readonly string[]): string[] {
   return pairs.length === 0
     ? []
     : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
-}
-
-function describeDependentUpdates(inputs: ScriptInputs): string[] {
-  const { operations } = inputs.pilot.definition;
-  const dependent = listScriptedOperations(inputs).updates.filter((name) => operations[name]?.references?.length);
-  if (dependent.length === 0) return [];
-  return [
-    `Races of ${joinWithAnd(dependent)} with any background work of the request that supplies an argument: the comparison lets that work finish first.`,
-  ];
 }
 
 function describeFaultsOnMemory(faultedUpdates: readonly string[], { remembered }: SpecialStates): string[] {

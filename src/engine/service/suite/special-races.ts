@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { readReference } from '../../../history/references.js';
+import { readReference, sourceOfReference } from '../../../history/references.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
@@ -13,20 +13,23 @@ import {
   scriptTrial,
   type TrialScript,
 } from '../observe/operation-scripts.js';
+import { combinePreparations } from '../observe/pair-scripts.js';
 import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { chooseMembers, createScriptWriter } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';
+import { hasWorkOnSameData } from '../plan/background-work.js';
 
 /**
  * The usual races of a pair, such as `book + cancel`, use default arguments and follow one read, the warming read, so that the
- * service is in the state of one in use. Some bugs need another state or other arguments. There are five special kinds:
+ * service is in the state of one in use. Some bugs need another state or other arguments. These are the special kinds:
  * - `cold`: no read precedes the race, so a row that the first read creates, such as an empty cart, is still missing.
  * - `limit`: there is room for only one more request, as for the last of three API keys.
  * - `swapped`: a transfer from A to B races with one from B to A.
  * - `sameKey`: both requests have the same idempotency key.
  * - `memory`: reads follow the race, and show what a member has cached in its memory.
+ * - `background`: `cancel` takes its ID from an `order` of the same trial, and meets the job that this order has started.
  *
  * Each kind gets a scenario only where the recorded runs show that it can matter. Their number thus grows with the
  * operations, and not with the pairs. A trial script holds the requests to send `together`, and the entries `preparing`
@@ -43,6 +46,7 @@ export const SPECIAL_RACES = {
   swapped: 'with swapped arguments',
   sameKey: 'with one idempotency key',
   memory: 'with data in memory',
+  background: 'during background work',
 } as const;
 
 export interface SpecialRace {
@@ -107,6 +111,10 @@ export function listSpecialRaces(
     add('sameKey', shareKey(inputs, name, first.together, hasKeyHeader));
   }
 
+  const following =
+    scriptBackgroundRace(inputs, [name, other], model) ?? scriptBackgroundRace(inputs, [other, name], model);
+  if (following !== undefined) races.push({ kind: 'background', trialScripts: [{ ...first, ...following }] });
+
   const reads = (remembered.get(name) ?? []).filter((read) => other === name || other === read);
   if (reads.length > 0) races.push(scriptMemoryRace(inputs, [name, other], inFirstState, reads));
   return races;
@@ -131,6 +139,40 @@ function needsColdRace(
   // The update writes that data too, and races with itself or with another read.
   const writesCreatedData = created.some((one) => writes.some((write) => areInConflict(one, write)));
   return writesCreatedData && (other === name || listScriptedOperations(inputs).reads.includes(other));
+}
+
+/**
+ * Returns the race of the update `name` with the background work of `source`, if it takes an argument from that operation, and the work
+ * uses its data. The preparation lacks `source` itself, which each trial sends anew.
+ */
+function scriptBackgroundRace(
+  inputs: ScriptInputs,
+  [source, name]: readonly string[],
+  { found }: ServiceModel,
+): Omit<TrialScript, 'reads'> | undefined {
+  const sourcesOf = (one: string) => (inputs.pilot.definition.operations[one].references ?? []).map(sourceOfReference);
+  const dependsOnSource = (one: string): boolean =>
+    sourcesOf(one).some((next) => next === source || dependsOnSource(next));
+  // If a refund takes the IDs of an order and of its payment, it cannot directly follow the order.
+  if (!sourcesOf(name).includes(source) || sourcesOf(name).some(dependsOnSource)) return undefined;
+  const stepsOf = (one: string) => found.filter(({ operation }) => operation === one);
+  const isUpdate = listScriptedOperations(inputs).updates.includes(name);
+  if (!isUpdate || !hasWorkOnSameData(stepsOf(source), stepsOf(name))) return undefined;
+
+  const { after, choice } = combinePreparations(
+    [source, name].flatMap((one) => inputs.preparations?.needed.get(one) ?? []),
+  );
+  const { request, prepare } = createScriptWriter(inputs, choice);
+  const [at, other] = chooseMembers(inputs);
+  // The writer does not prepare an operation that it has already sent.
+  const together = [request(source, at, 'c1'), { ...request(name, other, 'c2'), follows: true }];
+  return {
+    preparing: prepare(
+      [source, name],
+      after.filter((one) => !dependsOnSource(one)),
+    ),
+    together,
+  };
 }
 
 type Arguments = Record<string, unknown>;

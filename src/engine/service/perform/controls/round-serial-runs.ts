@@ -136,6 +136,8 @@ function idleTimeOf({ runner, wait }: Round): number {
 /** Runs a request with short delays, with long ones and with none, once in a round. That shows which stored numbers are durations. */
 export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask {
   const { runner } = round;
+  // A request that follows or overtakes another never runs alone.
+  if (tracesOf(round, [request]).length === 0) return;
   const [{ exchanges, start }] = tracesOf(round, [request]);
   const exchangeCount = exchanges.filter((exchange) => exchange.start >= start).length;
   if (exchangeCount === 0) return;

@@ -7,7 +7,7 @@ import type { KnownNoise, TrialEvent, TrialRequest, TrialTest } from '../../../.
 import { getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
-import type { LoneTrace } from '../trial/trial-plans.js';
+import type { LoneTrace, SerialRequest } from '../trial/trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runner.js';
 
 /**
@@ -48,6 +48,8 @@ export interface Round extends TrialMode {
   traces: Map<string, LoneTrace[]>;
   /** For how many ns a serial run has been watched for late changes after it had settled, by `keyOfSerialRun`. */
   watchedFor: Map<string, number>;
+  /** The second requests of its early runs. */
+  earlyRequests: SerialRequest[];
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
   /** The IDs of the requests whose numbers have been tested for being ID counters. */
@@ -88,6 +90,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     serial: studyReferences(runner, []),
     traces: new Map(),
     watchedFor: new Map(),
+    earlyRequests: [],
     slowedRequests: new Set(),
     searchedForCounters: new Set(),
     postponedColumns: new Set(),
@@ -183,12 +186,13 @@ export function markRefusalsInBody(round: Round, requests: readonly TrialRequest
 
 /**
  * GraphQL and JSON-RPC refuse with status 200 and an error in the body. That counts as a refusal only if the request gets no such
- * error when it runs alone, because otherwise the error may be a mere warning.
+ * error when it runs alone, because otherwise the error may be a mere warning. A request that `follows` another never runs alone.
  */
 function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   const hasError = ({ reply }: TrialRequest) => findReportedError(reply) !== undefined;
   const [alone] = serial.find([request]);
-  return isAcknowledged(request) && hasError(request) && alone !== undefined && !hasError(alone.requests[0]);
+  const isUnusual = request.follows || (alone !== undefined && !hasError(alone.requests[0]));
+  return isAcknowledged(request) && hasError(request) && isUnusual;
 }
 
 /**

@@ -15,6 +15,7 @@ import { listChangedPaths } from '../../../../../checkers/compare/state/states.j
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
+import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
 import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
 import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { findStoredCounters } from '../controls/stored-counters.js';
@@ -92,6 +93,7 @@ export function* investigate(
     measureDurations,
     findIdCounters,
     sendBackToBack,
+    sendBeforeWork,
     repeatSerialRuns,
     repeatSerialRunsPatiently,
   ];
@@ -190,7 +192,7 @@ function* measureDurations(round: Round, { observations, plan }: Investigation):
 
 /** A crash may skip an ID from a stored counter, and a race may swap two. */
 function* findIdCounters(round: Round, { plan }: Investigation): TrialTask {
-  for (const request of plan.requests) yield* findStoredCounters(round, request);
+  for (const request of plan.requests.filter(({ follows }) => !follows)) yield* findStoredCounters(round, request);
 }
 
 /** With the first two, that makes ten runs. A fair choice between two values is the same in all ten once in 512 times. */
@@ -200,7 +202,7 @@ const RUNS_FOR_RARE_VALUE = 32;
 
 /** A random value may have been equal in the serial runs by chance. So if only values differ, the serial runs must keep agreeing. */
 function* repeatSerialRuns(round: Round, { observations, plan }: Investigation): TrialTask {
-  const sent = observations[0].requests;
+  const requests = [...plan.requests, ...round.earlyRequests];
   for (let count = 0; isFailingTrial(round, observations); count++) {
     const nearest = listNearestRuns(observations, round.serial).find(
       ({ run, rows }) => run.requests.length > 0 && differsOnlyInValues(rows),
@@ -208,7 +210,9 @@ function* repeatSerialRuns(round: Round, { observations, plan }: Investigation):
     if (nearest === undefined) return;
     const limit = differsOnlyInNewRows(round, nearest.run, nearest.rows) ? RUNS_FOR_RARE_VALUE : RUNS_FOR_RANDOM_CHOICE;
     if (count >= limit) return;
-    const order = nearest.run.requests.map(({ id }) => plan.requests[sent.findIndex((one) => one.id === id)]);
+    const order = nearest.run.requests.map(
+      ({ id }) => requests.find((one) => round.runner.crossTrial.idOf(one) === id)!,
+    );
     yield* addSerialRun(round, order);
   }
 }
@@ -234,11 +238,19 @@ function differsOnlyInNewRows({ serial }: Round, run: TrialEvent, difference: re
  */
 function* sendBackToBack(round: Round, { observations, plan: { requests } }: Investigation): TrialTask {
   const operations = new Set(requests.map(({ operation }) => operation));
-  if (operations.size < 2) return;
+  // An early run shows the state that two successes must leave, so it is the better evidence.
+  if (operations.size < 2 || requests[1].follows || hasEarlyRun(round, requests)) return;
   for (let attempt = 0; attempt < TRIAL_ATTEMPTS; attempt++)
     for (const order of [requests, requests.toReversed()])
       if (findAnomaly(observations, round.serial) === 'both-succeeded')
         yield* observeTrial(round, yield* runBackToBack(round.runner, order), 'back-to-back');
+}
+
+/** One update may rightly have come before the background work of another, as a cancellation may before the job that ships. */
+function* sendBeforeWork(round: Round, { observations, plan: { requests } }: Investigation): TrialTask {
+  if (!areDifferentUpdates(round, requests) || requests[1].follows) return;
+  for (const order of [requests, requests.toReversed()])
+    if (isFailingTrial(round, observations) && !hasEarlyRun(round, order.slice(1))) yield* addEarlyRuns(round, order);
 }
 
 /**

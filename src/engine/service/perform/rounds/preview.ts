@@ -63,7 +63,10 @@ export function* previewComparison(
   let isQuiet = false;
   for (const scenario of scenarios) {
     const { races, breaks, reads } = scenario.trials!;
-    const byOperation = groupByKey([...races.flat(), ...breaks], ({ operation }) => operation);
+    const byOperation = groupByKey(
+      [...races.flat(), ...breaks].filter(({ follows }) => !follows),
+      ({ operation }) => operation,
+    );
     const tested = Array.from(byOperation.values(), ([first]) => first);
     if (![...reads, ...tested].some((request) => countTriesLeft(request) > 0)) continue;
     let result: PreviewedRound;

@@ -4,19 +4,20 @@ import { pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { listRowsOfState } from '../../../../../checkers/compare/state/states.js';
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
 import { ADAPTER_NAME } from '../../../../history/event.js';
-import type { TrialEvent } from '../../../../history/trials.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import { isUpdateIn } from '../../../../history/updates.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
-import { omitTimerWork, PROMPT_WORK_NS } from '../../model/timer-work.js';
+import { PROMPT_WORK_NS } from '../../model/timer-work.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
-import { findSerialRuns, type Round, tracesOf } from '../controls/round.js';
+import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';
+import { findSerialRuns, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { planFaults, planRace, type StudiedRequest, studyRequest } from '../trial/trial-plans.js';
+import { planFaults, planRace, type StudiedRequest } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { canTestRecovery } from './follow-up.js';
 import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
@@ -44,7 +45,8 @@ export interface RoundListener {
 export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): TrialTask<boolean> {
   const { ports, pace } = round.runner;
   const { races, breaks: faulted, reads } = ports.run.scenario.trials!;
-  const tested = [...races.flat(), ...faulted];
+  // A request that follows another needs that one's result, so it never runs alone.
+  const tested = [...races.flat(), ...faulted].filter(({ follows }) => !follows);
   yield* runEachAlone(round, reads, tested);
 
   // With a long wait, a slow timer can fire in each serial run of a request, and be mistaken for one of its steps.
@@ -52,7 +54,10 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   const hasLateStep = (request: OperationStep) =>
     study(round, request).steps.some(({ afterReplyMs }) => 1e6 * afterReplyMs > PROMPT_WORK_NS);
   if (round.wait >= pace.timerProne && tested.some(hasLateStep)) yield* watchTimers(round);
-  if (pace.isHurried) onMeasured(1e6 * Math.max(...tested.map((request) => study(round, request).backgroundMs)));
+  const chains = races.filter(([first, second]) => second.follows && hasEffect(round, first));
+  yield* ensureTwoSerialRuns(round, chains);
+  const orders = [...tested.map((request) => [request]), ...chains];
+  if (pace.isHurried) onMeasured(1e6 * Math.max(...orders.map((order) => studyLastRequest(round, order).backgroundMs)));
 
   const tests = createTestRunner(round, onTest);
   for (const [index, pair] of races.entries()) yield* testRace(round, tests, pair, index);
@@ -93,13 +98,7 @@ export function* runEachAlone(
     for (const order of [[], ...tested.map((request) => [request])]) yield* ensureSerialRun(round, order, count + 1);
 }
 
-/** Finds the steps of a request in the traces of its serial runs. */
-function study(round: Round, request: OperationStep): StudiedRequest {
-  const { crossTrial, ports } = round.runner;
-  const { timers } = crossTrial;
-  const traces = tracesOf(round, [request]).map((trace) => (timers ? omitTimerWork(trace, timers.trace) : trace));
-  return studyRequest(request, traces, tracesOf(round, [])[0], ports.run.scenario);
-}
+const study = (round: Round, request: OperationStep) => studyLastRequest(round, [request]);
 
 /** Returns whether the request changes the state when it runs alone. */
 function hasEffect(round: Round, request: OperationStep): boolean {
@@ -118,6 +117,15 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   // The subject is a name such as `book + cancel`. It is finished once it has a finding, if the run needs no more than one.
   if (!pair.some((request) => hasEffect(round, request)) || tests.isFinished(subjectOf(pair))) return;
   const [a, b] = pair;
+  if (b.follows) {
+    const planned = yield* addEarlyRuns(round, pair);
+    if (planned === undefined)
+      noteOmission(
+        round,
+        `${b.operation} during the background work of ${a.operation}, because they share a connection`,
+      );
+    return yield* tests.runTests({ list: 'races', index }, planned ?? []);
+  }
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
   if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
   for (const order of [pair, pair.toReversed()]) {
@@ -125,7 +133,10 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
     if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
   }
   const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
-  yield* tests.runTests({ list: 'races', index }, planned);
+  // An update that does nothing alone has not shown its steps, so no hold is aimed at the work of the other that it could meet.
+  const needy = areDifferentUpdates(round, pair) ? pair.find((request) => !hasEffect(round, request)) : undefined;
+  const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
+  yield* tests.runTests({ list: 'races', index }, [...planned, ...(duringWork ?? [])]);
   yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
 }
 
@@ -213,7 +224,9 @@ function noteUntestedPairs(round: Round, races: readonly OperationStep[][]): voi
 }
 
 function isEverAcknowledged(round: Round, request: OperationStep, pair: OperationStep[]): boolean {
-  const serialRuns = [[request], pair, pair.toReversed()].flatMap((order) => findSerialRuns(round, order));
+  const early = round.earlyRequests.map((second) => [pair[0], second]);
+  const serialRuns = [[request], pair, pair.toReversed(), ...early].flatMap((order) => findSerialRuns(round, order));
   const id = round.runner.crossTrial.idOf(request);
-  return serialRuns.some(({ requests }) => requests.some((sent) => sent.id === id && isAcknowledged(sent)));
+  const isSame = (sent: TrialRequest) => (sent.overtakes ?? sent).id === id;
+  return serialRuns.some(({ requests }) => requests.some((sent) => isSame(sent) && isAcknowledged(sent)));
 }

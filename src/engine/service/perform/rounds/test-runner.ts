@@ -149,6 +149,8 @@ function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
 function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requests }: TrialPlan): TrialTask {
   if (isFailingTrial(round, observations)) return;
   if (findAnomaly(observations, round.serial) !== 'replies') return;
+  // The serial runs of a request that follows another are all repeated anyway.
+  if (requests[1].follows) return;
   for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
 }
 

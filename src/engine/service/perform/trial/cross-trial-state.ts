@@ -4,10 +4,9 @@ import type { KnownNoise, TrialEvent } from '../../../../history/trials.js';
 import type { UnmovedCounters } from '../../../../runtime/members/api/adapter-protocol.js';
 import { getOrCreate } from '../../../../support/collections.js';
 import type { MemberRunPorts } from '../../../run/drivers/driver.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
 import type { DataSource } from '../../plan/unseen-writes.js';
 import type { EventRange } from './excerpt.js';
-import type { LoneTrace } from './trial-plans.js';
+import type { LoneTrace, SerialRequest } from './trial-plans.js';
 import { type TrialTraffic, watchTrialTraffic } from './trial-traffic.js';
 
 /**
@@ -18,8 +17,8 @@ export interface CrossTrialState {
   /** The numbers of the latest trial and of the latest fault. The faults of trials are numbered after the scenario's own. */
   trialCount: number;
   faultCount: number;
-  /** Requests with the same operation and arguments get the same ID. */
-  idOf(step: OperationStep): number;
+  /** Requests with the same operation and arguments get the same ID, unless they differ in how they relate to the request before them. */
+  idOf(step: SerialRequest): number;
   traffic: TrialTraffic;
   /** Set while the stores have a saved state that trials can start from. */
   saved?: SavedState | undefined;
@@ -84,7 +83,8 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
   return {
     trialCount: 0,
     faultCount: run.scenario.faults.length,
-    idOf: ({ operation, arguments: args }) => getOrCreate(ids, canonicalJson([operation, args]), () => ids.size + 1),
+    idOf: ({ operation, arguments: args, follows = false, overtakes }) =>
+      getOrCreate(ids, canonicalJson([operation, args, follows, overtakes?.step.name ?? '']), () => ids.size + 1),
     traffic: watchTrialTraffic(members.wire),
     noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),

@@ -4,7 +4,7 @@ import { isAdapterRequest, listTablesReadSkippingLocks, wereSentInTurn } from '.
 import { settleAfterFault } from './fault-recovery.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
 import { type AimedFault, isLoss, planCrashOf, planFaultAt } from './trial-faults.js';
-import type { TrialPlan } from './trial-plans.js';
+import type { SerialRequest, TrialPlan, WorkHold } from './trial-plans.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 
 /**
@@ -43,7 +43,8 @@ const isReplyToClient = ({ isReply, exchange }: WireMessage) => isReply && isAda
  * other, and which tables were read with SKIP LOCKED.
  */
 export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTrial> {
-  const trial = yield* plan.fault ? runWithFault(runner, plan, plan.fault) : runAtOnce(runner, plan);
+  const runWithoutFault = plan.workHold || plan.requests[1]?.follows ? runDuringWork : runAtOnce;
+  const trial = yield* plan.fault ? runWithFault(runner, plan, plan.fault) : runWithoutFault(runner, plan);
   const { sent } = runner.crossTrial.traffic;
   const wasSentInTurn = plan.requests.length > 1 && wereSentInTurn(sent);
   const skipsLocked = listTablesReadSkippingLocks(sent);
@@ -61,6 +62,57 @@ function* runAtOnce(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTr
   const requests = [yield* first, yield* second];
   runner.crossTrial.traffic.stopListening();
   return { ...trial, requests, problem: yield* runner.settle() };
+}
+
+function* runDuringWork(
+  runner: TrialRunner,
+  { requests: [first, second], workHold }: TrialPlan,
+): TrialTask<PerformedTrial> {
+  const trial = yield* runner.begin();
+  const { requests, held } = yield* sendDuringWork(runner, first, second, workHold);
+  const problem = yield* runner.settle();
+  return { ...trial, requests, problem: workHold && !held ? STEP_NOT_REACHED : problem };
+}
+
+/**
+ * Sends the second request when the first has its reply, and its background work has reached the hold, if there is one. Returns once that
+ * hold has ended. `start` and `end` are the times of the second request, and `held` is the exchange that was held `until` some time.
+ */
+export function* sendDuringWork(runner: TrialRunner, first: SerialRequest, second: SerialRequest, hold?: WorkHold) {
+  const { run, context } = runner.ports;
+  const { traffic } = runner.crossTrial;
+  let held: { exchange: WireMessage['exchange']; until: number } | undefined;
+  let onHeld: (() => void) | undefined;
+  function stopWaiting(): void {
+    onHeld?.();
+    onHeld = undefined;
+  }
+  if (hold !== undefined)
+    traffic.listen((message) => {
+      const { isReply, exchange } = message;
+      const now = context.now();
+      const isHeld = held
+        ? !isReply && now < held.until && hold.isOtherJob(exchange)
+        : hold.matches(message, traffic.sent);
+      if (!isHeld) return;
+      held ??= { exchange, until: now + hold.limit };
+      context.toggleFault('begin', runner.addFault(planFaultAt({ kind: 'delay', limit: held.until - now }, message)));
+      stopWaiting();
+    });
+
+  const requests = [yield* runner.send(first)];
+  if (hold !== undefined && held === undefined) {
+    run.scheduleTimeout(context.now() + runner.mode().wait + runner.pace.backgroundHold, stopWaiting);
+    yield* awaitCallback((then) => (onHeld = then));
+  }
+  // The second request may send a statement like the awaited one.
+  if (held === undefined) traffic.stopListening();
+  const start = context.now();
+  requests.push(yield* runner.send(second));
+  const end = context.now();
+  if (held !== undefined) yield* sleep(runner.ports, Math.max(0, held.until - end));
+  traffic.stopListening();
+  return { requests, start, end, held };
 }
 
 /** Holds the adapter's first request on the wire until it sends another, so that the two overlap. */

@@ -1,9 +1,14 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
+import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
+import { outlineExchange } from '../../model/caused-exchanges.js';
+import { hasWritten } from '../../observe/request-effects.js';
+import { usesDataOf } from '../../plan/background-work.js';
+import { sendDuringWork } from './planned-trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { planCrashOf, planFaultAt } from './trial-faults.js';
-import type { LoneTrace } from './trial-plans.js';
+import type { LoneTrace, SerialRequest } from './trial-plans.js';
 import { TrialError } from './trial-ports.js';
 import type { PerformedTrial, TrialRunner } from './trial-runner.js';
 import { collectTrace } from './trial-traffic.js';
@@ -26,13 +31,14 @@ export type SerialTrial = PerformedTrial & { trace: LoneTrace };
  */
 export function* runSerially(
   runner: TrialRunner,
-  order: readonly OperationStep[],
+  order: readonly SerialRequest[],
   idleTime = 0,
 ): TrialTask<SerialTrial> {
   const { ports, crossTrial } = runner;
   const { scenario } = ports.run;
   const { firstAnswer } = ports.members;
-  const attempt = () => attemptSerialRun(runner, order, idleTime);
+  const isEarly = order.length === 2 && order[1].overtakes !== undefined;
+  const attempt = () => (isEarly ? runEarly(runner, order[0], order[1]) : attemptSerialRun(runner, order, idleTime));
   if (!runner.mode().usesFreshMembers) return yield* repeatUntilServed(ports, attempt);
 
   // A repetition would start fresh members again, and be just as early. So measure once how long they need (`warmUpTime`), and each
@@ -56,17 +62,19 @@ function* attemptSerialRun(
   order: readonly OperationStep[],
   idleTime: number,
 ): TrialTask<SerialTrial> {
-  const { context, members } = runner.ports;
+  const { context } = runner.ports;
   const { traffic } = runner.crossTrial;
   const { isRealTime } = runner.pace;
   const trial = yield* runner.begin();
   const start = context.now();
   const requests: TrialRequest[] = [];
+  let lastStart = start;
   let latencyMs = 0;
   let problem = order.length === 0 ? yield* runner.settle(idleTime) : undefined;
   for (const request of order) {
+    lastStart = context.now();
     requests.push(yield* runner.send(request));
-    latencyMs = (context.now() - start) / 1e6;
+    latencyMs = (context.now() - lastStart) / 1e6;
     problem = yield* runner.settle();
     // Unfinished work of the first request would overlap the second, so the run would not be serial.
     if (problem !== undefined) break;
@@ -76,19 +84,65 @@ function* attemptSerialRun(
   if (isRealTime) {
     // A real adapter reports a reply late, by as much as some background work takes. The traffic has the exact time.
     const replied = traffic.sent.findLast(({ from, end }) => from === ADAPTER_NAME && end)?.end;
-    if (replied !== undefined) latencyMs = Math.min(latencyMs, (replied - start) / 1e6);
+    if (replied !== undefined) latencyMs = Math.min(latencyMs, (replied - lastStart) / 1e6);
   }
-  const trace = {
-    isRealTime,
-    start,
+  const windows = order.slice(-1).map(({ operation }) => ({ operation, from: lastStart, to: Infinity }));
+  return { ...trial, requests, trace: readSerialTrace(runner, { start, windows, latencyMs }) };
+}
+
+/** Returns the trace of the run that has just ended. Its window says which traffic the last request has caused. */
+function readSerialTrace(runner: TrialRunner, facts: Pick<LoneTrace, 'start' | 'windows' | 'latencyMs'>): LoneTrace {
+  const { context, members } = runner.ports;
+  const { traffic } = runner.crossTrial;
+  return {
+    ...facts,
+    isRealTime: runner.pace.isRealTime,
     end: context.now(),
-    // A window says which request caused which traffic. Only runs of one request use it, and that request gets all of the traffic.
-    windows: order.slice(0, 1).map(({ operation }) => ({ operation, from: start, to: Infinity })),
-    exchanges: collectTrace(traffic.earlier, traffic.sent, { isIdle: order.length === 0 }),
+    exchanges: collectTrace(traffic.earlier, traffic.sent, { isIdle: facts.windows.length === 0 }),
     connections: members.wire.listConnections(),
-    latencyMs,
   };
-  return { ...trial, requests, trace };
+}
+
+/** A request may be slow by chance, and a poll may make a hold miss its step. */
+const EARLY_RUN_ATTEMPTS = 5;
+
+function* runEarly(runner: TrialRunner, first: OperationStep, second: SerialRequest): TrialTask<SerialTrial> {
+  for (let attempt = 0; attempt < EARLY_RUN_ATTEMPTS; attempt++) {
+    const run = yield* attemptEarlyRun(runner, first, second);
+    if (run !== undefined) return run;
+  }
+  throw new TrialError(
+    `"${second.operation}" once ended before the background work of "${first.operation}", but then no longer did`,
+  );
+}
+
+/** Sends a request that `overtakes` the background work of the first. Returns undefined if the two have overlapped. */
+export function* attemptEarlyRun(
+  runner: TrialRunner,
+  first: OperationStep,
+  second: SerialRequest,
+): TrialTask<SerialTrial | undefined> {
+  const { step, hold, mustGiveUp } = second.overtakes!;
+  const trial = yield* runner.begin();
+  const start = runner.ports.context.now();
+  const sent = yield* sendDuringWork(runner, first, second, hold);
+  const problem = yield* runner.settle();
+  if (problem !== undefined) throw new TrialError(`a serial run did not settle: ${problem}`);
+
+  const { requests, held } = sent;
+  const latencyMs = (sent.end - sent.start) / 1e6;
+  const later = runner.crossTrial.traffic.sent.filter((one) => one === held?.exchange || one.start > sent.end);
+  const laterOnData = later.filter((one) => one.from !== ADAPTER_NAME && usesDataOf(one, [step]));
+  const isInTime = hold ? sent.end < (held?.until ?? 0) : latencyMs < step.afterReplyMs && laterOnData.length > 0;
+  // A conditional command of Redis counts no rows, but it gets another reply if it has done nothing.
+  const wasDeclined = (one: TrafficExchange) =>
+    one === held?.exchange && one.changedRows === undefined && outlineExchange(one) !== outlineExchange(step.exchange);
+  const hasChangedData = (one: TrafficExchange) => hasWritten(one) && !wasDeclined(one);
+  // If the first request has failed, it has no work. The caller then sees that its outcome has changed.
+  const hasWork = requests[0].outcome === 'acknowledged';
+  if (hasWork && (!isInTime || (mustGiveUp && laterOnData.some(hasChangedData)))) return undefined;
+  const windows = [{ operation: second.operation, from: sent.start, to: sent.end }];
+  return { ...trial, requests, trace: readSerialTrace(runner, { start, windows, latencyMs }) };
 }
 
 /** Sends the second request as soon as the first has its reply, without waiting for the background work of the first. */

@@ -35,7 +35,7 @@ export interface ServiceState {
   read(): TrialTask<StoreChange[]>;
   /**
    * Returns the request to send for an entry of the scenario's trials. References to earlier results, such as `{from: login.token}`, are
-   * filled in from the starting state, because later results are rolled back.
+   * filled in from the starting state, because later results are rolled back. A request that `follows` another takes the latest results.
    */
   requestOf(step: OperationStep): OperationRequest;
   /** What the trials have not tested, as phrases for the report. */
@@ -57,7 +57,7 @@ export function createServiceState(
   let initialRows: ReplyTables = new Map();
   /** The replies of `readsAfter` in the first serial run, which has no requests. Reading them before each trial would fill the caches. */
   let initialReplies: ReplyTables | undefined;
-  const requestOf = (step: OperationStep) => requests!.get(step)!;
+  const requestOf = (step: OperationStep) => (step.follows ? fillStep(ports, step) : requests!.get(step)!);
 
   /** An earlier scenario may have saved the state, and then this one has not filled in its requests yet. */
   function adopt(saved: SavedState): void {
@@ -139,11 +139,13 @@ function fillRequest(
   return request;
 }
 
+function fillStep(ports: TrialPorts, step: OperationStep): OperationRequest {
+  return fillRequest(ports, step.operation, step.at, step.arguments, step.references);
+}
+
 function fillTrialRequests(ports: TrialPorts): Map<OperationStep, OperationRequest> {
-  const steps = listTrialRequests(ports.run.scenario.trials);
-  return new Map(
-    steps.map((step) => [step, fillRequest(ports, step.operation, step.at, step.arguments, step.references)]),
-  );
+  const steps = listTrialRequests(ports.run.scenario.trials).filter(({ follows }) => !follows);
+  return new Map(steps.map((step) => [step, fillStep(ports, step)]));
 }
 
 /**

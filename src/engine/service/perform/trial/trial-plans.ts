@@ -1,8 +1,9 @@
 import { revisionOf } from '../../../../history/revisions.js';
+import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
-import { createStepMatcher, type GroupLookup } from '../../model/step-address.js';
+import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import type { StepFault } from '../../model/step-faults.js';
 import {
   createGroupLookup,
@@ -46,6 +47,8 @@ export interface TrialPlan {
   /** Keeps the first request from reaching the service before the adapter has sent the second. */
   awaitsSecond?: boolean;
   fault?: AimedFault;
+  /** Takes the place of `fault` if the second request is sent after the reply to the first. */
+  workHold?: WorkHold;
   /** Whether the fault hits work that goes on after the reply. */
   isInBackground?: boolean;
   /** Whether the step belongs to a job that is redelivered only when its lease has expired. */
@@ -55,6 +58,29 @@ export interface TrialPlan {
   /** Whether the hold is so long that the clients may give up. */
   outlastsClients?: boolean;
 }
+
+/** Stops the background work of a request at a step, for `limit` ns. */
+export interface WorkHold {
+  matches: StepMatcher;
+  limit: number;
+  /** Recognizes the steps of other jobs of the same request, which wait as long. */
+  isOtherJob(exchange: TrafficExchange): boolean;
+}
+
+/** How a request gets ahead of the background work of the request before it. See early-runs.ts. */
+export interface Overtaking {
+  /** The request as the scenario has it. */
+  request: OperationStep;
+  /** The step of the work before which the request must end. */
+  step: WireStep;
+  /** Absent if the request is quick enough without one. */
+  hold?: WorkHold | undefined;
+  /** Set if the run is serial only if the work then writes nothing more to the step's data. */
+  mustGiveUp?: boolean;
+}
+
+/** A request of a serial run. */
+export type SerialRequest = OperationStep & { overtakes?: Overtaking };
 
 export interface PlannedTest {
   name: string;
@@ -76,7 +102,7 @@ export interface StudiedRequest extends LoneRequest {
   backgroundMs: number;
 }
 
-/** The trace of a serial run: its `exchanges`, each a request on the network with its reply, and the time until the run's last reply. */
+/** The trace of a serial run: its `exchanges`, each a request on the network with its reply, and how long its last request took. */
 export interface LoneTrace extends WireTrace {
   latencyMs: number;
 }
@@ -308,7 +334,7 @@ function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
 }
 
 /** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
-function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
+export function limitSteps(steps: readonly WireStep[], { trials }: Scenario, omit: (text: string) => void): WireStep[] {
   const { chosen, omissions } = chooseSteps(steps, trials!.maxSteps);
   // An omission is a phrase, so each sentence loses its full stop.
   for (const sentence of omissions) omit(sentence.slice(0, -1));

@@ -3,11 +3,12 @@ import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { PlannedFault } from '../../../../runtime/faults/fault.js';
 import { EPOCH_SECONDS } from '../../../../runtime/hosts/sim/clock.js';
 import { epochOfDate } from '../../../../support/member-date.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
+import { formatStepLabel } from '../../model/wire-steps.js';
 import type { TrialPace } from '../../waits.js';
 import type { CrossTrialState } from './cross-trial-state.js';
 import { createServiceState, type ServiceState } from './service-state.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
+import type { SerialRequest } from './trial-plans.js';
 import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
 
 /**
@@ -56,7 +57,7 @@ export interface TrialRunner {
    */
   begin(): TrialTask<Pick<TrialEvent, 'number' | 'since' | 'clock'>>;
   /** Sends a request at once, and returns a task that waits for its end. So a race can send two requests before it waits for either. */
-  send(step: OperationStep): TrialTask<TrialRequest>;
+  send(step: SerialRequest): TrialTask<TrialRequest>;
   /** Waits `wait` ns, and then until the traffic shows no pending work. Returns the reason if the state may still change. */
   settle(wait?: number): TrialTask<string | undefined>;
   /** Adds a fault to the run without beginning it, and returns its number. */
@@ -82,12 +83,18 @@ export function createTrialRunner(
     return { number: ++crossTrial.trialCount, since: context.eventCount(), clock: [readClock(), readClock()] };
   }
 
-  function send(step: OperationStep): TrialTask<TrialRequest> {
+  function send(step: SerialRequest): TrialTask<TrialRequest> {
     let ended: TrialRequest | undefined;
     let onEnd: ((request: TrialRequest) => void) | undefined;
     const tx = createIdempotencyKey(ports, step.client, crossTrial.trialCount);
-    context.clients.get(step.client)!.perform({ ...state.requestOf(step), tx }, (completion) => {
-      ended = toTrialRequest(crossTrial.idOf(step), step.operation, completion!, run);
+    const { follows, overtakes: early } = step;
+    const overtakes = early && {
+      id: crossTrial.idOf(early.request),
+      step: formatStepLabel(early.step.label, early.step.ordinal),
+    };
+    context.clients.get(step.client)!.perform({ ...state.requestOf(early?.request ?? step), tx }, (completion) => {
+      const request = toTrialRequest(crossTrial.idOf(step), step.operation, completion!, run);
+      ended = { ...request, ...(follows && { follows }), ...(overtakes && { overtakes }) };
       onEnd?.(ended);
     });
     return awaitCallback((then) => {

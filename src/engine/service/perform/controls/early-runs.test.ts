@@ -1,0 +1,127 @@
+import {
+  add,
+  type FakeMember,
+  type FakeService,
+  type FakeTask,
+  get,
+  set,
+  setIfAbsent,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
+import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
+
+// In each service, `pay` starts a job, and `cancel` meets it.
+
+const NEW = 1;
+const PACKED = 2;
+const CANCELLED = 3;
+
+function* cancelAlways(): FakeTask {
+  yield* set('state', CANCELLED);
+  yield* add('refunds', 1);
+}
+
+function compareWithJob(
+  job: (member: FakeMember) => FakeTask,
+  cancel: FakeService['pay'] = cancelAlways,
+  follows = true,
+) {
+  function* startLater(member: FakeMember): FakeTask {
+    yield* sleep(5);
+    yield* job(member);
+  }
+  function* pay(member: FakeMember): FakeTask {
+    yield* set('state', NEW);
+    member.spawn(startLater(member));
+  }
+  return compareFakeService({ pay, cancel }, createFakeScenario(['pay', 'cancel'], { follows }));
+}
+
+function* pack(): FakeTask {
+  if ((yield* get('state')) === NEW) yield* set('state', PACKED);
+}
+
+function* lock({ memory }: FakeMember, task: FakeTask): FakeTask {
+  while (memory.lock) yield* sleep(1);
+  memory.lock = 1;
+  yield* task;
+  memory.lock = 0;
+}
+
+test('a job that acts on what it read before the request is found, and compared with both serial runs', () => {
+  const { rule, test: trial, serial } = compareWithJob(pack);
+  expect([rule, trial?.name]).toEqual(['no-serial-order', 'pay held at SET state #2']);
+  expect(serial?.map(({ title }) => title).sort()).toEqual([
+    'pay, then cancel after its background work',
+    'pay, then cancel before its background work at GET state',
+  ]);
+});
+
+test('reloading the data before the write does not hide that', () => {
+  function* packWithReload(): FakeTask {
+    if ((yield* get('state')) !== NEW) return;
+    yield* get('state');
+    yield* set('state', PACKED);
+  }
+  expect(compareWithJob(packWithReload).rule).toBe('no-serial-order');
+});
+
+test('a lock in memory passes, although no request can overtake its holder', () => {
+  const result = compareWithJob(
+    (member) => lock(member, pack()),
+    (member) => lock(member, cancelAlways()),
+  );
+  expect(result.verdict).toBe('pass');
+});
+
+test('a request may come between two jobs', () => {
+  function* mailAndPack(): FakeTask {
+    if (!(yield* get('fate'))) yield* add('mails', 1);
+    yield* sleep(5);
+    if (!(yield* get('fate')) && (yield* setIfAbsent('fate', PACKED))) yield* add('parcels', 1);
+  }
+  function* cancel(): FakeTask<number> {
+    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+  }
+  expect(compareWithJob(mailAndPack, cancel).verdict).toBe('pass');
+});
+
+describe('in an ordinary race, an update that needs the other may precede its job', () => {
+  function* cancel(): FakeTask<number> {
+    return (yield* get('state')) && (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+  }
+  function* claim(): FakeTask {
+    if (yield* setIfAbsent('fate', PACKED)) yield* add('parcels', 1);
+  }
+  function* checkAndClaim(): FakeTask {
+    if (yield* get('fate')) return;
+    yield* set('fate', PACKED);
+    yield* add('parcels', 1);
+  }
+
+  test('so a conditional write passes', () => expect(compareWithJob(claim, cancel, false).verdict).toBe('pass'));
+  test('but a stale one fails', () => expect(compareWithJob(checkAndClaim, cancel, false).verdict).toBe('fail'));
+});
+
+describe('so may an update that also works alone', () => {
+  function* cancel(): FakeTask<number> {
+    if (!(yield* setIfAbsent('fate', CANCELLED))) return 409;
+    if (yield* get('state')) yield* add('refunds', 1);
+    return 200;
+  }
+  function* claim(): FakeTask {
+    if (yield* setIfAbsent('fate', PACKED)) yield* add('parcels', 1);
+  }
+
+  test('if the job then gives up', () => expect(compareWithJob(claim, cancel, false).verdict).toBe('pass'));
+  test('but not if it carries on', () =>
+    expect(compareWithJob(() => set('fate', PACKED), cancel, false).verdict).toBe('fail'));
+});
+
+test('a request that is refused at every moment leaves the run undecided', () => {
+  function* refuse(): FakeTask<number> {
+    yield* get('state');
+    return 409;
+  }
+  expect(compareWithJob(pack, refuse).text).toMatch(/"cancel" returned .*409.*cancel is always refused/);
+});

@@ -1,0 +1,94 @@
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { generalizeIds } from '../../../history/traffic/message-pattern.js';
+import { areInConflict } from '../model/conflicts.js';
+import { mayWrite, type WireStep } from '../model/wire-steps.js';
+
+/**
+ * Finds the places at which a request can meet the background work of an earlier one. Suppose that `order` answers its client, and a job
+ * then sends `SELECT orders` and `UPDATE orders`. A `cancel` may come before the SELECT or after the UPDATE, and the service decides what
+ * is right in each case. If it comes between the two, the result must be one of those.
+ *
+ * The work may consist of several jobs, and a request may just as well come between two of them. The traffic does not label jobs, so
+ * `listLaterStages` looks for the steps at which the work no longer relies on anything that it has read.
+ *
+ * Only the steps are used, so it does not matter whether a timer, a broker or a polled table starts the work. Each run creates a new order,
+ * so keys such as `order:17` are compared without their IDs.
+ */
+
+const withoutIds = (one: TrafficExchange): TrafficExchange =>
+  one.resources ? { ...one, resources: one.resources.map((name) => generalizeIds(name)) } : one;
+
+const listAccesses = (steps: readonly WireStep[]) => steps.flatMap(({ accesses }) => accesses.map(withoutIds));
+
+const asWrite = (one: TrafficExchange): TrafficExchange => (mayWrite(one) ? one : { ...one, role: 'write' });
+
+/** Returns whether the exchange reads or writes any table or key that one of these steps uses. */
+export function usesDataOf(exchange: TrafficExchange, steps: readonly WireStep[]): boolean {
+  return listAccesses(steps).some((one) => areInConflict(withoutIds(exchange), asWrite(one)));
+}
+
+/** Returns the steps of `work` that use any data of `others`. Two reads count, because a request that was refused shows only its reads. */
+export function listStepsOnSameData(work: readonly WireStep[], others: readonly WireStep[]): WireStep[] {
+  return work.filter(({ accesses }) => accesses.some((one) => usesDataOf(one, others)));
+}
+
+/** Returns the steps of `work` that use data of `others`, where at least one of the two writes it. */
+export function listConflictingSteps(work: readonly WireStep[], others: readonly WireStep[]): WireStep[] {
+  const accesses = listAccesses(others);
+  return work.filter((step) => listAccesses([step]).some((a) => accesses.some((b) => areInConflict(a, b))));
+}
+
+/** Returns whether a request with these steps has background work that writes, and that uses data of a request with the steps `others`. */
+export function hasWorkOnSameData(steps: readonly WireStep[], others: readonly WireStep[]): boolean {
+  const work = steps.filter(({ outlastsReply }) => outlastsReply);
+  return listAccesses(work).some(mayWrite) && listStepsOnSameData(work, others).length > 0;
+}
+
+/**
+ * Returns the steps that may be background work: those that outlast the reply, and all steps of the workers that have any. A quick worker
+ * may begin before the client has its reply.
+ */
+export function listWorkSteps(steps: readonly WireStep[], isWorker: (member: string) => boolean): WireStep[] {
+  const senders = new Set(steps.flatMap(({ outlastsReply, exchange }) => (outlastsReply ? exchange.from : [])));
+  return steps.filter(
+    ({ outlastsReply, exchange: { from } }) => outlastsReply || (senders.has(from) && isWorker(from)),
+  );
+}
+
+/** A step with which the work may begin anew. */
+export interface LaterStage {
+  step: WireStep;
+  /**
+   * Whether a worker has received another job just before. Otherwise the step may merely reload a row to save it, so it begins a stage only
+   * if the work then leaves that data alone, because it has seen what the other request did.
+   */
+  isNewJob: boolean;
+}
+
+/**
+ * Returns the steps after the first conflict at which the work returns to data that it has used, and relies on no earlier read. A read is
+ * relied on until the work has written that data, or reads it again. Of `SELECT orders, UPDATE orders, SELECT orders, UPDATE orders`, only
+ * the third is such a step. `conflicts` are the steps of `work` that conflict with the other request.
+ */
+export function listLaterStages(work: readonly WireStep[], conflicts: readonly WireStep[]): LaterStage[] {
+  const stages: LaterStage[] = [];
+  const earlier: WireStep[] = [];
+  let reliedOn: WireStep[] = [];
+  let isNewJob = false;
+  for (const step of work) {
+    // A job is delivered by a broker or a blocking read, which is no access, or else taken under a lease.
+    const takesLease = step.isLeased && !work[work.indexOf(step) - 1]?.isLeased;
+    isNewJob ||= takesLease || step.wasWoken || (step.exchange.outcome === 'sent' && step.accesses.length === 0);
+    if (!conflicts.includes(step)) continue;
+    const onOtherData = reliedOn.filter((read) => listStepsOnSameData([read], [step]).length === 0);
+    const isIndependent = (step.isRead ? onOtherData : reliedOn).length === 0;
+    const returnsToData = listStepsOnSameData([step], earlier).length > 0;
+    if (isIndependent && returnsToData && step.exchange.role !== 'transaction')
+      stages.push({ step, isNewJob: isNewJob && step.isRead });
+    if (step.isRead) reliedOn = [...onOtherData, step];
+    else if (step.effect === 'lasting') reliedOn = onOtherData;
+    earlier.push(step);
+    isNewJob = false;
+  }
+  return stages;
+}
