@@ -89,6 +89,17 @@ describe('a finding of the comparison', () => {
     expect(page).toContain(`</b> SELECT users.id, … ${clauses}`);
   });
 
+  test('says on the screen and on the page whether masked values are equal', () => {
+    const masked = loseUpdate().report;
+    const details = masked.checks[0].violations[0].details as ComparisonDetails;
+    details.maskedArguments = 'The passwords differ.';
+    details.serial[0].differences = [{ table: 'users', column: 'password', observed: '***', expected: '***' }];
+    for (const text of [renderTerminalReport(masked, history), renderHtmlReport(masked, history, '')]) {
+      expect(text).toContain('The passwords differ.');
+      expect(text).toContain('users.password is *** instead of *** (the masked values differ)');
+    }
+  });
+
   test('has its runs on the page, but no stored row there or in a listing', () => {
     const page = renderHtmlReport(report, history, '', undefined, [], '', traffic);
     expect(page.match(/(?<=<h3>)(?:Trial|Serial)[^<]*/g)).toEqual([

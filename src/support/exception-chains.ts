@@ -95,7 +95,7 @@ const LOGGED_FORMATS: readonly LoggedFormat[] = [
   {
     ...NODE,
     start:
-      /(?:^|> |Uncaught |\] |^\s+(?:\[cause\]|cause|parent|original|driverError): )(?<message>(?:\w*(?:Error|Exception)|error)(?: \[\w+\])?(?::.*)?)$/,
+      /(?:^|^\s+(?:\[cause\]|cause|parent|original|driverError): |\s(?=\w+(?: \[\w+\])?:))(?<message>(?:\w*(?:Error|Exception)|error)(?: \[\w+\])?(?::.*)?)$/,
     frame: /^\s+at (?:.* \(|async )?(?<file>[^\s()]+):(?<line>\d+):\d+\)?(?: \{|,)?$/,
     // Prisma generates its client into the application's folder.
     library: /node:|\/node_modules\/|\/runtime\/(?:library|client)\.js/,
