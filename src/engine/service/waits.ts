@@ -33,11 +33,8 @@ const SIMULATED = {
   timerWatch: 600 * SECOND,
   /** A wait from this length on often includes a tick of a slow timer. */
   timerProne: 10 * SECOND,
-  /**
-   * The age at which `given`, the setup requests such as a login, is repeated on shared members. Tokens tend to last five minutes or
-   * more.
-   */
-  renewal: 240 * SECOND,
+  /** From this age on, a token from the setup requests (`given`) may be why a request is refused. Most last five minutes or more. */
+  shortestCredential: 240 * SECOND,
 
   // Faults and holds.
 

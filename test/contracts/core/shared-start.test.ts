@@ -112,3 +112,14 @@ testWith(SHELF)('tokens that expire early are renewed, without another start', a
     2,
   ]);
 });
+
+testWith(SHELF)('"given" is not repeated while its tokens work, and a failed repetition is explained', async () => {
+  const flags = ['--dry-run', '--jobs', '1', '--config'];
+  const lasting = await conform([...flags, 'mode=one-login']);
+  expect([lasting.code, lasting.starts]).toEqual([0, 1]);
+  const expiring = await conform([...flags, 'mode=one-expiring-login']);
+  expect([expiring.code, expiring.text]).toEqual([
+    0,
+    expect.stringMatching(/start again.*"login" returned \{[^}]*"status":409.*let the tokens last longer/),
+  ]);
+});

@@ -64,7 +64,7 @@ export function runGiven(
       { at: shared.at, name, operation, arguments: args, timeout: limits.settle },
       references,
     );
-    if ('why' in request) done(`"given" failed, so nothing was tested: ${request.why}`);
+    if ('why' in request) done(request.why);
     else send(ordinal, request, 0, now() + limits.settle);
   }
 
@@ -87,7 +87,7 @@ export function runGiven(
       } else if (!isUnavailable && mayRepeat() && isUnserved(scenario, request.name, completion!)) repeat(ordinal);
       else {
         const advice = unserved === undefined ? '' : `. ${adviseOnStart(unserved.count)}`;
-        done(`"given" failed, so nothing was tested: "${request.name}" ${describeEnding(completion!)}${advice}`);
+        done(`"${request.name}" ${describeEnding(completion!)}${advice}`);
       }
     });
   }
@@ -116,6 +116,10 @@ export function runGiven(
   }
 
   start(0);
+}
+
+export function describeGivenFailure(failure: string): string {
+  return `"given" failed, so nothing was tested: ${failure}`;
 }
 
 function adviseOnStart(attempts: number): string {

@@ -6,7 +6,7 @@ import { runTrials } from '../../service/perform/rounds/run-trials.js';
 import { markBeforePreparation, undoPreparation } from '../../service/perform/trial/unserved-requests.js';
 import { createProbeInterpreter } from '../drivers/calm-replies.js';
 import type { DriverContext, MemberRunPorts } from '../drivers/driver.js';
-import { type GivenPorts, runGiven } from '../drivers/given.js';
+import { describeGivenFailure, type GivenPorts, runGiven } from '../drivers/given.js';
 import { hasAdminClient, isAuxiliaryClient, stdioNodesOf } from '../header.js';
 import { patienceOf } from '../patience.js';
 import { superviseProgram } from '../program/supervise-program.js';
@@ -59,7 +59,7 @@ function startWithGiven(active: ActiveRun, context: DriverContext): void {
   };
   runGiven(run.scenario, ports, (why) => {
     if (run.phase() !== 'working') return;
-    run.record({ v: 'run', k: 'given', why });
+    run.record({ v: 'run', k: 'given', why: why && describeGivenFailure(why) });
     // Rules about the final state may rely on what `given` creates.
     if (why === undefined) startDriver(active, context);
     else run.advanceTo('stopping');

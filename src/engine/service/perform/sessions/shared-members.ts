@@ -1,6 +1,7 @@
-import { isUpdateRequest } from '../../../../../checkers/compare/serial-runs.js';
+import { isAcknowledged, isUpdateRequest } from '../../../../../checkers/compare/serial-runs.js';
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import type { StoreChange } from '../../../../history/store-changes.js';
+import type { TrialRequest } from '../../../../history/trials.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../run/drivers/steps.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/scenario.js';
@@ -14,9 +15,11 @@ import { readStoreChanges, TrialError, type TrialPorts, toTrialRequest } from '.
 import { repeatUntilServed } from '../trial/unserved-requests.js';
 import { createStoreMarks, type GivenRenewal, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import {
-  addWitness,
   findFailingWitness,
+  hasUntestableDenial,
   listOperationsToCheck,
+  mayBeDenied,
+  noteRequest,
   type Witnesses,
   type WitnessPorts,
 } from './witnesses.js';
@@ -33,7 +36,8 @@ import {
  * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
  * and its witness is sent again: a script in which `book` has worked on these members before. If the witness works, the result stands. If
  * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
- * then, the members are unusable, and the scenario needs new ones.
+ * then, the members are unusable, and the scenario needs new ones. An operation that has never worked has no witness. If its reply may mean
+ * that an old token has expired, the scenario is repeated after a new `given` too.
  *
  * So a scenario ends in one of three ways:
  *
@@ -65,7 +69,7 @@ interface SharedState {
   crossTrial: CrossTrialState;
   /**
    * Keeps copies of the stores from before and after `given`. `rewind('keep')` restores the second. `rewind('renew')` restores the
-   * first, and sends `given` again. `rewind('renew-if-old')` does that only if its tokens may soon expire.
+   * first, and sends `given` again. `rewind('renew-if-old')` does that only if earlier tokens have expired at about this age.
    * `areUsed()` says whether a scenario has run on these members.
    */
   marks: StoreMarks;
@@ -140,7 +144,12 @@ function* serve(
   const check = yield* checkWitnesses(shared, operations, mayRenewGiven);
   beginNextExcerpt(shared);
   if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
-  if (check.result === 'working') return { ...outcome, ranges };
+  if (check.result === 'working') {
+    if (!mayRenewGiven || !marks.mayHaveExpired() || !hasUntestableDenial(witnesses)) return { ...outcome, ranges };
+    yield* marks.rewind('renew');
+    beginNextExcerpt(shared);
+    return yield* serve(shared, task, { mayRepeat: false });
+  }
   if (check.result === 'unusable')
     throw new UnusableMembersError(`"${check.operation}" worked at first, but not after the stores were restored`);
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
@@ -183,14 +192,12 @@ function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFr
   const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script, 'renew-if-old');
   if (sent === undefined) return { isLast: true };
   const before = hasPreparation ? yield* readStoreChanges(ports, UnusableMembersError) : [];
-  const acknowledged = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.acknowledged;
+  const requests = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.requests;
   const window = { start: sent.start, end: ports.context.now() };
   if (ports.members.hasExit()) return { window, isLast: true };
   const after = yield* readStoreChanges(ports, UnusableMembersError);
-  for (const [operation, isAcknowledged] of acknowledged) {
-    if (isAcknowledged) addWitness(witnesses, operation, { script, hasChangedState: after.length > 0 });
-    else witnesses.suspects.set(operation, 'refused');
-  }
+  for (const request of requests.values())
+    noteRequest(witnesses, { script, request, hasChangedState: after.length > 0 });
   // This keeps the exchanges of this script from piling up as the traffic of the current trial.
   shared.crossTrial.traffic.beginTrial();
   return { window, changed: listDifferingNames(before, after) };
@@ -234,20 +241,14 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
  */
 function noteWitnessOrSuspect(shared: SharedState, request: OperationStep, script: ScenarioStep[]): void {
   const { ports, crossTrial, witnesses } = shared;
-  const { operation } = request;
   // Requests with the same operation and arguments have the same ID. `changes` are what the serial run has changed in the stores.
   const alone = crossTrial.usedSerialRuns.findLast(
     ({ observation: { requests } }) => requests.length === 1 && requests[0].id === crossTrial.idOf(request),
   );
   if (alone === undefined) return;
   const { requests, changes } = alone.observation;
-  if (requests[0].outcome !== 'acknowledged') {
-    if (!witnesses.suspects.has(operation)) witnesses.suspects.set(operation, 'refused');
-    return;
-  }
-  addWitness(witnesses, operation, { script, hasChangedState: changes.length > 0 });
-  if (changes.length === 0 && isUpdateRequest(ports.run.header, requests[0]))
-    witnesses.suspects.set(operation, 'unchanged');
+  const witness = { script, request: requests[0], hasChangedState: changes.length > 0 };
+  noteRequest(witnesses, witness, isUpdateRequest(ports.run.header, requests[0]));
 }
 
 /** Brings the stores into the state from which the trials of a scenario start. Returns undefined if `given` has failed. */
@@ -290,20 +291,22 @@ function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], re
     }
     const start = ports.context.now();
     const firstEvent = ports.context.eventCount();
-    return { start, firstEvent, acknowledged: yield* sendScript(ports, script) };
+    return { start, firstEvent, requests: yield* sendScript(ports, script) };
   });
 }
 
-/** Returns for each operation whether any of its requests was acknowledged. */
-function* sendScript({ run, context }: TrialPorts, script: readonly ScenarioStep[]): TrialTask<Map<string, boolean>> {
-  const acknowledged = new Map<string, boolean>();
+/** Returns the most successful request of each operation that was sent. */
+function* sendScript({ run, context }: TrialPorts, script: readonly ScenarioStep[]): TrialTask<Map<string, TrialRequest>> {
+  const best = new Map<string, TrialRequest>();
+  const rank = (request: TrialRequest) => 2 * Number(isAcknowledged(request)) - Number(mayBeDenied(request));
   const executor = createStepExecutor(stepExecutorPortsOf(context), ({ operation }, completion) => {
-    const outcome = completion && toTrialRequest(0, operation, completion, run).outcome;
-    acknowledged.set(operation, acknowledged.get(operation) || outcome === 'acknowledged');
+    if (completion === undefined) return;
+    const request = toTrialRequest(0, operation, completion, run);
+    if (!best.has(operation) || rank(request) > rank(best.get(operation)!)) best.set(operation, request);
   });
   for (const entry of script) yield* awaitCallback<unknown>((then) => executor.run(entry, then));
   yield* awaitCallback(executor.finish);
-  return acknowledged;
+  return best;
 }
 
 /** Returns the events of the current scenario's excerpt: the start, the earlier work that it builds on, and its own. */

@@ -1,3 +1,4 @@
+import { describeGivenFailure } from '../../../run/drivers/given.js';
 import { serviceWaitsOf } from '../../waits.js';
 import { type CrossTrialState, idOffsetOf } from '../trial/cross-trial-state.js';
 import type { EventRange } from '../trial/excerpt.js';
@@ -7,7 +8,8 @@ import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.
 /**
  * Takes shared members back to the state in which a scenario begins. A mark is a copy of the stores to which they can be rewound.
  * There are two: one before the requests of `given`, such as a login, and one after them. A scenario usually begins at the second.
- * Before the login's token can expire, the stores go back to the first mark instead, and `given` is sent again.
+ * If the login's token has expired, the stores go back to the first mark instead, and `given` is sent again. From then on, that happens
+ * before a token is as old. It does not happen without a reason, because `given` may be slow, or may fail on members that remember it.
  *
  * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
  * the same. The trials keep their own copy of that state, as `crossTrial.saved`.
@@ -30,6 +32,10 @@ interface Preparation {
   forgetLaterResults(): void;
 }
 
+function describeFailedRenewal(failure: string): string {
+  return `a token may have expired, and "given" failed when it was repeated: ${failure}. To avoid this, let the tokens last longer, or turn off a cache or a rate limit in the members' memory`;
+}
+
 export type StoreMarks = ReturnType<typeof createStoreMarks>;
 
 /** Call this when the members have started, and before `given`. */
@@ -42,7 +48,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   let given: (Preparation & { time: number; freshStarts: number }) | undefined;
   /** The scenario steps that have prepared the state from which trials start (`crossTrial.saved`). Equal steps have the same `key`. */
   let steps: (Preparation & { key: string }) | undefined;
-  let maxAgeOfGiven = waits.renewal;
+  let maxAgeOfGiven = Infinity;
 
   const ageOfGiven = () => context.now() - given!.time;
   /** A trial may start the members afresh. That sets the first mark again, but not the second. */
@@ -73,8 +79,8 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
 
     const firstEvent = context.eventCount();
     const failure = yield* sendGiven(ports);
-    if (failure !== undefined && !isFirst) throw new UnusableMembersError('"given" cannot be repeated on them');
-    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why: failure });
+    if (failure !== undefined && !isFirst) throw new UnusableMembersError(describeFailedRenewal(failure));
+    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why: failure && describeGivenFailure(failure) });
     if (failure !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state', idOffset: idOffsetOf(crossTrial) }, UnusableMembersError);
     given = { ...endPreparation(firstEvent), time: context.now(), freshStarts: crossTrial.freshStarts };
@@ -84,6 +90,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   return {
     rewind,
     ageOfGiven,
+    mayHaveExpired: () => ageOfGiven() > waits.shortestCredential,
     /** Whether an earlier scenario has run on these members. */
     areUsed: () => given !== undefined,
     /** Call when the tokens of `given` have turned out to expire within `age` ns. It is then renewed at half that age or sooner. */

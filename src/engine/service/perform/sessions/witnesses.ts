@@ -1,3 +1,6 @@
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import { findReportedError } from '../../../../history/error-table.js';
+import type { TrialRequest } from '../../../../history/trials.js';
 import type { ScenarioStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
 
@@ -11,7 +14,7 @@ import type { TrialTask } from '../trial/task.js';
  * state explains the refusal. If the witness fails too, the members have changed.
  *
  * The caller keeps one `Witnesses` for as long as the members run, and does this for each scenario:
- * 1. It clears `suspects`, and runs the scenario. It calls `addWitness` for each acknowledged operation, and fills `suspects` itself.
+ * 1. It clears `suspects`, and runs the scenario. It passes the result of each operation to `noteRequest`.
  * 2. If the members have served an earlier scenario, it passes the result of `listOperationsToCheck` to `findFailingWitness`.
  * 3. If a witness fails, and repeating the setup requests, such as a login, does not help, it gives up these members.
  */
@@ -21,28 +24,55 @@ export interface Witness {
   script: readonly ScenarioStep[];
   /** Whether it changed the stores when it first worked. */
   hasChangedState: boolean;
+  /** The request of its operation, with the reply. */
+  request: TrialRequest;
 }
 
 export interface Witnesses {
   byOperation: Map<string, Witness>;
-  /** The operations that have done nothing in the current scenario. */
-  suspects: Map<string, 'refused' | 'unchanged'>;
+  /** The requests that have done nothing in the current scenario, by their operation. */
+  suspects: Map<string, TrialRequest>;
 }
 
 /** How a witness is sent again. */
 export interface WitnessPorts {
-  /** Rewinds the stores, and sends the script. Returns for each operation whether any of its requests was acknowledged. */
-  replay(script: readonly ScenarioStep[]): TrialTask<Map<string, boolean>>;
+  /** Rewinds the stores, and sends the script. Returns the most successful request of each operation. */
+  replay(script: readonly ScenarioStep[]): TrialTask<Map<string, TrialRequest>>;
   /** Returns whether the latest replay has changed the stores. */
   hasChangedState(): TrialTask<boolean>;
   /** The longest wait between two requests, in ns, if only their replies matter. */
   shortWait: number;
 }
 
-/** Keeps an operation's first witness, which tends to be the shortest. One that changes the state replaces one that does not. */
-export function addWitness({ byOperation }: Witnesses, operation: string, witness: Witness): void {
+/**
+ * Returns whether a reply may mean that a credential has expired. Without a status, as on NATS or in GraphQL's `errors`, any error may.
+ * A redirect may lead to a login form.
+ */
+export function mayBeDenied(request: TrialRequest): boolean {
+  const { status } = Object(request.reply);
+  if (isAcknowledged(request)) return status >= 300 || findReportedError(request.reply) !== undefined;
+  return [undefined, 401, 403].includes(status);
+}
+
+/**
+ * Makes a request the witness of its operation, or a suspect, or both. `mustChangeState` is set if only a change shows that it has worked.
+ * The first witness stays, because it tends to be the shortest. But one that changes the state replaces one that does not.
+ */
+export function noteRequest({ byOperation, suspects }: Witnesses, witness: Witness, mustChangeState = false): void {
+  const { request, hasChangedState } = witness;
+  const { operation } = request;
+  const hasWorked = isAcknowledged(request) && (hasChangedState || !mayBeDenied(request));
   const known = byOperation.get(operation);
-  if (known === undefined || (witness.hasChangedState && !known.hasChangedState)) byOperation.set(operation, witness);
+  if (hasWorked && (known === undefined || (hasChangedState && !known.hasChangedState)))
+    byOperation.set(operation, witness);
+  const isSuspect = !hasWorked || (mustChangeState && !hasChangedState);
+  // An acknowledged suspect needs the stricter test, so it replaces a refused one.
+  if (isSuspect && (isAcknowledged(request) || !suspects.has(operation))) suspects.set(operation, request);
+}
+
+/** Returns whether a request may have been denied, although no witness can show whether its credential still works. */
+export function hasUntestableDenial({ byOperation, suspects }: Witnesses): boolean {
+  return [...suspects].some(([operation, request]) => !byOperation.has(operation) && mayBeDenied(request));
 }
 
 /**
@@ -65,9 +95,11 @@ export function* findFailingWitness(
   const shorten = (entry: ScenarioStep) => ('wait' in entry ? { wait: Math.min(entry.wait, shortWait) } : entry);
   for (const operation of operations) {
     const witness = byOperation.get(operation)!;
-    const mustChangeState = witness.hasChangedState && suspects.get(operation) === 'unchanged';
-    const acknowledged = yield* replay(mustChangeState ? witness.script : witness.script.map(shorten));
-    if (!acknowledged.get(operation)) return operation;
+    const suspect = suspects.get(operation);
+    const mustChangeState = witness.hasChangedState && suspect !== undefined && isAcknowledged(suspect);
+    const request = (yield* replay(mustChangeState ? witness.script : witness.script.map(shorten))).get(operation);
+    if (request === undefined || !isAcknowledged(request)) return operation;
+    if (mayBeDenied(request) && !mayBeDenied(witness.request)) return operation;
     if (mustChangeState && !(yield* hasChangedState())) return operation;
   }
   return undefined;

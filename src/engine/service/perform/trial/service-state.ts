@@ -1,5 +1,6 @@
 import type { StoreChange, StoredRow } from '../../../../history/store-changes.js';
 import type { OperationRequest } from '../../../../runtime/clients/session.js';
+import { describeGivenFailure } from '../../../run/drivers/given.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import { listTrialRequests, type OperationStep } from '../../../scenario/scenario.js';
 import { type CrossTrialState, idOffsetOf, type SavedState } from './cross-trial-state.js';
@@ -121,7 +122,7 @@ function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): T
   if (crossTrial.warmUpTime !== undefined) yield* sleep(ports, crossTrial.warmUpTime);
   yield* awaitCallback((then) => markBeforePreparation(ports, then, true));
   const failure = yield* sendGiven(ports);
-  if (failure !== undefined) throw new TrialError(failure);
+  if (failure !== undefined) throw new TrialError(describeGivenFailure(failure));
   yield* awaitCallback((then) => createScenarioDriver(ports.run.scenario).start(ports.context, then));
 }
 
