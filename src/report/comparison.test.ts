@@ -159,8 +159,8 @@ describe('the summary of the comparison', () => {
       ),
     );
     expect(group).toMatchObject({
-      heading: '2 findings in users.total',
-      items: [{ code: 'pay.yaml' }, { code: 'earn.yaml' }],
+      heading: 'Cause 1, 2 findings in users.total',
+      items: [{ code: 'pay.yaml' }, { text: expect.stringContaining('"earn + tip"') }],
     });
     expect(waivers.items.at(-1)!.code).toBe('compare: {allow: [pay + earn, tip + fault, pay + tip, earn + tip]}');
   });

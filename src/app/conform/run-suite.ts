@@ -14,8 +14,11 @@ import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { isPeer } from '../../engine/scenario/scenario.js';
 import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import type { DerivedScenario } from '../../engine/service/suite/suite.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
+import { matchesIgnored } from '../../history/trials.js';
+import { isFaultSymptom, type Symptom, toSymptom } from '../../report/conformance/causes.js';
 import { type ConformanceRun, measureCoverage, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import { isAdvisory } from '../../report/conformance/requirements.js';
@@ -24,7 +27,6 @@ import type { Report } from '../../report/report.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
-import { identifyFinding } from '../run/confirm-finding.js';
 import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
@@ -59,7 +61,7 @@ export interface FinishedSuite {
 }
 
 /** One seed of a scenario. `number` identifies the scenario. */
-type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'>;
+type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'> & Pick<DerivedScenario, 'contested'>;
 
 const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly', '--sim');
 
@@ -73,6 +75,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       ...one,
       number: i + 1,
       seeds: run.seeds,
+      contested: plan.derived?.scenarios.find(({ scenario }) => scenario.file === run.scenario.file)?.contested,
       keepsOwnChecks: hasGeneralScenario && testsDetails(run.scenario),
     })),
   );
@@ -87,7 +90,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
   const seedMerger = createSeedMerger(groupOf, collector.add);
   const estimate = createTimeEstimate(planned.length, context);
-  const confirmedFindings: string[] = [];
+  const confirmedFindings: Symptom[] = [];
   const obligations: Obligation[] = [];
   let cannotStart = false;
   let hasFailedFast = false;
@@ -111,11 +114,12 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       confirmedFindings,
       knownFindings: baseline && listKnownFindings(baseline, planned[index].scenario.file),
     }),
+    isPostponed: (index) => isUnordered && confirmedFindings.some((one) => mayShowAgain(one, planned[index])),
     isOver: () => performance.now() >= deadline || obligations.length > 0,
     shouldStop(finished) {
       estimate.countRun();
       const finding = finished.report.findingFile && findComparisonFinding(finished.report.checks);
-      if (finding) confirmedFindings.push(identifyFinding(finding));
+      if (finding) confirmedFindings.push(toSymptom(finding));
       const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
@@ -149,6 +153,11 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const summarized = summarizeRuns(suite, [...runs, ...warnings], unsupported, findStopReason());
   const results = { runs, plannedRuns: planned.length, ...summarized };
   return { results, codes, guard, obligations, hasFlooded };
+}
+
+/** Returns whether both requests of a race write data in which another race has a finding. It then probably has the same cause. */
+function mayShowAgain(finding: Symptom, { contested = [] }: SuiteRun): boolean {
+  return !isFaultSymptom(finding) && finding.paths.some((path) => contested.some((name) => matchesIgnored(name, path)));
 }
 
 /** Returns the group of each scenario. The derived scenarios form one group, and any other forms its own. */

@@ -15,6 +15,8 @@
  *   scenario then runs on fresh members, and that decides.
  * - Otherwise, the result is undecided.
  *
+ * A finding whose cause an earlier scenario has confirmed is not run again. See causes.ts.
+ *
  * An exit or a failed assertion may even be a member's reaction to a restored store. It is confirmed with fresh members for each trial.
  */
 
@@ -40,6 +42,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import type { History } from '../../history/history.js';
 import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
+import { hasKnownCause, isFaultSymptom, toSymptom } from '../../report/conformance/causes.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { listDataFindings, listFailingTrials, nameDataFindings } from '../../report/conformance/data-findings.js';
 import { splitMessageLines } from '../../support/plain-text.js';
@@ -51,24 +54,51 @@ import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
 
 type Rerun = (scenario: Scenario) => Promise<RunResult>;
 
-/** Returns a key that is equal if several starting states or seeds show the same finding. */
-export function identifyFinding(finding: ComparisonFinding): string {
-  return `${findingIdOf('compare', finding)} ${finding.details.paths.toSorted()}`;
+/** The checker reports only one trial. This returns the finding of the first failing trial that `isWanted` accepts. */
+function findTrialFinding(
+  { checks, log }: RunResult,
+  isWanted: (finding: ComparisonFinding) => boolean,
+): ComparisonFinding | undefined {
+  const reported = findComparisonFinding(checks);
+  if (reported === undefined || log === undefined) return undefined;
+  for (const trial of listFailingTrials(log)) {
+    const { details } = explainFinding(trial, [trial], trialResultsOf(log), log);
+    const finding = { ...reported, rule: trial.anomaly!, name: trial.subject, details };
+    if (isWanted(finding)) return finding;
+  }
+  return undefined;
+}
+
+function isListed(finding: ComparisonFinding, known: readonly string[]): boolean {
+  return nameDataFindings(findingIdOf('compare', finding), finding.details.paths).every((one) => known.includes(one));
+}
+
+/** Returns the first finding in data that the baseline (`known`) does not list, unless it lists nothing for this scenario. */
+export function findNewFinding(screened: RunResult, known: readonly string[]): ComparisonFinding | undefined {
+  return known.length === 0 ? undefined : findTrialFinding(screened, (finding) => !isListed(finding, known));
 }
 
 /**
- * Returns the finding of the first trial that differs in data which the baseline (`known`) does not list. The checker reports only
- * one trial, which may be a known one. Returns undefined if the baseline lists nothing for this scenario.
+ * Returns `finding`, unless an earlier run has confirmed its cause. It then returns the finding of another trial if that shows a further
+ * cause, and otherwise undefined.
  */
-export function findNewFinding({ checks, log }: RunResult, known: readonly string[]): ComparisonFinding | undefined {
-  const reported = findComparisonFinding(checks);
-  if (reported === undefined || log === undefined || known.length === 0) return undefined;
-  for (const trial of listFailingTrials(log)) {
-    const { details } = explainFinding(trial, [trial], trialResultsOf(log), log);
-    if (nameDataFindings(trial.id, details.paths).some((one) => !known.includes(one)))
-      return { ...reported, rule: trial.anomaly!, name: trial.subject, details };
+export function chooseFindingToConfirm(
+  screened: RunResult,
+  finding: ComparisonFinding,
+  { confirmedFindings = [], knownFindings }: RepetitionPolicy,
+): ComparisonFinding | undefined {
+  function isConfirmed(one: ComparisonFinding): boolean {
+    const symptom = toSymptom(one);
+    // Another pair says nothing on whether this one only needed more patience. And a baseline may excuse the other pair, so that
+    // this one alone would fail the command.
+    const isHurriedFault = isHurriedRun(screened.scenario, screened.host) && isFaultSymptom(symptom);
+    const needsOwnRun = isHurriedFault || (knownFindings !== undefined && !isListed(one, knownFindings));
+    return hasKnownCause(
+      symptom,
+      confirmedFindings.filter(({ name }) => !needsOwnRun || name === symptom.name),
+    );
   }
-  return undefined;
+  return isConfirmed(finding) ? findTrialFinding(screened, (other) => !isConfirmed(other)) : finding;
 }
 
 /**
@@ -92,18 +122,19 @@ export function mergeDataFindings(result: RunResult, screened?: RunResult, known
 export async function confirmFinding(
   screened: RunResult,
   options: ScenarioRunOptions,
-  { confirmedFindings = [], knownFindings = [], sessions }: RepetitionPolicy & { sessions?: SessionPool | undefined },
+  { sessions, ...policy }: RepetitionPolicy & { sessions?: SessionPool | undefined },
 ): Promise<RunResult | undefined> {
-  const newFinding = findNewFinding(screened, knownFindings);
-  const finding = newFinding ?? findComparisonFinding(screened.checks);
-  if (finding !== undefined && confirmedFindings.includes(identifyFinding(finding))) return undefined;
+  const newFinding = findNewFinding(screened, policy.knownFindings ?? []);
+  const reported = newFinding ?? findComparisonFinding(screened.checks);
+  const finding = reported && chooseFindingToConfirm(screened, reported, policy);
+  if (reported !== undefined && finding === undefined) return undefined;
   // A failed assertion stays in the members' output, so it would also fail every later scenario that shares them.
   if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
     const why = newFinding
-      ? `${nameTrial(newFinding)} is not in the baseline`
+      ? `${nameTrial(finding!)} is not in the baseline`
       : splitMessageLines(screened.verdict.because)[0];
     if (isFirstRerun) options.onNotice?.(`Unconfirmed: ${scenario.name}: ${why}`);
     isFirstRerun = false;

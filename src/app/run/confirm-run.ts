@@ -17,6 +17,7 @@ import { runScenario } from '../../engine/run/run.js';
 import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { recordInterruptibly } from '../../engine/run/simulate.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { Symptom } from '../../report/conformance/causes.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
 import type { AppContext } from '../context.js';
@@ -31,8 +32,8 @@ import { formatCallDifference } from '../explore/early-stop.js';
 export interface RepetitionPolicy {
   /** Findings that an earlier run has confirmed. A run that has only these is not repeated. */
   confirmed?: readonly string[] | undefined;
-  /** The same for the comparison. See `identifyFinding`. */
-  confirmedFindings?: readonly string[] | undefined;
+  /** The same for the comparison. */
+  confirmedFindings?: readonly Symptom[] | undefined;
   /** The findings of this scenario that a baseline lists with their data. Any other is confirmed in their place. */
   knownFindings?: readonly string[] | undefined;
   /** Repeats the run even if it passes. */

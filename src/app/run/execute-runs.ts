@@ -46,6 +46,8 @@ export interface RunObserver {
   /** Receives the runs in the planned order, unless `isUnordered`. A run that ends early waits until all earlier ones have ended. */
   onRun(run: FinishedRun): void;
   isUnordered?: boolean;
+  /** Asked before each run. A postponed run starts only when no other is left. */
+  isPostponed?(index: number): boolean;
   /** Asked before each run but the first. If it returns true, no more runs start. */
   isOver?(): boolean;
   /** Lets scenarios with trials share members. These are the ones of this process, and each worker gets its own. */
@@ -86,10 +88,16 @@ export function executeRuns(
   );
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
-  let taken = 0;
+  const waiting = [...tasks];
   let finishedCount = 0;
   let hasStopped = false;
-  const isStopped = () => hasStopped || (taken + finishedCount > 0 && observer.isOver?.() === true);
+  const hasBegun = () => waiting.length < tasks.length || finishedCount > 0;
+  const isStopped = () => hasStopped || (hasBegun() && observer.isOver?.() === true);
+
+  function take(): RunTask | undefined {
+    const position = waiting.findIndex(({ index }) => !observer.isPostponed?.(index));
+    return waiting.splice(Math.max(0, position), 1)[0];
+  }
 
   function finish(result: RunTaskResult, history?: History): void {
     const finished = toFinishedRun(tasks[result.index]!, result, history, context);
@@ -117,7 +125,7 @@ export function executeRuns(
       tasks,
       signal,
       isStopped,
-      take: () => (signal.aborted || isStopped() ? undefined : tasks[taken++]),
+      take: () => (signal.aborted || isStopped() ? undefined : take()),
       countFinished: () => finishedCount,
       sharingOf: (index) => ({
         sharesStartups: tasks.length > 1,

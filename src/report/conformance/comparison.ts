@@ -2,7 +2,6 @@ import { COMPARISON_NOTES } from '../../../checkers/compare/checker.js';
 import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { type ComparisonFacts, SERVER_ERROR_NOTES } from '../../../checkers/core/verdict.js';
 import { type CompareSettings, findWaiver, matchesIgnored } from '../../history/trials.js';
@@ -11,6 +10,7 @@ import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { ServerError } from '../explanation/server-errors.js';
 import { SERVER_ERRORS_ID } from '../html/comparison-section.js';
+import { groupByCause, type Symptom, toSymptom } from './causes.js';
 import type { ConformanceRun } from './conformance-run.js';
 
 const WAIVER_KEYS = ['ignore', 'allow', 'repeatable'] as const;
@@ -30,14 +30,10 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   waivers: { key: (typeof WAIVER_KEYS)[number]; entry: string; matched?: boolean }[];
 }
 
-export interface SuiteFinding {
-  /** As a baseline lists it. */
-  name: string;
-  /** As `compare.allow` lists it. */
-  subject: string;
+export interface SuiteFinding extends Symptom {
+  /** Numbers the causes from 1. The first finding of a cause has been confirmed. */
+  cause: number;
   trial: string;
-  /** The tables and columns that differ from the nearest serial run. */
-  paths: string[];
   /** The scenario that shows it. */
   file: string;
 }
@@ -109,16 +105,30 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
   const all = confirmedFirst.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
     const found = findComparisonFinding(checks);
     if (found === undefined || interrupted) return [];
-    const { test, paths } = found.details;
-    return {
-      name: findingIdOf('compare', found),
-      subject: found.name!,
-      trial: test.name,
-      paths: paths.toSorted(),
-      file: findingFile,
-    };
+    return { ...toSymptom(found), trial: found.details.test.name, file: findingFile };
   });
-  return Array.from(groupByKey(all, ({ name, paths }) => `${name} ${paths}`).values(), ([first]) => first);
+  return groupByCause(all).flatMap((own, i) =>
+    Array.from(groupByKey(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),
+  );
+}
+
+/** Returns a sentence with a trailing space, or '' if there is no finding. */
+export function countCauses({ findings }: ComparisonSummary): string {
+  const count = findings.at(-1)?.cause ?? 0;
+  if (count === 0) return '';
+  return `Found ${pluralize(count, 'cause')}${findings.length > count ? ` of ${findings.length} findings` : ''}. `;
+}
+
+/** Only the confirmed finding has its file. The others name the data in which only they differ. */
+function describeCause([first, ...others]: readonly SuiteFinding[]): SummarySection {
+  const describeOther = ({ name, trial, paths }: SuiteFinding) => {
+    const further = paths.filter((path) => !first.paths.includes(path));
+    return { text: `${name} (${trial})${further.length > 0 ? `, also in ${abridgePaths(further)}` : ''}` };
+  };
+  return {
+    heading: `Cause ${first.cause}, ${pluralize(others.length + 1, 'finding')} in ${abridgePaths(first.paths) || 'the replies'}`,
+    items: [{ text: `${first.name} (${first.trial})`, code: first.file }, ...others.map(describeOther)],
+  };
 }
 
 /** A part of a summary. `code` is a line to copy, and `lines` are quoted output. `link` is the ID of a part of the page that has more. */
@@ -147,10 +157,7 @@ export function listComparisonSections({
     text: `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
   });
   return [
-    ...Array.from(groupByKey(findings, ({ paths }) => paths.join(', ')).values(), (own) => ({
-      heading: `${pluralize(own.length, 'finding')} in ${abridgePaths(own[0].paths) || 'the replies'}`,
-      items: own.map(({ name, trial, file }) => ({ text: `${name} (${trial})`, code: file })),
-    })),
+    ...Array.from(groupByKey(findings, ({ cause }) => cause).values(), describeCause),
     ...SERVER_ERROR_NOTES.map((kind) => {
       const own = serverErrors.filter((one) => one.kind === kind);
       return {

@@ -2,7 +2,7 @@ import { pluralize } from '../../support/pluralize.js';
 import { escapeMarkdown } from '../ci/tables.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { type TextLayout, wrapText } from '../terminal/layout.js';
-import { listComparisonSections, listUncompared, type SummarySection } from './comparison.js';
+import { countCauses, listComparisonSections, listUncompared, type SummarySection } from './comparison.js';
 import { DERIVED_PREFIX } from './conformance-run.js';
 import { countRequirements, listRequirementSections, listUntestedRequirements } from './render-requirements.js';
 import { type ConformanceSummary, type SkipReason, seedsOfScenario, type UntestedItem } from './summary.js';
@@ -77,7 +77,8 @@ function describeScope({
   const others = comparison?.isWholeSuite && schedules > 0 ? '' : ` ${tried}.${steps}`;
   const warnings = warned ? `, and ${warned} gave a warning` : '';
   const tested = requirements ? ` ${countRequirements(requirements)}` : '';
-  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed${warnings}.${tested}${others}${trials}`;
+  const causes = comparison ? countCauses(comparison) : '';
+  return `${causes}Ran ${started} of ${pluralize(total, 'scenario')} of ${system}${host === 'sim' ? ' in simulation' : ''}; ${passed} passed${warnings}.${tested}${others}${trials}`;
 }
 
 const USER_NODES = {

@@ -1,10 +1,11 @@
+import { findComparisonFinding } from '../../../../checkers/compare/findings/explain-finding.js';
 import { checkModelTrial, type ModelOutcome } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
 import type { RunResult } from '../../../engine/run/result.js';
 import { renderJunit } from '../../../report/ci/junit.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
 import { nameDataFindings } from '../../../report/conformance/data-findings.js';
-import { findNewFinding, mergeDataFindings } from '../../run/confirm-finding.js';
+import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../../run/confirm-finding.js';
 import { compareWithBaseline, createExcuseTest, listGaps, listKnownFindings } from './apply-baseline.js';
 import { parseBaseline } from './parse-baseline.js';
 
@@ -90,4 +91,22 @@ test.each([
 ])('JUnit agrees with the exit code under a baseline with %s', (problem, changes, code, failures) => {
   const run = { number: 1, report: { ...sampleReport(), file: 'a.yaml', unmet: [], ...changes } };
   expect(apply(`a: ${problem}`, run)).toMatchObject({ code, failures });
+});
+
+describe('after another pair has confirmed a cause', () => {
+  const confirmedFindings = [{ name: 'compare/no-serial-order "tip + tip"', subject: 'tip + tip', paths: ['users.total'] }];
+  const choose = (screened: RunResult, knownFindings?: string[]) =>
+    chooseFindingToConfirm(screened, findComparisonFinding(screened.checks)!, { confirmedFindings, knownFindings })
+      ?.details.paths;
+
+  test('only a trial with another cause is confirmed', () => {
+    expect(choose(loseUpdates(['total']))).toBeUndefined();
+    expect(choose(loseUpdates(['total'], ['clicks']))).toEqual(['users.clicks']);
+    expect(choose(loseUpdates(['clicks'], ['total']))).toEqual(['users.clicks']);
+  });
+
+  test('a finding that the baseline does not list is still confirmed', () => {
+    expect(choose(loseUpdates(['total']), [])).toEqual(['users.total']);
+    expect(choose(loseUpdates(['total']), ['compare/no-serial-order "pay + pay" in users.total'])).toBeUndefined();
+  });
 });

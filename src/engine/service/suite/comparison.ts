@@ -1,5 +1,6 @@
 import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
+import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { nameTrialSubject } from '../../../history/trials.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { groupByKey } from '../../../support/collections.js';
@@ -9,7 +10,7 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
-import { estimateLagMs } from '../model/wire-steps.js';
+import { estimateLagMs, mayWrite } from '../model/wire-steps.js';
 import {
   isObserved,
   listScriptedOperations,
@@ -269,8 +270,18 @@ function writeScenario(
     ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
     since,
     priority: prioritize(rank, steps),
+    contested: subjects.length > 1 ? listCommonWrites(caused, subjects) : undefined,
     size: estimateSize(suite.pilot, caused, requests, readsAfter !== undefined),
   };
+}
+
+function listCommonWrites(caused: ServiceModel['found'], subjects: readonly string[]): string[] {
+  const [first, second] = subjects.map((name) =>
+    caused
+      .flatMap(({ operation, accesses }) => (operation === name ? accesses.filter(mayWrite) : []))
+      .flatMap(({ resources = [] }) => resources.map((key) => generalizeIds(key))),
+  );
+  return [...new Set(first.filter((name) => second.includes(name)))];
 }
 
 /** Returns the rank of an update's faults. They run early if the update has several lasting steps, such as two commits. */

@@ -59,6 +59,8 @@ export interface DerivedScenario {
   since?: number;
   /** Scenarios run in the order of this number, by default 0. */
   priority?: number;
+  /** For a race: the tables and keys that both of its operations write. */
+  contested?: string[] | undefined;
   /** For an estimate of its time: about how many trials and serial runs it has, and how many of those start a member. */
   size?: { trials: number; starts: number };
 }

@@ -1,0 +1,61 @@
+import type { ComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
+import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { FAULT_PARTNER, listWaiverParts } from '../../history/trials.js';
+
+/**
+ * One missing lock shows in many pairs of operations. Those findings are a *cause*, which is confirmed and reported once. Only the data
+ * that differs says which findings belong together:
+ *
+ *   add + add      carts.total, lines.count    the first finding of a cause
+ *   drop + drop    carts.total                 the same cause, because it differs in a part of that data
+ *   add + ship     carts.total, carts.state    the same cause, because it shares both data and an operation with the first
+ *   name + name    carts.name                  another cause, although the table is the same
+ *   add + fault    carts.total                 another cause, because a lock does not make two writes atomic
+ *
+ * All findings of a cause must have some data in common. Otherwise one finding that shows two bugs would merge them.
+ */
+
+/** What decides the cause of a finding. */
+export interface Symptom {
+  /** As a baseline lists it. */
+  name: string;
+  /** As `compare.allow` lists it. */
+  subject: string;
+  /** The tables and columns that differ from the nearest serial run. */
+  paths: string[];
+}
+
+export function toSymptom(finding: ComparisonFinding): Symptom {
+  return { name: findingIdOf('compare', finding), subject: finding.name!, paths: finding.details.paths.toSorted() };
+}
+
+export function isFaultSymptom({ subject }: Pick<Symptom, 'subject'>): boolean {
+  return listWaiverParts(subject)[1] === FAULT_PARTNER;
+}
+
+/** Returns the findings of each cause. Both keep their order. */
+export function groupByCause<Finding extends Symptom>(findings: readonly Finding[]): Finding[][] {
+  const causes: Finding[][] = [];
+  for (const finding of findings) {
+    const cause = causes.find((known) => belongsTo(finding, known));
+    if (cause === undefined) causes.push([finding]);
+    else cause.push(finding);
+  }
+  return causes;
+}
+
+export function hasKnownCause(finding: Symptom, known: readonly Symptom[]): boolean {
+  return groupByCause(known).some((cause) => belongsTo(finding, cause));
+}
+
+function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
+  const [first] = cause;
+  // Such a finding differs only in its replies.
+  if (finding.paths.length === 0) return first.paths.length === 0 && first.name === finding.name;
+  const hasCommonData = finding.paths.some((path) => cause.every(({ paths }) => paths.includes(path)));
+  if (!hasCommonData || isFaultSymptom(finding) !== isFaultSymptom(first)) return false;
+  const isPartOf = (some: Symptom, other: Symptom) => some.paths.every((path) => other.paths.includes(path));
+  const operationsOf = ({ subject }: Symptom) => listWaiverParts(subject).filter((part) => part !== FAULT_PARTNER);
+  const sharesOperation = operationsOf(finding).some((name) => operationsOf(first).includes(name));
+  return sharesOperation || isPartOf(finding, first) || isPartOf(first, finding);
+}
