@@ -69,8 +69,8 @@ export interface SerialRuns {
   hasEffect(trial: TrialEvent): boolean;
   /** Set if the same requests did not do the same again, so that nothing can be compared with them. */
   unsteady: Unsteadiness | undefined;
-  /** The tables that any of these runs has changed, apart from bookkeeping. */
-  usedTables: ReadonlySet<string>;
+  /** Returns whether the requests use a table, apart from bookkeeping. */
+  isUsed(table: string): boolean;
   /** Returns whether some update changes this table or column whenever it is sent alone. */
   isAlwaysChanged(path: string): boolean;
   /** The tables and columns that change without any update. */
@@ -132,7 +132,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const reader = createRowReader(system.nodes, system.spec, queues.readRows);
   const readRows = createIdAwareReader(index, reader.readRows);
   const hasUpdate = ({ requests }: TrialEvent) => requests.some((request) => isUpdateRequest(system, request));
-  const bookkeeping = learnBookkeeping(index, readRows, hasUpdate, listSelfRaced(system));
+  const { keeps }: { keeps?: string[] } = Object(system.scenario).trials ?? {};
+  const bookkeeping = learnBookkeeping(index, readRows, hasUpdate, listSelfRaced(system), keeps);
   const compared = learnComparedRows(index, readRows, bookkeeping.paths);
   const { rowsOf, mask, routes } = compared;
   const caches = findCaches(index, readRows, hasUpdate);
@@ -190,7 +191,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     },
     unsteady: index.settled.map((runs) => findUnsteadiness(runs, maskedStateOf)).find(Boolean),
     bookkeeping: [...bookkeeping.paths],
-    usedTables: bookkeeping.usedTables,
+    isUsed: bookkeeping.isUsed,
     isAlwaysChanged: bookkeeping.isAlwaysChanged,
     listContested: bookkeeping.listContested,
     varying: compared.varying,

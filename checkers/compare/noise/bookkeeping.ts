@@ -2,7 +2,7 @@ import { parseStoredTime } from '../../../src/history/store-changes.js';
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
-import { type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
+import { type ChangedRow, nameKeyTable, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
 import { isWrittenTime, readAmount } from './words.js';
@@ -24,8 +24,8 @@ import { isWrittenTime, readAmount } from './words.js';
 export interface Bookkeeping {
   /** The tables and columns that are bookkeeping. */
   paths: ReadonlySet<string>;
-  /** The tables that the serial runs have changed, apart from their bookkeeping. */
-  usedTables: ReadonlySet<string>;
+  /** Returns whether the serial runs have changed a table, apart from their bookkeeping, or the scenario lists it under `keeps`. */
+  isUsed(table: string): boolean;
   /** Returns whether some update changes this path whenever it is sent alone. */
   isAlwaysChanged(path: string): boolean;
   /** Returns the contested columns, as far as this many runs of the update and of the idle members show them. */
@@ -54,6 +54,7 @@ export function learnBookkeeping(
   rowsOf: RowsOf,
   hasUpdate: (run: TrialEvent) => boolean,
   selfRaced: readonly string[],
+  keeps: readonly string[] = [],
 ): Bookkeeping {
   // Each group has the repetitions of the same requests, so its first run stands for all of them.
   const groups = [...index.settled, ...index.late];
@@ -77,9 +78,10 @@ export function learnBookkeeping(
 
   const listDataChanges = (run: TrialEvent) => listNetRows(omitPaths(rowsOf(run), (path) => paths.has(path)));
   const usedTables = new Set(groups.flat().flatMap((run) => listDataChanges(run).map(({ table }) => table)));
+  const isUsed = (table: string) => usedTables.has(table) || keeps.includes(nameKeyTable(table));
   // A worker may register itself whenever it starts. But what a start does to the requests' own tables is still compared.
   for (const run of index.restarted) {
-    const inOtherTables = rowsOf(run).filter(({ table }) => !usedTables.has(table));
+    const inOtherTables = rowsOf(run).filter(({ table }) => !isUsed(table));
     for (const path of listCandidates(run, inOtherTables)) paths.add(path);
   }
 
@@ -91,7 +93,7 @@ export function learnBookkeeping(
     const changesWhileIdle = orders.some((requests) => requests.length === 0);
     return changesWhileIdle ? [] : [...new Set(orders.map(([read]) => read.operation))];
   }
-  return { paths, usedTables, isAlwaysChanged, listContested, listReads };
+  return { paths, isUsed, isAlwaysChanged, listContested, listReads };
 }
 
 /** `runs` have all sent the same read, or no request. Returns the paths that each of them changes, except for real data. */

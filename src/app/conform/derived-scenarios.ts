@@ -50,17 +50,12 @@ export interface DerivationOptions {
   observer: DerivationObserver;
 }
 
-export interface FinishedTrace {
-  seconds: number;
-  /** Why the script did not run to its end. */
-  failure?: string;
-}
-
 export interface DerivationObserver {
   /** Set by `conform --dry-run`, which runs no scenario afterward. */
   isDryRun?: boolean;
   onOperation?: ((row: ShownOperation) => void) | undefined;
-  onTrace?(trace: FinishedTrace): void;
+  /** Gets the reason why a script did not run to its end. */
+  onFailedTrace?(why: string): void;
   /** Gets what shared members have printed, piece by piece. */
   onOutput?(output: readonly NodeOutput[]): void;
 }
@@ -95,7 +90,7 @@ export async function saveDerivedSuite(
   request: RunRequest,
   context: AppContext,
   { signal, sessions, observer }: DerivationOptions,
-): Promise<DerivedSuite> {
+): Promise<DerivedSuite & { traceSeconds: number[] }> {
   const [setup] = restrictSetups(system, request);
   // The pilot is a scenario without faults, of which every trace is a variant.
   const [{ scenario: pilot, hostChoice: host }] = planRuns(
@@ -127,10 +122,15 @@ export async function saveDerivedSuite(
     onOperation: rows?.add,
   };
   const progress = context.openProgress();
+  const traceSeconds: number[] = [];
   const onNotice = (text: string) => context.onNotice(escapeTerminal(text));
 
   async function derive(attempt: TraceAttempt, suiteInputs: SuiteInputs): Promise<DerivedSuite> {
-    const observed = observeTraces(attempt, context, progress, observer, rows);
+    const observed = observeTraces(attempt, context, progress, (run, seconds) => {
+      traceSeconds.push(seconds);
+      if (typeof run === 'string') observer.onFailedTrace?.(run);
+      else rows?.addGiven(run);
+    });
     if (host.kind === 'sim')
       return deriveSuite(suiteInputs, (scenario, settings) =>
         observed(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run)),
@@ -171,26 +171,21 @@ export async function saveDerivedSuite(
   }
 
   const suite = await deriveOnFewestStarts().finally(progress.clear);
-  return writeScenarioFiles(suite, chooseSuiteFolder(system, request));
+  return { ...writeScenarioFiles(suite, chooseSuiteFolder(system, request)), traceSeconds };
 }
 
-/** Wraps `attempt`, so that each trace shows on the progress line, and its duration and `given` rows reach the observer. */
+/** Wraps `attempt`, so that each trace shows on the progress line, and `onEnd` gets its result and its duration. */
 function observeTraces(
   attempt: TraceAttempt,
   context: AppContext,
   progress: ReturnType<AppContext['openProgress']>,
-  observer: DerivationObserver,
-  rows: ReturnType<typeof createRowListener>,
+  onEnd: (run: TracedRun | string, seconds: number) => void,
 ): TraceAttempt {
   return async (scenario, settings) => {
     progress.show('finding the steps', scenario.name);
     const since = performance.now();
     const run = await attempt(scenario, settings).finally(() => reportSlowStartups(context));
-    observer.onTrace?.({
-      seconds: (performance.now() - since) / 1000,
-      ...(typeof run === 'string' && { failure: run }),
-    });
-    if (typeof run !== 'string') rows?.addGiven(run);
+    onEnd(run, (performance.now() - since) / 1000);
     return run;
   };
 }

@@ -15,7 +15,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
-import { type DerivationObserver, type FinishedTrace, nameSuiteFile } from './derived-scenarios.js';
+import { type DerivationObserver, nameSuiteFile } from './derived-scenarios.js';
 import type { ShownOperation } from './operation-table.js';
 import { type PlannedSuite, planSuite } from './plan-suite.js';
 import { estimateSuiteSeconds } from './time-estimate.js';
@@ -45,7 +45,7 @@ export async function performDryRun(
   if (!hasDerivedSuite(system))
     throw new UsageError(`--dry-run needs a system file with "members", but ${system.name} has none.`);
   const operations: ShownOperation[] = [];
-  const traces: FinishedTrace[] = [];
+  let failure: string | undefined;
   const printed = new Map<string, NodeOutput>();
   const observer: DerivationObserver = {
     isDryRun: true,
@@ -53,7 +53,7 @@ export async function performDryRun(
       operations.push(row);
       onOperation(row);
     },
-    onTrace: (trace) => void traces.push(trace),
+    onFailedTrace: (why) => void (failure ??= why),
     onOutput(output) {
       for (const piece of output) {
         const earlierText = printed.get(piece.node)?.text ?? '';
@@ -65,7 +65,7 @@ export async function performDryRun(
   const { suite, uncompared, isInterrupted } = await context
     .interruptible(async (signal) => {
       const suite = await planSuite(system, request, context, { signal, sessions, isOnWorkers: false, observer });
-      const hasStopped = signal.aborted || traces.some(({ failure }) => failure !== undefined);
+      const hasStopped = signal.aborted || failure !== undefined;
       const uncompared = hasStopped ? undefined : await findUncompared(suite, sessions, context, signal);
       return { suite, uncompared, isInterrupted: signal.aborted };
     })
@@ -76,7 +76,6 @@ export async function performDryRun(
   const outcome = { system: system.name, operations, logs };
   if (isInterrupted) return { ...outcome, stopped: 'it was interrupted', code: EXIT.interrupted };
   const hasProblem = operations.some(({ problem }) => problem !== undefined);
-  const failure = traces.find((one) => one.failure !== undefined)?.failure;
   // A request of `given` that has failed is explained by its row.
   const hasGivenFailed = operations.some(({ kind, problem }) => kind === 'given' && problem !== undefined);
   if (failure !== undefined && !hasGivenFailed)
@@ -86,11 +85,7 @@ export async function performDryRun(
   const stopped = hasProblem ? undefined : derived.whyUnknown;
   if (failure !== undefined || derived.isDiagnostic) return { ...outcome, stopped, code: EXIT.undecided };
   const scenarios = suite.selected.map(({ scenario }) => scenario.name);
-  const seconds = estimateSuiteSeconds(
-    suite,
-    request,
-    traces.map((one) => one.seconds),
-  );
+  const seconds = estimateSuiteSeconds(suite, request);
   const code = hasProblem || stopped !== undefined ? EXIT.undecided : EXIT.asExpected;
   return { ...outcome, stopped, suite: { scenarios, seconds }, uncompared, code };
 }

@@ -36,6 +36,8 @@ export interface PlannedSuite {
   unselected: string[];
   baseline: Baseline | undefined;
   defaultJobs: number;
+  /** How long each trace for the derived scenarios took. */
+  traceSeconds: number[];
 }
 
 /** A simulated run is cheap enough to try several schedules of each scenario by default. */
@@ -94,6 +96,7 @@ export async function planSuite(
   if (details.length > 0 && fewSeeds < seeds) plan.oneSeed = details.map(({ file }) => scenarioNameOf(file));
   return {
     plan,
+    traceSeconds: suite?.traceSeconds ?? [],
     unselected: [...unselected, ...unobserved.map(({ title }) => title)],
     defaultJobs: countDefaultJobs(host, selected, suite, request),
     baseline: readBaseline(request.baseline, system, plan, suite),

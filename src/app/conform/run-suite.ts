@@ -37,7 +37,7 @@ import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
-import { createTimeEstimate } from './time-estimate.js';
+import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
 
 export interface SuiteRunOptions {
   request: RunRequest;
@@ -89,7 +89,11 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
   const seedMerger = createSeedMerger(groupOf, collector.add);
-  const estimate = createTimeEstimate(planned.length, context);
+  const costs = estimateScenarioSeconds(suite);
+  const estimate = createTimeEstimate(
+    planned.map(({ number }) => costs[number - 1]),
+    context,
+  );
   const confirmedFindings: Symptom[] = [];
   const obligations: Obligation[] = [];
   let cannotStart = false;
@@ -117,7 +121,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     isPostponed: (index) => isUnordered && confirmedFindings.some((one) => mayShowAgain(one, planned[index])),
     isOver: () => performance.now() >= deadline || obligations.length > 0,
     shouldStop(finished) {
-      estimate.countRun();
+      estimate.countRun(finished.index);
       const finding = finished.report.findingFile && findComparisonFinding(finished.report.checks);
       if (finding) confirmedFindings.push(toSymptom(finding));
       const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;

@@ -1,5 +1,6 @@
 /** Estimates how long `conform` takes: in advance for a dry run, and while it runs for the progress line. */
 
+import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -22,31 +23,37 @@ const TRIALS_PER_TRACE = 3;
 const RESTART_SHARE = 0.4;
 
 /**
- * Estimates the time of a whole `conform` from the seconds that its traces took, of which the first included the start of the
- * members. A scenario without trials has a start of its own.
+ * Estimates the seconds of each selected scenario from those that the traces took, of which the first included the start of the members.
+ * A scenario without trials has a start of its own. If nothing was traced, all scenarios get the same figure.
  */
-export function estimateSuiteSeconds(
-  { plan, selected, defaultJobs }: PlannedSuite,
-  { jobs = defaultJobs }: RunRequest,
-  [startSeconds, ...traceSeconds]: readonly number[],
-): number {
-  const { scenarios, seeds } = plan.derived!;
-  const tracingSeconds = traceSeconds.reduce((sum, seconds) => sum + seconds, 0);
-  const meanTraceSeconds = tracingSeconds / Math.max(1, traceSeconds.length);
+export function estimateScenarioSeconds({ plan, selected, traceSeconds: all }: PlannedSuite): number[] {
+  const [startSeconds = 1, ...traceSeconds] = all;
+  const meanTraceSeconds = sum(traceSeconds) / Math.max(1, traceSeconds.length);
   const trialSeconds = plan.host === 'sim' ? meanTraceSeconds / TRIALS_PER_TRACE : REAL_TRIAL_SECONDS;
-  const sizes = new Map(scenarios.map(({ scenario, size }) => [scenario.name, size]));
-  function estimateScenario(name: string): number {
-    const size = sizes.get(name);
+  const sizes = new Map(plan.derived?.scenarios.map(({ scenario, size }) => [scenario.name, size]));
+  return selected.map(({ scenario }) => {
+    const size = sizes.get(scenario.name);
     if (size === undefined) return startSeconds + trialSeconds;
     return size.trials * trialSeconds + size.starts * RESTART_SHARE * startSeconds;
-  }
-  const secondsPerSeed = selected.reduce((sum, { scenario }) => sum + estimateScenario(scenario.name), 0);
-  // The second start stands for those of the further jobs, and in the simulator for the test of determinism.
-  return 2 * startSeconds + tracingSeconds + (secondsPerSeed * seeds) / Math.min(jobs, selected.length);
+  });
 }
 
-/** Returns a context whose progress lines also say how many runs are left, and how long they may take. */
-export function createTimeEstimate(total: number, context: AppContext, now = () => performance.now()) {
+/** Estimates the time of a whole `conform` with a derived suite. */
+export function estimateSuiteSeconds(suite: PlannedSuite, { jobs = suite.defaultJobs }: RunRequest): number {
+  const { plan, selected, traceSeconds } = suite;
+  const scenarioSeconds = (sum(estimateScenarioSeconds(suite)) * plan.derived!.seeds) / Math.min(jobs, selected.length);
+  // A second start stands for those of the further jobs, and in the simulator for the test of determinism.
+  return traceSeconds[0] + sum(traceSeconds) + scenarioSeconds;
+}
+
+/**
+ * Returns a context whose progress lines also say how many runs are left, and how long they may take. `costs` has the expected cost of
+ * each run, in any unit. The cheap runs come first, so the mean time of the finished ones would hide the restarts that are to come.
+ */
+export function createTimeEstimate(costs: readonly number[], context: AppContext, now = () => performance.now()) {
+  const total = costs.length;
+  let costLeft = sum(costs);
+  let timedCost = 0;
   let done = 0;
   let firstEndedAt = 0;
   let lastEndedAt = 0;
@@ -55,7 +62,7 @@ export function createTimeEstimate(total: number, context: AppContext, now = () 
     const left = total - done;
     if (total === 1 || left === 0) return '';
     if (done < MIN_RUNS) return `; ${left} to go`;
-    const seconds = (left * (lastEndedAt - firstEndedAt)) / (done - 1) / 1000;
+    const seconds = (costLeft * (lastEndedAt - firstEndedAt)) / timedCost / 1000;
     return `; ${left} to go, about ${formatEstimate(seconds)}`;
   }
 
@@ -65,9 +72,11 @@ export function createTimeEstimate(total: number, context: AppContext, now = () 
   };
   return {
     context: { ...context, openProgress },
-    countRun(): void {
+    countRun(index: number): void {
       lastEndedAt = now();
+      costLeft -= costs[index];
       if (++done === 1) firstEndedAt = lastEndedAt;
+      else timedCost += costs[index];
     },
   };
 }

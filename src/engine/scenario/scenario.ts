@@ -92,6 +92,8 @@ export interface ScenarioTrials {
   reads: OperationStep[];
   readsAfter?: OperationStep[];
   wait?: number;
+  crashes?: 'none' | 'one';
+  keeps?: string[];
   first?: string;
   fresh?: boolean;
   /** For a run that gets its requests later. No file has this key. */

@@ -34,6 +34,8 @@ interface ModelOptions {
   omits?: 'controls' | 'patience';
   /** An earlier attempt at the same test. */
   earlier?: ModelTrial;
+  /** Gives that attempt a long wait too, so that it can fail. */
+  watchesEarlier?: boolean;
 }
 
 const CLIENTS = ['c1', 'c2'];
@@ -42,7 +44,7 @@ const CLIENTS = ['c1', 'c2'];
 export function checkModelTrial(
   serially: (order: string[], number: number) => ModelOutcome,
   trial: ModelTrial,
-  { settings = {}, omits, repeatsBackToBack, restarted, earlier }: ModelOptions = {},
+  { settings = {}, omits, repeatsBackToBack, restarted, earlier, watchesEarlier }: ModelOptions = {},
 ) {
   const events: EventLine[] = [];
   let number = 0;
@@ -75,7 +77,7 @@ export function checkModelTrial(
   recordSerialRuns('settled');
   recordSerialRuns('settled');
   const name = pairs.length > 0 ? 'at once' : 'crash after COMMIT';
-  if (earlier) record(earlier, ['settled'], { list: 'races', index: 0, name });
+  if (earlier) record(earlier, watchesEarlier ? ['settled', 'late'] : ['settled'], { list: 'races', index: 0, name });
   record(trial, omits === 'patience' ? ['settled'] : ['settled', 'late', 'resent'], { list: 'races', index: 0, name });
   if (repeatsBackToBack) record(trial, ['back-to-back']);
   if (restarted) record({ order: [], changes: restarted }, ['restarted']);

@@ -14,7 +14,7 @@ const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';
 const CLICKS_LINE = `${OLD_LINE} in users.clicks`;
 
 /** Each request adds 1 to both columns. The trials lose an update of the given ones. */
-function loseUpdates(columns: string[], earlier?: string[]): RunResult {
+function loseUpdates(columns: string[], earlier?: string[], watchesEarlier = false): RunResult {
   const add = (count: number, lost: string[] = []): ModelOutcome => {
     const row = (value: (name: string) => number) => [{ id: 1, clicks: value('clicks'), total: value('total') }];
     const added = row((name) => count - Number(lost.includes(name)));
@@ -24,7 +24,7 @@ function loseUpdates(columns: string[], earlier?: string[]): RunResult {
   const { history, check } = checkModelTrial(
     (order) => add(order.filter((name) => name === 'pay').length),
     toTrial(columns),
-    earlier && { earlier: toTrial(earlier) },
+    earlier && { earlier: toTrial(earlier), watchesEarlier },
   );
   return { checks: [check], log: history, host: 'sim', scenario: {} } as RunResult;
 }
@@ -94,15 +94,17 @@ test.each([
 });
 
 describe('after another pair has confirmed a cause', () => {
-  const confirmedFindings = [{ name: 'compare/no-serial-order "tip + tip"', subject: 'tip + tip', paths: ['users.total'] }];
+  const confirmedFindings = [
+    { name: 'compare/no-serial-order "tip + tip"', subject: 'tip + tip', paths: ['users.total'] },
+  ];
   const choose = (screened: RunResult, knownFindings?: string[]) =>
     chooseFindingToConfirm(screened, findComparisonFinding(screened.checks)!, { confirmedFindings, knownFindings })
       ?.details.paths;
 
   test('only a trial with another cause is confirmed', () => {
     expect(choose(loseUpdates(['total']))).toBeUndefined();
-    expect(choose(loseUpdates(['total'], ['clicks']))).toEqual(['users.clicks']);
-    expect(choose(loseUpdates(['clicks'], ['total']))).toEqual(['users.clicks']);
+    expect(choose(loseUpdates(['total'], ['clicks'], true))).toEqual(['users.clicks']);
+    expect(choose(loseUpdates(['clicks'], ['total'], true))).toEqual(['users.clicks']);
   });
 
   test('a finding that the baseline does not list is still confirmed', () => {

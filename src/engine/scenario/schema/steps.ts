@@ -222,6 +222,15 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
         ...schemaRef('duration'),
         description: 'How long a request may cause work that no traffic announces. Default: the patience, at most 35s.',
       },
+      crashes: {
+        enum: ['none', 'one'],
+        description:
+          'For a request of breaks that makes one atomic write: no crash, or only one at its reply. Default: one at each step.',
+      },
+      keeps: {
+        ...listSchema({ type: 'string' }),
+        description: 'The tables and keys that the steps write. What a restart does to them is compared.',
+      },
       first: {
         type: 'string',
         description:

@@ -271,6 +271,10 @@ export function mayWrite({ role }: TrafficExchange): boolean {
   return role === 'write' || role === undefined;
 }
 
+export function isStoreProtocol(protocol: TrafficExchange['protocol']): boolean {
+  return ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
+}
+
 /** See `STEP_EFFECTS`. `transaction` has all exchanges of the transaction to which this one belongs, if there is one. */
 function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchange[] | undefined): WireStep['effect'] {
   if (exchange.transaction === 'end') return (transaction ?? [exchange]).some(mayWrite) ? 'lasting' : 'none';

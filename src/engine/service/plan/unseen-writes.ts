@@ -8,7 +8,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { GroupLookup } from '../model/step-address.js';
-import { mayWrite, type WireStep } from '../model/wire-steps.js';
+import { isStoreProtocol, mayWrite, type WireStep } from '../model/wire-steps.js';
 
 /** Where a table or key was read: in the `state` of a group, in that of the serving members, or in the reply to a final read. */
 export type DataSource = { group: string } | 'members' | 'final read';
@@ -37,8 +37,4 @@ export function isVisibleWrite({ exchange }: Step): boolean {
   const { from, protocol, content, resources } = exchange;
   if (from === ADAPTER_NAME) return isStoreProtocol(protocol);
   return mayWrite(exchange) && (serverKindOf(protocol) !== 'broker' || (content ?? resources) !== undefined);
-}
-
-function isStoreProtocol(protocol: Step['exchange']['protocol']): boolean {
-  return ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
 }

@@ -10,6 +10,7 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
+import { countLastingEffects, groupByRequest } from '../model/tearing.js';
 import { estimateLagMs, mayWrite } from '../model/wire-steps.js';
 import {
   isObserved,
@@ -24,6 +25,7 @@ import { chooseMembers } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
+import { describeSharedCrashes, type SharedCrash, shareCrashes } from './shared-crashes.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';
 import {
   type ComparisonUse,
@@ -41,7 +43,7 @@ import {
  *   pair gets a scenario for each state: with a booking to cancel, without one ("state 2"), or after further updates ("state 3").
  * - A special race of such a pair, such as `compare book + book, near a limit`. See special-races.ts.
  * - A race of a read with itself, if that read writes.
- * - The faults at the steps of one update, such as `compare book + fault`.
+ * - The faults at the steps of one update, such as `compare book + fault`. Updates with one write share a crash. See shared-crashes.ts.
  *
  * `scriptComparison` first plans each scenario, and then writes it. A plan lists trial scripts, and has a rank. Lower ranks run first,
  * because they are likelier to find a bug or cheaper to run. If each name stands for one request, a trial script and its scenario are:
@@ -121,7 +123,8 @@ function createPriorities(): (rank: number, steps: object[]) => number {
  */
 const SEVERAL_COMMITS_RANK = 1;
 const FURTHER_STATE_RANK = PAIR_KINDS.length;
-const FAULT_RANK = FURTHER_STATE_RANK + 1;
+const LOSS_RANK = FURTHER_STATE_RANK + 1;
+const FAULT_RANK = LOSS_RANK + 1;
 const MEMORY_RANK = FAULT_RANK + 1;
 
 /** What decides one scenario of the comparison. */
@@ -139,6 +142,8 @@ interface ScenarioPlan {
   isCold?: boolean;
   /** Reads to send after each trial, which show data in a member's memory. */
   readsAfter?: object[] | undefined;
+  /** For an update that no crash can tear: the keys of the scenario's `trials` that limit its crashes. */
+  fewerCrashes?: { crashes: 'none' | 'one'; keeps?: string[] };
 }
 
 /**
@@ -150,24 +155,27 @@ interface ScenarioPlan {
  *
  * An operation is "observed" if it was traced, which is so unless the user has asked only for other scenarios.
  */
-export function scriptComparison(
+export async function scriptComparison(
   suite: SuiteInputs,
   inputs: ScriptInputs,
   { all: pairs }: ChosenPairs,
   model: ServiceModel,
   special: SpecialStates,
-): Pick<DerivedSuite, 'scenarios' | 'omissions' | 'unsharedTitles'> & Required<Pick<DerivedSuite, 'unobserved'>> {
+): Promise<
+  Pick<DerivedSuite, 'scenarios' | 'omissions' | 'unsharedTitles'> & Required<Pick<DerivedSuite, 'unobserved'>>
+> {
   // A read that is always served from a cache in memory sends nothing to a store, so its pairs seem to share no data.
   const sharesMemory = ({ subjects: [update, read] }: OperationPair) => special.remembered.get(update)?.includes(read);
   const racedPairs = pairs.filter((pair) => sharesData(pair) || sharesMemory(pair));
   const faultedUpdates = listFaultedUpdates(inputs);
   const onlyObserved = (names: readonly string[]) => names.filter((name) => isObserved(inputs, name));
+  const sharedCrashes: SharedCrash[] = [];
+  for (const updates of groupUpdatesForCrashes(onlyObserved(faultedUpdates), suite.isWanted))
+    sharedCrashes.push(...(await shareCrashes(inputs, model, special, updates)));
   const plans = [
     ...racedPairs.flatMap((pair) => planPair(inputs, pair, model, special)),
     ...onlyObserved(special.writers).map((name) => planWritingRead(inputs, name)),
-    ...onlyObserved(faultedUpdates).flatMap((name) =>
-      planEachState([name], scriptSingleRequests(inputs, name), rankFaults(model, name)),
-    ),
+    ...onlyObserved(faultedUpdates).flatMap((name) => planFaults(inputs, name, model, sharedCrashes)),
   ];
   const prioritize = createPriorities();
 
@@ -186,6 +194,7 @@ export function scriptComparison(
     unsharedTitles: unshared.map((subjects) => titleOf(subjects)),
     omissions: [
       ...describeUnshared(unshared.map(nameTrialSubject)),
+      ...describeSharedCrashes(sharedCrashes),
       ...describeFaultsOnMemory(faultedUpdates, special),
       ...describeUnseen(inputs.pilot, model),
     ],
@@ -213,6 +222,31 @@ function planPair(
       readsAfter: race.readsAfter,
     })),
   ];
+}
+
+/** If the user asks for the faults of some updates by name, each of them gets a crash of its own. */
+function groupUpdatesForCrashes(updates: string[], isWanted: SuiteInputs['isWanted']): string[][] {
+  if (isWanted === undefined || isWanted(titleOf(['']))) return [updates];
+  return updates.flatMap((name) => (isWanted(titleOf([name])) ? [[name]] : []));
+}
+
+/** Plans the faults of one update. If it shares a crash, it has that in its first state, or else only losses, if those are tolerated. */
+function planFaults(
+  inputs: ScriptInputs,
+  name: string,
+  model: ServiceModel,
+  sharedCrashes: readonly SharedCrash[],
+): ScenarioPlan[] {
+  const plans = planEachState([name], scriptSingleRequests(inputs, name), rankFaults(model, name));
+  const shared = sharedCrashes.find(({ updates }) => updates.includes(name));
+  if (shared === undefined) return plans;
+  const { updates, preparing, keeps } = shared;
+  return plans.flatMap((plan, i): ScenarioPlan | [] => {
+    if (i > 0 || name !== updates.at(-1))
+      return faultModelOf(inputs.pilot).loss ? { ...plan, rank: LOSS_RANK, fewerCrashes: { crashes: 'none' } } : [];
+    const trialScripts = plan.trialScripts.map((script) => ({ ...script, preparing }));
+    return { ...plan, trialScripts, fewerCrashes: { crashes: 'one', ...(keeps.length > 0 && { keeps }) } };
+  });
 }
 
 /** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
@@ -243,7 +277,7 @@ function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
 function writeScenario(
   suite: SuiteInputs,
   model: ServiceModel,
-  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter }: ScenarioPlan,
+  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter, fewerCrashes }: ScenarioPlan,
   prioritize: ReturnType<typeof createPriorities>,
 ): DerivedScenario {
   // A trial waits for the longest delay that the traces show, plus a margin. Without a store, no traffic shows the work, so that is longer.
@@ -262,16 +296,18 @@ function writeScenario(
     ...tested,
     ...(reads.length > 0 && { reads }),
     ...(readsAfter && { readsAfter }),
+    ...fewerCrashes,
     wait,
     maxSteps: suite.maxSteps,
   };
   const title = titleOf(subjects, suffix);
+  const size = estimateSize(suite.pilot, caused, requests, readsAfter !== undefined);
   return {
     ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
     since,
     priority: prioritize(rank, steps),
     contested: subjects.length > 1 ? listCommonWrites(caused, subjects) : undefined,
-    size: estimateSize(suite.pilot, caused, requests, readsAfter !== undefined),
+    size: { ...size, ...(fewerCrashes && { starts: Number(fewerCrashes.crashes === 'one') }) },
   };
 }
 
@@ -284,10 +320,10 @@ function listCommonWrites(caused: ServiceModel['found'], subjects: readonly stri
   return [...new Set(first.filter((name) => second.includes(name)))];
 }
 
-/** Returns the rank of an update's faults. They run early if the update has several lasting steps, such as two commits. */
+/** Returns the rank of an update's faults. They run early if one of its requests has several lasting effects, such as two commits. */
 function rankFaults({ found }: ServiceModel, name: string): number {
-  const writes = found.filter(({ operation, effect }) => operation === name && effect === 'lasting');
-  return new Set(writes.map(({ id }) => id)).size > 1 ? SEVERAL_COMMITS_RANK : FAULT_RANK;
+  const requests = groupByRequest(found.filter(({ operation }) => operation === name));
+  return requests.some((steps) => countLastingEffects(steps) > 1) ? SEVERAL_COMMITS_RANK : FAULT_RANK;
 }
 
 const SERIAL_RUNS_PER_SCRIPT = 4;
@@ -299,7 +335,7 @@ function estimateSize(
   caused: ServiceModel['found'],
   requests: readonly object[][],
   needsFreshMembers: boolean,
-): DerivedScenario['size'] {
+): NonNullable<DerivedScenario['size']> {
   const steps = [...new Map(caused.map((step) => [step.id, step])).values()];
   const isRace = requests[0].length > 1;
   const writes = steps.filter(({ effect }) => effect !== 'none').length;

@@ -78,7 +78,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
   // `observeSpecialStates` looks for further races, such as one near a limit or one for data in a member's memory.
   const forComparison =
     isCompared && model
-      ? scriptComparison(inputs, scripts, pairs, model, await observeSpecialStates(scripts, model))
+      ? await scriptComparison(inputs, scripts, pairs, model, await observeSpecialStates(scripts, model))
       : undefined;
   const common = {
     comparison,

@@ -165,7 +165,7 @@ function* sendAgain(round: Round, { trial, observations, plan }: Investigation):
  * after a crash, the crash is repeated without a request, which shows the checker what the restart alone writes.
  */
 function* restartWithoutRequest(round: Round, { observations, plan }: Investigation): TrialTask {
-  const isUnused = (table: string) => !round.serial.usedTables.has(table);
+  const isUnused = (table: string) => !round.serial.isUsed(table);
   const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
   if (hasCrash && listDifferingTables(observations, round.serial).some(isUnused))
     yield* observeTrial(round, yield* runRestart(round.runner), 'restarted');

@@ -175,7 +175,7 @@ function* requireSharedLogin(round: Round, request: OperationStep): TrialTask {
 /** Plans and runs the crashes and losses at the steps of one request from the scenario's `breaks`. */
 function* testFaults(round: Round, tests: TestRunner, request: OperationStep): TrialTask {
   const { scenario } = round.runner.ports.run;
-  const { breaks: faulted } = scenario.trials!;
+  const { breaks: faulted, crashes } = scenario.trials!;
   const omit = (text: string) => noteOmission(round, text);
   const studied = study(round, request);
   if (!(yield* canTestRecovery(round, request))) {
@@ -189,7 +189,9 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
   const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
   if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
   noteUnseenWrites(round, studied);
-  const planned = planFaults({ ...studied, steps }, scenario, omit);
+  // The scenario's limit holds only while the request makes one atomic write, as it did when the scenario was written.
+  const crashLimit = studied.canTear ? undefined : crashes && (hasFirstArguments ? crashes : 'none');
+  const planned = planFaults({ ...studied, steps }, scenario, omit, crashLimit);
   yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
 }
 

@@ -296,7 +296,10 @@ function* rewindAndSend(shared: SharedState, script: readonly ScenarioStep[], re
 }
 
 /** Returns the most successful request of each operation that was sent. */
-function* sendScript({ run, context }: TrialPorts, script: readonly ScenarioStep[]): TrialTask<Map<string, TrialRequest>> {
+function* sendScript(
+  { run, context }: TrialPorts,
+  script: readonly ScenarioStep[],
+): TrialTask<Map<string, TrialRequest>> {
   const best = new Map<string, TrialRequest>();
   const rank = (request: TrialRequest) => 2 * Number(isAcknowledged(request)) - Number(mayBeDenied(request));
   const executor = createStepExecutor(stepExecutorPortsOf(context), ({ operation }, completion) => {

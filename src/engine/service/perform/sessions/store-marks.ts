@@ -80,7 +80,8 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     const firstEvent = context.eventCount();
     const failure = yield* sendGiven(ports);
     if (failure !== undefined && !isFirst) throw new UnusableMembersError(describeFailedRenewal(failure));
-    if (run.scenario.given !== undefined) run.record({ v: 'run', k: 'given', why: failure && describeGivenFailure(failure) });
+    if (run.scenario.given !== undefined)
+      run.record({ v: 'run', k: 'given', why: failure && describeGivenFailure(failure) });
     if (failure !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state', idOffset: idOffsetOf(crossTrial) }, UnusableMembersError);
     given = { ...endPreparation(firstEvent), time: context.now(), freshStarts: crossTrial.freshStarts };

@@ -1,10 +1,11 @@
 import { revisionOf } from '../../../../history/revisions.js';
 import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
-import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
+import type { OperationStep, Scenario, ScenarioTrials } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import type { StepFault } from '../../model/step-faults.js';
+import { canTear } from '../../model/tearing.js';
 import {
   createGroupLookup,
   estimateLagMs,
@@ -98,6 +99,8 @@ export interface StudiedRequest extends LoneRequest {
   irregular: string[];
   /** The decoded steps of all its serial runs, including the irregular ones. */
   allSteps: WireStep[];
+  /** Whether a crash may leave it half done, in any of its serial runs. */
+  canTear: boolean;
   /** How long its work may go on after its reply. */
   backgroundMs: number;
 }
@@ -131,6 +134,7 @@ export function studyRequest(
       ...stepsByTrace.map((steps) => steps.at(-1)?.afterReplyMs ?? 0),
     ),
     allSteps: stepsByTrace.flat().filter(({ exchange }) => exchange.message),
+    canTear: stepsByTrace.some(canTear),
     irregular: [...new Set(irregularWrites.map(labelOf))],
     steps: shortestTrace.filter((step) => step.exchange.message && isRegular(step)),
     latencyMs: traces.at(-1)!.latencyMs,
@@ -244,7 +248,12 @@ function planHoldsOf(
  *   lost request COMMIT            The step never arrives.
  *   crash before ...               n1 has answered its client, and crashes before a write that it did not await has arrived.
  */
-export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (text: string) => void): PlannedTest[] {
+export function planFaults(
+  studied: StudiedRequest,
+  scenario: Scenario,
+  omit: (text: string) => void,
+  crashLimit?: ScenarioTrials['crashes'],
+): PlannedTest[] {
   // These say whether the service claims to tolerate crashes, and lost messages.
   const { crashes, loss } = faultModelOf(scenario);
   const steps = limitSteps(studied.steps, scenario, omit);
@@ -261,7 +270,11 @@ export function planFaults(studied: StudiedRequest, scenario: Scenario, omit: (t
   const unsure = listUnsureRollbacks(steps);
   const tests: PlannedTest[] = [];
   if (crashes) {
-    const crashPoints = steps.filter((step) => hasUnseenWrite || isCrashPoint(step) || unsure.includes(step));
+    const crashPoints = steps.filter((step) =>
+      crashLimit === undefined
+        ? hasUnseenWrite || isCrashPoint(step) || unsure.includes(step)
+        : crashLimit === 'one' && isAdapterRequest(step.exchange),
+    );
     tests.push(...crashPoints.flatMap((step) => planAt('crash', step)));
   }
   if (crashes && unawaited) {

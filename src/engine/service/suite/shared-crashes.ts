@@ -1,0 +1,103 @@
+import { nameKeyTable } from '../../../../checkers/compare/state/rows.js';
+import { findWaiver, nameTrialSubject, operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
+import { joinWithAnd } from '../../../support/format-text.js';
+import { faultModelOf } from '../../scenario/conditions.js';
+import { canTear, countLastingEffects, groupByRequest } from '../model/tearing.js';
+import { scriptSingleRequests } from '../observe/operation-scripts.js';
+import type { ScriptInputs } from '../observe/script-inputs.js';
+import type { ServiceModel } from '../observe/service-model.js';
+import type { SpecialStates } from './special-races.js';
+
+/**
+ * A restart is the costliest part of a trial, and an update that no crash can tear needs none of its own (see tearing.ts). A crash could
+ * only show that the service loses its data when it starts. So such updates share one crash:
+ *
+ *   rename, wait, tag, wait, rate, and a crash at its reply
+ *
+ * That is a trial in the scenario of the last update, `rate + fault`, whose steps send the others. The script is traced first. If an update
+ * does nothing in it, as after a `sign-out`, it begins another script, which gets another crash.
+ */
+
+export interface SharedCrash {
+  /** The last of them gets the crash. */
+  updates: string[];
+  /** The entries that send the others, and that prepare the last. */
+  preparing: object[];
+  /** The tables and keys that they change. */
+  keeps: string[];
+}
+
+/** Returns the crashes that `updates` can share. An update that is in none of them gets a crash at each step. */
+export async function shareCrashes(
+  inputs: ScriptInputs,
+  model: ServiceModel,
+  special: SpecialStates,
+  updates: readonly string[],
+): Promise<SharedCrash[]> {
+  // Only the traces on shared members show which tables have changed.
+  if (!faultModelOf(inputs.pilot).crashes || !inputs.sharesMembers) return [];
+  let waiting = updates.filter((name) => needsNoOwnCrash(inputs, model, special, name));
+  const crashes: SharedCrash[] = [];
+  while (waiting.length > 0) {
+    const crash = await traceSharedCrash(inputs, model, waiting);
+    if (crash !== undefined) crashes.push(crash);
+    waiting = waiting.slice(crash?.updates.length ?? 1);
+  }
+  return crashes;
+}
+
+function needsNoOwnCrash({ pilot }: ScriptInputs, model: ServiceModel, special: SpecialStates, name: string): boolean {
+  const { cluster, finalRead, spec } = pilot.definition;
+  // A retry after a crash meets a member that has forgotten the first attempt. The user's own adapter may retry too.
+  const isSentOnce = cluster!.requests?.[name]?.retries === 0;
+  const hasOtherState =
+    finalRead !== undefined || cluster!.members.state !== undefined || Boolean(special.remembered.get(name)?.length);
+  // Its waiver would also accept the loss of the other updates' data.
+  const isWaived = findWaiver(spec.compare || {}, nameTrialSubject([name])) !== undefined;
+  const requests = groupByRequest(model.found.filter(({ operation }) => operation === name));
+  return isSentOnce && !hasOtherState && !isWaived && !requests.some(canTear);
+}
+
+/** Sends the updates in turn. The crash is shared by those before the first that does not make exactly one write. */
+async function traceSharedCrash(
+  inputs: ScriptInputs,
+  model: ServiceModel,
+  updates: string[],
+): Promise<SharedCrash | undefined> {
+  const wait = { wait: inputs.waits.between };
+  const parts = updates.map((name) => {
+    const [{ preparing, together }] = scriptSingleRequests(inputs, name);
+    return [...preparing, ...together, wait];
+  });
+  const traced = await model.trace({ title: 'the updates with one write', subjects: updates, entries: parts.flat() });
+  if (typeof traced === 'string' || traced.changed === undefined) return undefined;
+  // The trace has a window for each request of these operations, including those that only prepare another.
+  const { windows } = traced.trace;
+  const listSent = (entries: object[]) =>
+    entries
+      .flatMap((one) => ('do' in one ? operationOfRequest(one as WrittenRequest) : []))
+      .filter((name) => updates.includes(name));
+  const failed = updates.findIndex((_, i) => {
+    const sent = listSent(parts.slice(0, i + 1).flat());
+    if (sent.some((name, position) => windows[position]?.operation !== name)) return true;
+    const { from, to } = windows[sent.length - 1];
+    const steps = traced.steps.filter(({ time }) => from <= time && time < to);
+    return traced.requests[sent.length - 1].effect !== 'done' || countLastingEffects(steps) !== 1 || canTear(steps);
+  });
+  const count = failed < 0 ? updates.length : failed;
+  if (count === 0) return undefined;
+  return {
+    updates: updates.slice(0, count),
+    preparing: parts.slice(0, count).flat().slice(0, -2),
+    keeps: count === 1 ? [] : [...new Set(traced.changed.map(nameKeyTable))],
+  };
+}
+
+/** Returns entries for the report's list of what was not tested. */
+export function describeSharedCrashes(crashes: readonly SharedCrash[]): string[] {
+  return crashes.flatMap(({ updates }) =>
+    updates.length === 1
+      ? []
+      : `A crash in each of ${joinWithAnd(updates)}: each makes one atomic write. One crash after all of them, in "${nameTrialSubject(updates.slice(-1))}", tests that a restart keeps their data.`,
+  );
+}
