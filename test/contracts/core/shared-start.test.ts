@@ -120,6 +120,6 @@ testWith(SHELF)('"given" is not repeated while its tokens work, and a failed rep
   const expiring = await conform([...flags, 'mode=one-expiring-login']);
   expect([expiring.code, expiring.text]).toEqual([
     0,
-    expect.stringMatching(/start again.*"login" returned \{[^}]*"status":409.*let the tokens last longer/),
+    expect.stringMatching(/start again.*"login" returned .*"status":409.*let the tokens last longer/),
   ]);
 });

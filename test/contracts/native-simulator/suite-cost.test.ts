@@ -28,7 +28,9 @@ async function conform(mode: string, ...only: string[]) {
     crashes,
     titles: runs.map(({ scenario }) => scenario),
     findings: conformance.comparison.findings.map(({ cause, subject, paths }) => `${cause} ${subject} in ${paths}`),
-    ended: runs.toSorted((a, b) => statSync(a.history).mtimeMs - statSync(b.history).mtimeMs).map(({ scenario }) => scenario.replace('compare ', '')),
+    ended: runs
+      .toSorted((a, b) => statSync(a.history).mtimeMs - statSync(b.history).mtimeMs)
+      .map(({ scenario }) => scenario.replace('compare ', '')),
     confirmations: result.err.match(/^Unconfirmed: /gm)?.length ?? 0,
   };
 }
