@@ -1,7 +1,8 @@
-import { groupByCause, type Symptom } from './causes.js';
+import { groupFindingsByCause, type Symptom } from './causes.js';
 
 const found = (subject: string, ...paths: string[]): Symptom => ({ name: subject, subject, paths });
-const group = (...findings: Symptom[]) => groupByCause(findings).map((cause) => cause.map(({ subject }) => subject));
+const group = (...findings: Symptom[]) =>
+  groupFindingsByCause(findings).map((cause) => cause.map(({ subject }) => subject));
 
 test('pairs that differ in the same data, or in a part of it, have one cause', () => {
   expect(

@@ -34,7 +34,7 @@ export function isFaultSymptom({ subject }: Pick<Symptom, 'subject'>): boolean {
 }
 
 /** Returns the findings of each cause. Both keep their order. */
-export function groupByCause<Finding extends Symptom>(findings: readonly Finding[]): Finding[][] {
+export function groupFindingsByCause<Finding extends Symptom>(findings: readonly Finding[]): Finding[][] {
   const causes: Finding[][] = [];
   for (const finding of findings) {
     const cause = causes.find((known) => belongsTo(finding, known));
@@ -45,7 +45,7 @@ export function groupByCause<Finding extends Symptom>(findings: readonly Finding
 }
 
 export function hasKnownCause(finding: Symptom, known: readonly Symptom[]): boolean {
-  return groupByCause(known).some((cause) => belongsTo(finding, cause));
+  return groupFindingsByCause(known).some((cause) => belongsTo(finding, cause));
 }
 
 function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {

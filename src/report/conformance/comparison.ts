@@ -10,7 +10,7 @@ import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { ServerError } from '../explanation/server-errors.js';
 import { SERVER_ERRORS_ID } from '../html/comparison-section.js';
-import { groupByCause, type Symptom, toSymptom } from './causes.js';
+import { groupFindingsByCause, type Symptom, toSymptom } from './causes.js';
 import type { ConformanceRun } from './conformance-run.js';
 
 const WAIVER_KEYS = ['ignore', 'allow', 'repeatable'] as const;
@@ -107,7 +107,7 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
     if (found === undefined || interrupted) return [];
     return { ...toSymptom(found), trial: found.details.test.name, file: findingFile };
   });
-  return groupByCause(all).flatMap((own, i) =>
+  return groupFindingsByCause(all).flatMap((own, i) =>
     Array.from(groupByKey(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),
   );
 }
