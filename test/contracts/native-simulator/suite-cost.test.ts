@@ -1,13 +1,14 @@
-import { statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import type { ComparisonSummary } from '../../../src/report/conformance/comparison.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { QUOTES, useServices } from '../../support/examples/compared-services.js';
+import { LAUNDRY, QUOTES, useServices } from '../../support/examples/compared-services.js';
 
 // Starts and crashes are what makes the suite of a real application slow, so these tests count them.
 
-const { out, testWith } = useServices('simulated');
+const { out, testWith, touchstone } = useServices('simulated');
 
 interface Output {
   runs: { scenario: string; history: string }[];
@@ -69,4 +70,18 @@ testWith(QUOTES)('each cause is confirmed once, and its further pairs run last',
     '2 rate + rate in item.stars',
   ]);
   expect(ended.indexOf('quote + quote')).toBe(1);
+});
+
+testWith(LAUNDRY)('a job that follows each request at the same delay needs no watch of the idle members', async () => {
+  const [code] = await touchstone('conform', LAUNDRY, '--dry-run');
+  const ticks = readFileSync(join(out, 'laundry-dry-run/n1.log'), 'utf8').match(/alive/g)!.length;
+  expect(code).toBe(0);
+  expect(10 * ticks).toBeLessThan(240);
+});
+
+testWith(LAUNDRY)('a request that takes another path gets the long wait again', async () => {
+  await touchstone('conform', LAUNDRY, '--dry-run', '--config', 'mode=folds');
+  const folder = readdirSync(out).find((name) => name.startsWith('laundry-suite-'))!;
+  const scenario = readFileSync(join(out, folder, 'derived-compare-dry-dry.yaml'), 'utf8');
+  expect(Number(/wait: (\d+)ms\n/.exec(scenario)![1])).toBeGreaterThan(23_000);
 });

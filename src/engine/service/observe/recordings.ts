@@ -86,6 +86,7 @@ export function createRecordings(record: ScriptRecorder, sharesMembers: boolean 
     captureIdle,
     startAhead,
     watchTimers,
+    hasCaptured: (entries: object[]) => started.has(JSON.stringify(entries)),
     /** Returns the traffic that `watchTimers` has recorded, if any. */
     getTimerWatch: () => timerWatch,
     /** `name` is that of a table, key or stream. */

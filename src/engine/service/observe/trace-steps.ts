@@ -6,6 +6,7 @@ import type { GroupLookup } from '../model/step-address.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { estimateLagMs, type WireStep, type WireTrace } from '../model/wire-steps.js';
 import { limitTimerWatch } from '../waits.js';
+import { createKnownWork, type KnownWork } from './known-work.js';
 import { createRowReporter } from './operation-rows.js';
 import {
   isObserved,
@@ -65,6 +66,8 @@ interface Tracing {
   groupOf: GroupLookup;
   /** The operations that have been reported to `onOperation`, which must get each only once. */
   reported: Set<string>;
+  /** What the scripts with the long final wait have shown, if they share simulated members. */
+  known: KnownWork | undefined;
 }
 
 /**
@@ -77,21 +80,50 @@ export async function traceSteps(
   groupOf: GroupLookup,
 ): Promise<TracedSteps | TraceProblem> {
   const recordings = createRecordings(record, inputs.sharesMembers);
-  const tracing: Tracing = { inputs, recordings, groupOf, reported: new Set() };
-  if (inputs.pilot.host !== 'sim') return traceInRealTime(tracing);
+  const isSimulated = inputs.pilot.host === 'sim';
+  const known = isSimulated && inputs.sharesMembers ? createKnownWork() : undefined;
+  const tracing: Tracing = { inputs, recordings, groupOf, reported: new Set(), known };
+  if (!isSimulated) return traceInRealTime(tracing);
 
-  const { between, last } = inputs.waits;
+  const { last } = inputs.waits;
+  const between = lengthenWait(inputs.waits, await findSteadySteps(tracing)) ?? inputs.waits.between;
   const first = await traceSimulated(tracing, withWaits(inputs, between, last));
   if (typeof first === 'string') return first;
-  const lagMs = longestLagOf(first);
-  // Twice the lag, rounded up to whole seconds.
-  const longerWaitMs = Math.min(2000 * Math.ceil(lagMs / 1000), toMs(last));
-  // The first traces stand if the wait has covered the lag, or if it cannot be made longer.
-  if (Math.min(lagMs, longerWaitMs) <= toMs(between)) return first;
+  const longerWait = lengthenWait({ between, last }, first.found);
+  if (longerWait === undefined) return first;
   // The work of two requests has overlapped, so some steps were counted twice, or for the wrong operation.
-  const second = await traceSimulated(tracing, withWaits(inputs, toDuration(longerWaitMs), last));
+  const second = await traceSimulated(tracing, withWaits(inputs, longerWait, last));
   // Longer scripts may not finish, or may have too much traffic. If more of them fail, the first traces are kept.
   return typeof second !== 'string' && second.incomplete.length <= first.incomplete.length ? second : first;
+}
+
+/** Returns twice the longest lag in whole seconds, or undefined if `between` covers that lag or cannot be made longer. */
+function lengthenWait({ between, last }: ScriptInputs['waits'], steps: readonly WireStep[]): string | undefined {
+  const lagMs = steps.reduce((most, step) => Math.max(most, step.lagMs), 0);
+  const waitMs = Math.min(2000 * Math.ceil(lagMs / 1000), toMs(last));
+  return Math.min(lagMs, waitMs) > toMs(between) ? toDuration(waitMs) : undefined;
+}
+
+/**
+ * Traces each update alone, and returns the late steps that are certainly its own. They give the right waits before the other scripts
+ * run. Only shared members keep these runs for the pass that follows.
+ */
+async function findSteadySteps(tracing: Tracing): Promise<WireStep[]> {
+  const { inputs, recordings, known, reported } = tracing;
+  const idleRun = known && (await recordings.captureIdle(toMs(inputs.waits.last)));
+  if (known === undefined || typeof idleRun !== 'object') return [];
+  const idle = readTrace(idleRun);
+  const passInputs = withWaits(inputs, inputs.waits.between, inputs.waits.last);
+  const trace = omitProblems(createScriptTracer(tracing, idle));
+  await createRowReporter(passInputs, trace, reported, idle).reportWorking();
+  const steps: WireStep[] = [];
+  for (const name of listScriptedOperations(inputs).updates.filter((update) => isObserved(inputs, update)))
+    steps.push(...((await trace(scriptAlone(passInputs, name)))?.steps ?? []));
+  return steps.filter(known.isSteady);
+}
+
+function omitProblems(trace: TracedSteps['trace']): Tracer {
+  return (script) => trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced));
 }
 
 function withWaits(inputs: ScriptInputs, between: string, last: string): ScriptInputs {
@@ -111,7 +143,7 @@ async function traceSimulated(tracing: Tracing, passInputs: ScriptInputs): Promi
   const idle = readTrace(idleRun);
   const traced = await traceAllOperations(tracing, passInputs, idle);
 
-  const hasLateSteps = longestLagOf(traced) > toMs(between);
+  const hasLateSteps = traced.found.some((step) => step.lagMs > toMs(between) && !tracing.known?.isSteady(step));
   if (!inputs.sharesMembers || recordings.getTimerWatch() !== undefined || !hasLateSteps) return traced;
   // The late steps may come from slow timers. Watch the idle members, and read the same runs again without their work.
   const hasWatched = await recordings.watchTimers(limitTimerWatch(idle));
@@ -153,8 +185,7 @@ async function traceInRealTime(tracing: Tracing): Promise<TracedSteps | TracePro
 /** Finds a state in which each operation works, reports the operations to the user, and collects their steps. */
 async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, idle: WireTrace): Promise<TracedSteps> {
   const trace = createScriptTracer(tracing, idle);
-  const tryTrace: Tracer = (script) =>
-    trace(script).then((traced) => (typeof traced === 'string' ? undefined : traced));
+  const tryTrace = omitProblems(trace);
   // The user sees a table with a row for each operation. The updates that work alone are shown before the search for preparations.
   const rows = createRowReporter(passInputs, tryTrace, tracing.reported, idle);
   await rows.reportWorking();
@@ -184,23 +215,43 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
   return { found, incomplete, waits: passInputs.waits, idle, preparations, trace };
 }
 
+/** From this rate on, the traffic of idle members makes a long wait cost more than the script's requests. */
+const MIN_POLLS_PER_SECOND = 1;
+
 /** Returns a function that runs a script and reads its steps, at most once for each script. */
-function createScriptTracer({ inputs, recordings, groupOf }: Tracing, idle: WireTrace): TracedSteps['trace'] {
+function createScriptTracer({ inputs, recordings, groupOf, known }: Tracing, idle: WireTrace): TracedSteps['trace'] {
   const traces = new Map<string, Promise<TracedScript | TraceProblem>>();
+  const isWaitingCostly = idle.exchanges.length >= (MIN_POLLS_PER_SECOND * (idle.end - idle.start)) / 1e9;
+
+  async function trace(script: ScriptToTrace, entries: object[]): Promise<TracedScript | TraceProblem> {
+    const changesFrom = script.listsChanges ? script.preparingCount : 0;
+    const run = await recordings.capture(script.title, entries, { changesFrom });
+    if (typeof run === 'string') return run;
+    const checkers = [...ownCheckersOf(inputs.pilot.definition).values()];
+    const changed = run.changed?.filter((name) => !recordings.changesWhileIdle(name));
+    const timerWatch = recordings.getTimerWatch();
+    return { ...readScriptTrace(run, script, { idle, timerWatch, groupOf }, checkers), changed };
+  }
+
+  async function traceBriefly(script: ScriptToTrace): Promise<TracedScript | undefined> {
+    if (known === undefined || !isWaitingCostly || recordings.hasCaptured(script.entries)) return undefined;
+    const entries = known.shorten(script, inputs.waits.last, idle);
+    const traced = entries && (await trace(script, entries));
+    return typeof traced === 'object' && !known.showsNewPath(traced) ? traced : undefined;
+  }
+
   return (script) =>
     getOrCreate(traces, JSON.stringify([script.subjects, script.entries]), async () => {
-      const changesFrom = script.listsChanges ? script.preparingCount : 0;
-      const run = await recordings.capture(script.title, script.entries, { changesFrom });
-      if (typeof run === 'string') return run;
-      const checkers = [...ownCheckersOf(inputs.pilot.definition).values()];
-      const changed = run.changed?.filter((name) => !recordings.changesWhileIdle(name));
-      const timerWatch = recordings.getTimerWatch();
-      return { ...readScriptTrace(run, script, { idle, timerWatch, groupOf }, checkers), changed };
+      const brief = await traceBriefly(script);
+      if (brief !== undefined) return brief;
+      const traced = await trace(script, script.entries);
+      if (
+        typeof traced !== 'string' &&
+        Object(script.entries.findLast((one) => 'wait' in one)).wait === inputs.waits.last
+      )
+        known?.add(traced);
+      return traced;
     });
-}
-
-function longestLagOf({ found }: TracedSteps): number {
-  return found.reduce((most, step) => Math.max(most, step.lagMs), 0);
 }
 
 /** The script that sends all updates in turn is left out if only some operations are observed. */

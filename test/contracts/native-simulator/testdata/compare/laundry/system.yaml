@@ -1,0 +1,12 @@
+name: laundry
+config: {mode: plain}
+operations:
+  wash: {http: POST /wash}
+  dry: {http: POST /dry}
+members:
+  ports: [http]
+  inheritEnv: []
+  env: {PORT: "{port.http}", MODE: "{config.mode}"}
+  command: exec node {folder}/app.cjs
+  groups:
+    store: {use: redis}
