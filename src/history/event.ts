@@ -116,6 +116,14 @@ export const ADMIN_CLIENT = 'admin';
 /** The client that sends the requests of `given`. */
 export const GIVEN_CLIENT = 'given';
 
+/** The argument that names the user whose session a request to a service has. */
+export const USER_ARGUMENT = '$user';
+
+export function userOfArguments(args: Readonly<Record<string, unknown>>): string | undefined {
+  const user = args[USER_ARGUMENT];
+  return typeof user === 'string' ? user : undefined;
+}
+
 /** Valid names for nodes, clients and kinds of local events. */
 export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
 

@@ -1,3 +1,4 @@
+import { USER_ARGUMENT, userOfArguments } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { clipWireText } from '../../../src/history/traffic/masking.js';
@@ -83,7 +84,7 @@ export function explainFinding(
     waiver: formatWaiver('allow', [result.subject]),
   };
   const diagnosis: Diagnosis = [
-    `${describeAnomaly(result)}. ${describeSerialRun(details.serial[0], 1)}`,
+    `${describeAnomaly(result, history)}. ${describeSerialRun(details.serial[0], 1)}`,
     ...details.trial.requests.map((one) => step(`${one.name} ${one.arguments} ${one.reply}`, ...one.events)),
     ...details.serial.map((run) =>
       failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), eventIndices.get(trial)),
@@ -92,16 +93,22 @@ export function explainFinding(
   return { diagnosis, details };
 }
 
+/** Returns a name such as `book`, or `book by ann`. */
+function nameRequest(history: History, { operation, events }: TrialRequest): string {
+  const user = userOfArguments(history.body(events[0]));
+  return user === undefined ? operation : `${operation} by ${user}`;
+}
+
 /** `run` is the trial itself, or a serial run that is shown beside it. Its events reach from the index `run.since` to `lastEvent`. */
 function describeRunBesideTrial(history: History, run: TrialEvent, lastEvent: number, trial: TrialEvent): ComparedRun {
   const [a, b] = trial.requests;
-  // Two different requests of one operation are numbered in the order of the trial.
-  const needsNumbers = a.operation === b?.operation && a.id !== b.id;
-  const nameOf = ({ operation, id }: TrialRequest) =>
-    needsNumbers ? `${operation} #${id === a.id ? 1 : 2}` : operation;
+  // Two different requests with one name are numbered in the order of the trial.
+  const needsNumbers = b !== undefined && nameRequest(history, a) === nameRequest(history, b) && a.id !== b.id;
+  const nameOf = (request: TrialRequest) =>
+    nameRequest(history, request) + (needsNumbers ? ` #${request.id === a.id ? 1 : 2}` : '');
   const requests = run.requests.map((request) => {
     // The first event of a request is its invocation, such as `{do: 'book', seat: 1}`. Without `do` and `at`, the arguments remain.
-    const { do: _operation, at: _member, ...args } = history.body(request.events[0]);
+    const { do: _operation, at: _member, [USER_ARGUMENT]: _user, ...args } = history.body(request.events[0]);
     const shown = clipWireText(canonicalJson(args), MAX_ARGUMENTS_LENGTH);
     return { name: nameOf(request), arguments: shown, reply: describeTrialReply(request), events: request.events };
   });
@@ -131,18 +138,17 @@ function generalizePath(history: History, trial: TrialEvent, path: string, { tab
 }
 
 /** Returns the first sentence of a violation. `test.name` names the hold or the fault, such as `crash after COMMIT`. */
-function describeAnomaly(result: TrialResult): string {
+function describeAnomaly(result: TrialResult, history: History): string {
   const { anomaly } = result;
   const { requests, test } = result.observations[0];
-  const names = requests.map(({ operation }) => operation).join(' and ');
+  const [firstName, secondName] = requests.map((request) => nameRequest(history, request));
   if (anomaly === 'not-atomic')
     return isAcknowledged(requests[0])
-      ? `${names} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
-      : `a ${test!.name} left ${names} neither done once nor undone`;
-  const [first, second] = requests;
-  const race = second.follows
-    ? `${second.operation} ran during the background work of ${first.operation} (${test!.name})`
-    : `${names} ran concurrently (${test!.name})`;
+      ? `${firstName} was acknowledged despite a ${test!.name}, but did not take effect exactly once within limits.patience`
+      : `a ${test!.name} left ${firstName} neither done once nor undone`;
+  const race = requests[1].follows
+    ? `${secondName} ran during the background work of ${firstName} (${test!.name})`
+    : `${firstName} and ${secondName} ran concurrently (${test!.name})`;
   if (anomaly === 'no-serial-order') return `${race}, and left a state that no serial order gives`;
   if (anomaly === 'both-succeeded') return `${race}, and both succeeded where a serial run refuses one`;
   return `${race}, and ${anomaly === 'replies' ? 'got replies that no serial order gives' : 'one ended with an error'}`;

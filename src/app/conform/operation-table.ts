@@ -20,7 +20,7 @@ import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 
 /** A row without secrets, as the table and `--json` show it. */
-export interface ShownOperation extends Pick<OperationRow, 'operation' | 'kind' | 'after' | 'wrote'> {
+export interface ShownOperation extends Pick<OperationRow, 'operation' | 'kind' | 'user' | 'after' | 'wrote'> {
   reply: string;
   problem?: {
     summary: string;
@@ -43,8 +43,15 @@ const MAX_QUOTED_MEMBERS = 3;
 const PROBLEM_SUMMARIES = { unsent: 'could not be sent', refused: 'did not succeed', unwritten: 'stored nothing' };
 
 export function showOperation(row: OperationRow): ShownOperation {
-  const { operation, kind, after, wrote, problem } = row;
-  const shown = { operation, kind, after, reply: formatReply(row), wrote: wrote.map(maskReportText) };
+  const { operation, kind, user, after, wrote, problem } = row;
+  const shown = {
+    operation,
+    kind,
+    ...(user && { user }),
+    after,
+    reply: formatReply(row),
+    wrote: wrote.map(maskReportText),
+  };
   if (problem === undefined) return shown;
   const errors = listLastErrors(problem);
   const moreErrors = errors.length - MAX_QUOTED_MEMBERS;
@@ -121,8 +128,8 @@ function advise({ request, kind }: OperationRow, problem: OperationProblem): str
 
 export const OPERATION_HEADING = formatColumns('operation', 'reply', 'wrote');
 
-export function formatOperationRow({ operation, kind, after, reply, wrote, problem }: ShownOperation): string {
-  const name = kind === 'given' ? `${operation} (given)` : operation;
+export function formatOperationRow({ operation, kind, user, after, reply, wrote, problem }: ShownOperation): string {
+  const name = kind === 'given' ? `${operation} (given${user ? `, ${user}` : ''})` : operation;
   const written = wrote.join(', ') || (problem && kind !== 'read' ? 'NOTHING' : '-');
   return formatColumns(name, reply, after.length > 0 ? `${written} (after ${joinWithAnd(after)})` : written);
 }

@@ -17,6 +17,8 @@ interface OperationBase {
   constants?: Readonly<Record<string, unknown>>;
   /** The references that `draw` may return in place of values, such as `book.body.id`. */
   references?: readonly string[];
+  /** The users who send it. A workload draws one for each request, and a step that names none gets the first. */
+  users?: readonly string[];
   /** Maps each argument that names a node to the argument that names an account which that node must hold. */
   contacts?: Readonly<Record<string, string>>;
   /** The argument that names the cluster to contact. Without it, that is the owner of the first account. */

@@ -66,7 +66,7 @@ export interface System<Config = Record<string, unknown>> {
    */
   setup?(node: string, config: Config, nodes: readonly string[]): SetupRequest[];
   /** The key `given` of derived and generated scenarios. */
-  given?: RequestList;
+  given?: GivenList;
   /** Replaces `dump` and `outcome` at the end of a run. Without it, a system with an open spec has no final reads. */
   finalRead?: FinalRead;
   /** The relative weights of the operations in a workload without `mix`. If absent, all are equally likely. */
@@ -143,6 +143,9 @@ export interface SearchSetup {
 
 /** Each request is the name of an operation, or a map from that name to arguments. */
 export type RequestList = (string | Record<string, Record<string, unknown>>)[];
+
+/** An entry of `given` may also have the key `user` beside its operation. */
+export type GivenList = (string | Record<string, Record<string, unknown> | string | string[] | null>)[];
 
 export interface SetupRequest {
   operation: string;

@@ -1,7 +1,6 @@
 import {
   add,
   type FakeMember,
-  type FakeOperation,
   type FakeService,
   type FakeTask,
   get,
@@ -10,7 +9,7 @@ import {
   setIfAbsent,
   sleep,
 } from './program.js';
-import { compareFakeService, createFakeScenario } from './run-fake.js';
+import { compareFakeService, createFakeScenario, type FakeScenarioRequest } from './run-fake.js';
 import type { Random, Style } from './style.js';
 import { createStyledData, INITIAL_AMOUNT, type StyledData, write, writeInTransaction } from './styled-data.js';
 
@@ -24,7 +23,7 @@ export interface CatalogService {
   /** The parts of a style that are most likely to change its verdict. */
   sensitiveTo: (keyof Style)[];
   /** Two operations race, and a single one gets faults. */
-  operations: FakeOperation[];
+  operations: FakeScenarioRequest[];
   /** Set if the second operation races with the background work of the first. */
   follows?: boolean;
   create(data: StyledData): Updates;
@@ -158,6 +157,22 @@ const PAIRS: Pair[] = [
     }),
   },
   {
+    bug: 'seat granted to two users',
+    fix: 'seat granted to one of two users',
+    sensitiveTo: [],
+    operations: [{ pay: { $user: 'ann' } }, { pay: { $user: 'bob' } }],
+    create: (_data, isCorrect) => ({
+      // The state always equals that of a serial run, so only the replies show the bug.
+      *pay(_member, args) {
+        const holder = args?.$user === 'ann' ? 1 : 2;
+        if (isCorrect) return (yield* setIfAbsent('holder', holder)) ? 201 : 409;
+        if (yield* get('holder')) return 409;
+        yield* set('holder', holder);
+        return 201;
+      },
+    }),
+  },
+  {
     bug: 'job that overwrites a cancellation',
     fix: 'job that yields to a cancellation',
     sensitiveTo: ['timer'],
@@ -216,9 +231,9 @@ export function compareInStyle({ create, operations, follows }: CatalogService, 
   const data = createStyledData(style, random);
   const { pay, cancel } = create(data);
   const recordFirst = (handler: FakeService['pay']) =>
-    function* (member: FakeMember) {
+    function* (member: FakeMember, args?: Record<string, unknown>) {
       yield* recordRequest(read, member);
-      return (yield* handler(member)) ?? undefined;
+      return (yield* handler(member, args)) ?? undefined;
     };
   const service: FakeService = {
     pay: recordFirst(pay),

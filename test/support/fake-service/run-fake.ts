@@ -37,7 +37,7 @@ import type { StateHookCall } from './store.js';
 
 type FakeMachines = ReturnType<typeof createFakeMachines>;
 /** An operation, alone or with its arguments. */
-type Request = FakeOperation | Partial<Record<FakeOperation, object>>;
+export type FakeScenarioRequest = FakeOperation | Partial<Record<FakeOperation, object>>;
 
 /** The section `compare` of the system file, and any keys of the scenario's `trials`. */
 interface FakeSettings extends Record<string, unknown> {
@@ -53,7 +53,7 @@ const CLIENTS = ['c1', 'c2'];
 
 /** Returns a scenario that races two operations, or injects faults into one. The operations `after` prepare its state. */
 export function createFakeScenario(
-  operations: readonly Request[],
+  operations: readonly FakeScenarioRequest[],
   { compare, reads, readsAfter, follows, ...settings }: FakeSettings = {},
   after: readonly FakeOperation[] = [],
 ): Scenario {

@@ -1,5 +1,5 @@
 import { isUnavailableCode } from '../../../history/error-codes.js';
-import { GIVEN_CLIENT, HTTP_STATUS } from '../../../history/event.js';
+import { GIVEN_CLIENT, HTTP_STATUS, userOfArguments } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
@@ -87,7 +87,9 @@ export function runGiven(
       } else if (!isUnavailable && mayRepeat() && isUnserved(scenario, request.name, completion!)) repeat(ordinal);
       else {
         const advice = unserved === undefined ? '' : `. ${adviseOnStart(unserved.count)}`;
-        done(`"${request.name}" ${describeEnding(completion!)}${advice}`);
+        const user = userOfArguments(request.arguments);
+        const sent = `"${request.name}"${user === undefined ? '' : ` by ${user}`}`;
+        done(`${sent} ${describeEnding(completion!)}${advice}`);
       }
     });
   }

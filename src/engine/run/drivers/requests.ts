@@ -1,4 +1,5 @@
 import { isUnavailableCode } from '../../../history/error-codes.js';
+import { USER_ARGUMENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
@@ -107,6 +108,8 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       state,
       ordinal: generated++,
     });
+    const { users } = operation;
+    if (users !== undefined) args[USER_ARGUMENT] = users[Math.floor(draw('user') * users.length)];
     const map = placement.of(client);
     if (route === 'sticky') {
       for (const [contact, account] of Object.entries(operation.contacts ?? {}))

@@ -1,5 +1,5 @@
 import type { RecordedOperation } from '../../../../checkers/core/rules/operations.js';
-import { harnessOf } from '../../../history/event.js';
+import { harnessOf, userOfArguments } from '../../../history/event.js';
 import { createLazyJson } from '../../../history/json/lazy-json.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { traitsOf } from '../../../history/traits.js';
@@ -81,6 +81,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const results = createEarlierResults(
     run.record,
     (name, completion) => classifyCompletion(run.system.spec, name, completion).class === 'acknowledged',
+    (name) => run.system.operations[name]?.users,
   );
   // Results may be large, and a long workload has many.
   const sources = new Set(
@@ -135,7 +136,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
           openCount--;
           if (completion !== undefined) options.onCompletion?.(request.name, completion);
           if (run.scenario.workload === undefined || isAuxiliary || sources.has(request.name))
-            results.remember(request.name, completion);
+            results.remember(request.name, completion, request.name, userOfArguments(request.arguments));
           if (!isHarness && !isAuxiliary) completedCount++;
           if (!isHarness && !isAuxiliary && completion?.kind === 'ok') successCount++;
           // The harness repeats a query that timed out. After an unusable reply, it would get the same one forever.

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { USER_ARGUMENT, userOfArguments } from '../../../history/event.js';
 import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
-import type { RequestList, SetupRequest } from '../../../systems/api/system.js';
+import type { GivenList, RequestList, SetupRequest } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
@@ -66,13 +67,17 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
 }
 
 /** Reports the errors in the `given` of a system file or a scenario. The arguments that it omits are generated. */
-export function validateGiven(
-  report: (error: FieldError) => void,
-  requests: readonly SetupRequest[],
-  operations: Operations,
-): void {
-  for (const [i, { operation: name, arguments: args }] of requests.entries()) {
-    const path = ['given', i];
+export function validateGiven(report: (error: FieldError) => void, entries: GivenList, operations: Operations): void {
+  const requests = listGivenRequests(entries, operations);
+  for (const [i, entry] of entries.entries())
+    if (typeof entry !== 'string' && Object.keys(entry).filter((key) => !isUserKey(entry, key)).length !== 1)
+      report({
+        path: ['given', i],
+        message: 'an entry of "given" needs one operation',
+        expected: '{login: {}, user: ann} or the like',
+      });
+  for (const [i, { operation: name, arguments: args, index }] of requests.entries()) {
+    const path = ['given', index];
     if (!Object.hasOwn(operations, name)) {
       report({ path, ...unknownNameFields('operation', name, Object.keys(operations)) });
       continue;
@@ -80,7 +85,10 @@ export function validateGiven(
     const { constants } = operations[name]!;
     for (const error of findArgumentErrors(operations[name]!, args))
       if (!listReferencesAt(args, error).some((one) => Object.hasOwn(operations, sourceOfReference(one))))
-        report({ ...error, path: [...path, name, ...error.path] });
+        report({
+          ...error,
+          path: error.path[0] === USER_ARGUMENT ? [...path, 'user'] : [...path, name, ...error.path],
+        });
     for (const reference of listReferences({ ...constants, ...args })) {
       const source = sourceOfReference(reference);
       if (Object.hasOwn(operations, source) && !requests.slice(0, i).some(({ operation }) => operation === source))
@@ -94,4 +102,37 @@ export function listSetupRequests(entries: RequestList) {
     const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
     return { operation, arguments: args };
   });
+}
+
+export interface GivenRequest extends SetupRequest {
+  /** The position of its entry. */
+  index: number;
+  user: string | undefined;
+}
+
+function isUserKey(entry: Fields, key: string): boolean {
+  return key === 'user' && (typeof entry.user === 'string' || Array.isArray(entry.user));
+}
+
+/** Returns the requests of `given` in order. An entry is sent once for each of its users, who by default are those of its operation. */
+export function listGivenRequests(entries: GivenList, operations: Operations = {}): GivenRequest[] {
+  return entries.flatMap((written, index) => {
+    const entry: Fields = typeof written === 'string' ? { [written]: {} } : written;
+    const operation = Object.keys(entry).find((key) => !isUserKey(entry, key));
+    if (operation === undefined) return [];
+    const args = (entry[operation] ?? {}) as Fields;
+    const named = isUserKey(entry, 'user') ? (entry.user as string | string[]) : userOfArguments(args);
+    return [named ?? operations[operation]?.users].flat().map((user) => ({
+      operation,
+      arguments: user === undefined ? args : { ...(insertUser(args, user) as Fields), [USER_ARGUMENT]: user },
+      index,
+      user,
+    }));
+  });
+}
+
+function insertUser(args: Fields, user: string): unknown {
+  return JSON.parse(JSON.stringify(args), (_, value) =>
+    typeof value === 'string' ? value.split('{user}').join(user) : value,
+  );
 }

@@ -8,7 +8,7 @@ import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
 import { nameMembersByGroup } from '../../../runtime/members/api/members.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
-import type { ConfigError, RequestList, System } from '../../../systems/api/system.js';
+import type { ConfigError, GivenList, System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import { withoutMatchingDigest } from '../plan-digest.js';
 import type { CompleteRegistries } from '../registries.js';
@@ -24,7 +24,7 @@ import { withMovingClients } from './moving-clients.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutsideAndMembers } from './outside.js';
 import { resolveProgram } from './program.js';
-import { listSetupRequests, validateGiven } from './references.js';
+import { listGivenRequests, validateGiven } from './references.js';
 import { resolveRequirements } from './requirements.js';
 import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
@@ -75,8 +75,11 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     traits,
   };
   const features = findRequiredFeatures(document, system);
-  const given = 'given' in value && document.isValid(['given']) ? listSetupRequests(value.given as RequestList) : [];
-  if (system !== undefined) validateGiven(document.report, given, system.operations);
+  const givenEntries = 'given' in value && document.isValid(['given']) ? (value.given as GivenList) : [];
+  const given = listGivenRequests(givenEntries, system?.operations).map(
+    ({ index: _index, user: _user, ...request }) => request,
+  );
+  if (system !== undefined) validateGiven(document.report, givenEntries, system.operations);
   if (given.length > 0 && 'program' in value)
     document.report({ path: ['given'], key: true, message: 'a whole program gets no requests' });
   const stepsAndTrials = resolveSteps(document, {

@@ -12,7 +12,7 @@ import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
 import { PROGRAM_SCHEMA } from './program.js';
 import { STALLS_SCHEMA } from './stalls.js';
-import { FINALLY_SCHEMA, REQUEST_LIST_SCHEMA, stepsSchema, trialsSchema } from './steps.js';
+import { FINALLY_SCHEMA, GIVEN_SCHEMA, stepsSchema, trialsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
 import { toleratesSchema } from './tolerates.js';
 import { workloadSchema } from './workload.js';
@@ -118,7 +118,7 @@ function topLevelSchema(
     given: {
       description:
         'The requests that run once, in order, before the workload or the steps and before any fault, each as OPERATION or {OPERATION: ARGUMENTS}.',
-      ...REQUEST_LIST_SCHEMA,
+      ...GIVEN_SCHEMA,
     },
     requirements: {
       description: 'The requirements that the scenario gives a node the chance to break, besides those of its steps.',

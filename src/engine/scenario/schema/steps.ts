@@ -266,10 +266,47 @@ export const FINALLY_SCHEMA: GrammarSchema = {
   examples: ['{balances: {n1: 10}}', '{anyOf: [{balances: {n1: 10}}, {balances: {n1: 6}}]}'],
 };
 
-/** The value of `setup` and `given`. */
+/** The value of `setup`. */
 export const REQUEST_LIST_SCHEMA = listSchema({
   anyOf: [
     { type: 'string' },
     { type: 'object', additionalProperties: { type: 'object' }, minProperties: 1, maxProperties: 1 },
   ],
+});
+
+const USER_NAME: GrammarSchema = { title: 'user', type: 'string', pattern: '^[^\\s{}]+$', examples: ['ann'] };
+
+export function usersSchema(description: string): GrammarSchema {
+  return {
+    description,
+    anyOf: [USER_NAME, { ...listSchema(USER_NAME), uniqueItems: true }],
+    examples: ['ann', '[ann, bob]'],
+  };
+}
+
+/** An entry that is just `{user: ARGUMENTS}` sends an operation of that name. `validateGiven` requires one operation in each entry. */
+export const GIVEN_SCHEMA = listSchema({
+  anyOf: [
+    { type: 'string' },
+    {
+      type: 'object',
+      properties: {
+        user: {
+          description: 'The user who sends it. With a list, each does, and `{user}` in its arguments is the name.',
+          anyOf: [...(usersSchema('').anyOf as GrammarSchema[]), { type: 'object' }],
+        },
+      },
+      patternProperties: {
+        '^(?!user$)': {
+          title: 'OPERATION',
+          description: 'Its arguments.',
+          type: ['object', 'null'],
+          examples: ['OPERATION'],
+        },
+      },
+      additionalProperties: false,
+      minProperties: 1,
+    },
+  ],
+  examples: ['login', '{login: {name: ann}}', '{login: {}, user: [ann, bob]}'],
 });

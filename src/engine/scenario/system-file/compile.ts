@@ -21,6 +21,7 @@ import { validateRenames } from './renames.js';
 import { compileRequests, fitLimitsToRequests } from './requests.js';
 import { linkSections } from './sections.js';
 import type { SystemFileSource } from './source.js';
+import { declareUsers } from './users.js';
 
 const NO_FAULTS = { loss: false, duplication: false, reordering: false, crashes: false };
 
@@ -35,6 +36,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const operationNames = Object.keys({ ...base?.operations, ...definitions });
   const own = compileOperations({ source, hasAccounts, operationNames }, definitions);
   const operations = { ...base?.operations, ...own.operations };
+  declareUsers(source, document, definitions, operations);
   const spec = compileSpec(source, document, base?.spec, own.messages);
   if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
   linkSections(source, document, spec, Object.keys(operations));
@@ -67,7 +69,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const others = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const setup = compileSetup(source, document, operations, checks);
-  validateGiven(source.report, listSetupRequests(document.given ?? []), operations);
+  validateGiven(source.report, document.given ?? [], operations);
   const configuration = compileConfiguration(source, document, base);
   const requests = compileRequests(source, document, definitions, operationNames);
   const limits = fitLimitsToRequests(source, document.limits, requests);

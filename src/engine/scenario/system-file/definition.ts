@@ -6,7 +6,7 @@ import type { CompareSettings } from '../../../history/trials.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { Body } from '../../../runtime/node-api/message.js';
-import type { RequestList, System } from '../../../systems/api/system.js';
+import type { GivenList, RequestList, System } from '../../../systems/api/system.js';
 
 type Fields = Record<string, unknown>;
 
@@ -41,7 +41,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   errorsIn?: string[];
   finalRead?: string | string[];
   setup?: RequestList | System['setup'];
-  given?: RequestList;
+  given?: GivenList;
   requests?: RequestSettings;
   compare?: boolean | CompareSettings;
   messages?: 'open' | Record<string, MessageDefinition | null>;
@@ -72,6 +72,8 @@ export interface OperationDefinition extends RequestSettings {
   /** A subject, or a message pattern of NestJS. */
   nats?: string | Fields;
   body?: unknown;
+  /** The user whose session the request has, or several. */
+  user?: string | string[];
   group?: string;
   port?: string;
   /** A generator for each argument, or a function that returns all arguments. */

@@ -8,7 +8,7 @@ import type { EndedOperation, SetupRequest, System } from '../../../systems/api/
 import { isPossibleSum } from '../../../systems/maelstrom/counters.js';
 import { distinctKeys } from '../../../systems/maelstrom/key-pool.js';
 import { hasAllElements } from '../../../systems/maelstrom/sets.js';
-import { listSetupRequests } from '../resolve/references.js';
+import { listGivenRequests, listSetupRequests } from '../resolve/references.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
@@ -32,7 +32,7 @@ export function compileFinalRead(
   const names = [finalRead].flat();
   for (const reference of names.flatMap((name) => operations[name]?.references ?? [])) {
     const needed = sourceOfReference(reference);
-    if (!listSetupRequests(given).some(({ operation }) => operation === needed))
+    if (!listGivenRequests(given).some(({ operation }) => operation === needed))
       source.report({
         path: ['finalRead'],
         message: `a final read needs {from: ${reference}}`,

@@ -10,11 +10,12 @@ import {
   listKeyPlaceholders,
   listRequestPlaceholders,
   REQUEST_RETRY_PAUSE_MS,
+  USER_PLACEHOLDER,
 } from '../../../runtime/members/api/requests.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import type { System } from '../../../systems/api/system.js';
 import { resolveDuration } from '../resolve/durations.js';
-import { listSetupRequests } from '../resolve/references.js';
+import { listGivenRequests } from '../resolve/references.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { OperationDefinition, RequestSettings, SystemDocument } from './definition.js';
@@ -29,6 +30,7 @@ import {
 } from './request-slips.js';
 import { requireKnownName } from './sections.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
+import { listNamedUsers } from './users.js';
 
 /** Compiles `http`, `nats` and `requests` into the data from which src/runtime/members/requests makes an adapter. */
 
@@ -220,9 +222,10 @@ function validatePlaceholders(scope: Scope, keys: FieldPath, template: unknown):
 /** `candidates` are the placeholders that a misspelled one may stand for. */
 function lookUpPlaceholder({ document, argumentNames }: Scope, name: string) {
   const first = sourceOfReference(name);
-  const sources = [...listSetupRequests(document.given ?? []).map(({ operation }) => operation), 'cookie'];
+  const sources = [...listGivenRequests(document.given ?? []).map(({ operation }) => operation), 'cookie'];
   const settings = Object.keys(document.config ?? {}).map((key) => `config.${key}`);
-  const known = [...(argumentNames ?? [first]), ...settings];
+  const user = listNamedUsers(document).length > 0 ? [USER_PLACEHOLDER] : [];
+  const known = [...(argumentNames ?? [first]), ...settings, ...user];
   return {
     isKnown: known.includes(name) || (first !== name && sources.includes(first)),
     candidates: [...known, ...(first === name ? [] : sources.map((one) => one + name.slice(first.length)))],

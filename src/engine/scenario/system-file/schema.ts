@@ -8,7 +8,7 @@ import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schem
 import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { limitsSchema } from '../schema/network.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
-import { REQUEST_LIST_SCHEMA } from '../schema/steps.js';
+import { GIVEN_SCHEMA, REQUEST_LIST_SCHEMA, usersSchema } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
 import { COMPARE_SCHEMA } from './compare.js';
 import { SPEC_SECTIONS } from './definition.js';
@@ -81,6 +81,7 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
     ),
     errors: errorsSchema('Rows of `errors` for this operation, as in `{20: {value: null}}`.'),
     errorsIn: errorFieldsSchema('Further fields of `errorsIn` for this operation. With `[]`, it has none.'),
+    user: usersSchema('The user whose cookies and results of `given` it has. With a list, two users also race.'),
     ...REQUEST_PROPERTIES,
   };
   return orEmpty(recordSchema(properties, []));
@@ -221,7 +222,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
     given: {
       description:
         'The requests that run once, in order and without faults, before each derived or generated scenario, each as OPERATION or {OPERATION: ARGUMENTS}.',
-      ...REQUEST_LIST_SCHEMA,
+      ...GIVEN_SCHEMA,
     },
     requests: REQUEST_SETTINGS_SCHEMA,
     compare: COMPARE_SCHEMA,

@@ -8,6 +8,8 @@ export interface OperationRow {
   operation: string;
   /** `given` is a request that the system file lists to set up the initial state. */
   kind: 'given' | 'update' | 'read';
+  /** For a request of `given`, the user who has sent it. */
+  user?: string | undefined;
   /** The updates that had to be sent first, other than those that supply its arguments. */
   after: readonly string[];
   /** How its request ended. Absent if it was never sent. */

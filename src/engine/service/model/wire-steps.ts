@@ -275,6 +275,11 @@ export function isStoreProtocol(protocol: TrafficExchange['protocol']): boolean 
   return ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
 }
 
+/** Returns whether the exchange is certainly a write. One that is not decoded has no role, and does not count. */
+export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
+  return role === 'write' && outcome !== 'error' && changedRows !== 0;
+}
+
 /** See `STEP_EFFECTS`. `transaction` has all exchanges of the transaction to which this one belongs, if there is one. */
 function effectOf(exchange: TrafficExchange, transaction: readonly TrafficExchange[] | undefined): WireStep['effect'] {
   if (exchange.transaction === 'end') return (transaction ?? [exchange]).some(mayWrite) ? 'lasting' : 'none';

@@ -1,17 +1,18 @@
 import { operationClassesOf } from '../../../../checkers/analysis/operation-classes.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import { findReportedError } from '../../../history/error-table.js';
-import { ADAPTER_NAME, GIVEN_CLIENT } from '../../../history/event.js';
+import { ADAPTER_NAME, GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import type { OperationProblem, OperationRow, RequestEnding } from '../model/operation-row.js';
 import { listBeforeRequests, omitRoutine } from '../model/routine.js';
 import type { TracedRun } from '../model/traced-run.js';
 import type { WireTrace } from '../model/wire-steps.js';
+import { hasWritten } from '../model/wire-steps.js';
 import { isVisibleWrite } from '../plan/unseen-writes.js';
 import { isObserved, listScriptedOperations, type OperationScript, scriptAlone } from './operation-scripts.js';
 import { changesReads, type FoundPreparations, type ScriptTrace, type Tracer } from './preparations.js';
-import { hasWritten, readTracedRequest } from './request-effects.js';
+import { readTracedRequest } from './request-effects.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
 
 /**
@@ -188,6 +189,7 @@ export function listGivenRows({ log, traffic, output = [] }: TracedRun, count: n
     return {
       operation: String(args(i).do),
       kind: 'given',
+      user: userOfArguments(args(i)),
       after: [],
       request,
       wrote: listWritten(caused, unprompted),

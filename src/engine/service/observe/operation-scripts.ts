@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { splitMix } from '../../run/drivers/requests.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from './script-writer.js';
 
 /**
  * Writes the scripts that exercise a system's operations. A script is a list of entries, which are requests and waits. With two
@@ -167,7 +167,8 @@ export function scriptTrial(
   { after, choice }: Preparation,
   changedDraw?: string,
 ): TrialScript {
-  const { request, prepare } = createScriptWriter(inputs, choice);
+  const { request, prepare, actAs } = createScriptWriter(inputs, choice);
+  actAs(findCommonUser(inputs, names));
   const preparing = prepare(names, after);
   const together = names.map((name, i) =>
     request(name, at[i], `c${i + 1}`, i === 1 || changedDraw === ALL_DRAWS ? changedDraw : undefined),

@@ -9,7 +9,8 @@ import {
   type TrialScript,
 } from './operation-scripts.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
-import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
+import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from './script-writer.js';
+import { BETWEEN_USERS, listRacesBetweenUsers } from './two-users.js';
 
 /**
  * Writes the scripts in which two operations race. A script is a list of requests and waits. That of `book` and `cancel` first sends a
@@ -76,10 +77,21 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
     ...(usual.after.length === 0 ? [scriptTrial(inputs, pair, [first, second], usual, ALL_DRAWS)] : []),
   ];
   const isPrepared = pair.some((name) => needed?.has(name));
+  const script = scriptPair(inputs, pair, usual);
+  const betweenUsers = listRacesBetweenUsers(inputs, pair)
+    .slice(0, 1)
+    .map((race) => ({
+      name: `${script.name} ${BETWEEN_USERS}`,
+      title: `${script.title}, ${BETWEEN_USERS}`,
+      subjects: pair,
+      entries: [...race.preparing, { together: race.together }, { wait: inputs.waits.between }],
+      firstRace: race,
+      since: INTRODUCED_IN.furtherRaces,
+    }));
   return {
-    ...scriptPair(inputs, pair, usual),
+    ...script,
     since: isPrepared ? Math.max(INTRODUCED_IN.preparations, since) : since,
-    variants: variants.map(scriptVariant),
+    variants: [...variants.map(scriptVariant), ...betweenUsers],
     listTrialScripts,
   };
 }
@@ -127,7 +139,8 @@ function scriptPair(
   // For example, [[n1, n2], [n1, n1]].
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];
   // `request` returns one request of the script, and `prepare` the requests and waits that must precede some operations.
-  const { request, prepare } = createScriptWriter(inputs, preparation.choice);
+  const { request, prepare, actAs } = createScriptWriter(inputs, preparation.choice);
+  actAs(findCommonUser(inputs, pair));
   // `given` are the requests that set up the initial state before every script.
   const { given } = inputs.pilot;
   // This read comes from the mix. A final read would not do, because a rule may assume that clients never send it.

@@ -1,9 +1,8 @@
 import { flattenReply, listColumnValues } from '../../../../checkers/compare/state/rows.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { areInConflict } from '../model/conflicts.js';
-import { mayWrite } from '../model/wire-steps.js';
+import { hasWritten, mayWrite } from '../model/wire-steps.js';
 import { isObserved, listAllReads, listScriptedOperations } from './operation-scripts.js';
-import { hasWritten } from './request-effects.js';
 import type { ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter } from './script-writer.js';
 import type { ServiceModel } from './service-model.js';

@@ -43,11 +43,6 @@ export function readTracedRequest(log: History, i: number, caused: readonly Traf
   return { ...request, ...classifyExchanges(caused) };
 }
 
-/** Returns whether the exchange is certainly a write. One that is not decoded has no role, and does not count. */
-export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
-  return role === 'write' && outcome !== 'error' && changedRows !== 0;
-}
-
 /**
  * Decides from its traffic what an acknowledged request has achieved. The adapter is the client that sends the
  * requests. A user's adapter may return the body of a 409 as if it were a result. The traffic then shows the refusal, whose reply is

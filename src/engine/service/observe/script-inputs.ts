@@ -10,12 +10,17 @@ export interface Preparation {
   choice?: number | undefined;
 }
 
-/** Both maps are by the name of the update that is prepared. */
+/** Whether a second user can repeat the preparation of an update with the `same` arguments as the first, with `other` ones, or not at all. */
+export type SecondUserArguments = 'same' | 'other' | 'none';
+
+/** The maps are by the name of the update that is prepared. */
 interface Preparations {
   /** For an update that does not work in the initial state: `cancel` is refused unless it follows `book`. */
   needed: ReadonlyMap<string, Preparation>;
   /** For one that works there, but has a second path: `close-account` also pays out the balance if it follows `deposit`. */
   further: ReadonlyMap<string, Preparation>;
+  /** For one that has several users. */
+  secondUser?: ReadonlyMap<string, SecondUserArguments>;
 }
 
 /** What it takes to write a script: a short list of requests and waits that exercises operations without faults. */

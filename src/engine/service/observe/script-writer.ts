@@ -1,3 +1,4 @@
+import { USER_ARGUMENT, userOfArguments } from '../../../history/event.js';
 import { holdersOf } from '../../../history/groups.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
@@ -23,6 +24,9 @@ import type { ScriptInputs } from './script-inputs.js';
  *
  * The writer also adds the requests that must come first. If `cancel` takes the ID that `book` returns, then `book` is a source of
  * `cancel`, and `prepare(['cancel'])` returns a request of `book` and a wait.
+ *
+ * If an operation has users, its requests come from the first, unless `actAs` names another of them. A user's request is prepared by the
+ * same user, as far as that user sends those operations.
  */
 
 /** How many members get a script's requests. If there is a leader, all do, because any of them may be the leader. */
@@ -50,7 +54,7 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
   // The pilot is the system's default scenario. Its `given` requests set up the initial state before every script.
   const { pilot, setup, hasLeader, waits, preparations } = inputs;
   const { operations } = pilot.definition;
-  const given = (pilot.given ?? []).map(({ operation }) => operation);
+  const { given = [] } = pilot;
   const header = createRunHeader(pilot, pilot.definition, { run: '', host: 'sim', identities: 'enforced' });
   const { nodes, config } = header;
   // Which members hold which data, if the data is sharded.
@@ -63,6 +67,18 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
   // A system may keep its session guarantees only for a client that stays with one member, unless it is linearizable.
   // So by default each member has its own client, and `c1` sends everything only if a client may change members.
   const mayChangeMember = setup.anyNode || pilot.checks.some(({ name }) => name === 'linearizability');
+
+  let actor: { user?: string | undefined; changed?: ChangedDraw | undefined } = {};
+
+  /** Makes this user send the following requests, if their operations allow it. `changed` applies to each of those. */
+  function actAs(user: string | undefined, changed?: ChangedDraw): void {
+    actor = { user, changed };
+  }
+
+  function chooseUser(name: string, preferred = actor.user): string | undefined {
+    const { users = [] } = operations[name];
+    return users.find((user) => user === preferred) ?? users[0];
+  }
 
   /** Returns the arguments of the next request, and the purposes of the draws that they took. */
   function drawArguments(name: string, at: string, client: string, changed?: ChangedDraw) {
@@ -92,11 +108,12 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
     name: string,
     at: string,
     client = `c${mayChangeMember ? 1 : nodes.indexOf(at) + 1}`,
-    changed?: ChangedDraw,
+    changed = actor.changed,
+    user = chooseUser(name),
   ) {
-    const { args } = drawArguments(name, at, client, changed);
+    const args = { ...drawArguments(name, at, client, changed).args, ...(user && { [USER_ARGUMENT]: user }) };
     const serving = nodesServing(operations[name], args, placement) ?? nodes;
-    sent.add(name);
+    sent.add(`${name} ${user}`);
     return {
       client,
       at: serving.includes(at) ? at : serving[nodes.indexOf(at) % serving.length],
@@ -105,10 +122,22 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
   }
 
   /** Sends a request to one member, or to every member if only the leader can serve it. */
-  function requestEverywhere(name: string): object[] {
+  const requestEverywhere = (name: string) => requestEverywhereAs(name, chooseUser(name));
+
+  function requestEverywhereAs(name: string, user: string | undefined): object[] {
     return chooseMembers(inputs)
       .slice(0, hasLeader ? undefined : 1)
-      .map((at) => request(name, at));
+      .map((at) => request(name, at, undefined, undefined, user));
+  }
+
+  /** Returns the operations whose results this user's request takes, as in `book.id`. One that `given` has sent is not needed again. */
+  function listSources(name: string, user: string | undefined): string[] {
+    const isGiven = (source: string) =>
+      given.some(
+        ({ operation, arguments: args }) =>
+          operation === source && (chooseUser(source, user) !== user || userOfArguments(args) === user || !user),
+      );
+    return (operations[name].references ?? []).map(sourceOfReference).filter((source) => !isGiven(source));
   }
 
   /**
@@ -117,19 +146,27 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
    * operations that are `done`, by default those that the script has already sent.
    */
   function prepare(subjects: readonly string[], after: readonly string[] = [], done = sent): object[] {
-    // An argument from the result of `book` is a reference such as `book.id`. A source that `given` has sent is not needed again.
-    const sourcesOf = (name: string) =>
-      (operations[name].references ?? []).map(sourceOfReference).filter((source) => !given.includes(source));
-    const send = (name: string): object[] =>
-      addIfAbsent(done, name)
-        ? [...sourcesOf(name).flatMap(send), ...requestEverywhere(name), { wait: waits.between }]
-        : [];
-    const sources = subjects.flatMap(sourcesOf);
-    return [
-      ...after,
-      ...sources.flatMap((source) => [...(preparations?.needed.get(source)?.after ?? []), source]),
-    ].flatMap(send);
+    function send(name: string, preferred: string | undefined): object[] {
+      const user = chooseUser(name, preferred);
+      if (!addIfAbsent(done, `${name} ${user}`)) return [];
+      const sources = listSources(name, user).flatMap((source) => send(source, user ?? preferred));
+      return [...sources, ...requestEverywhereAs(name, user), { wait: waits.between }];
+    }
+    const users = subjects.map((name) => chooseUser(name));
+    const sendSources = (name: string, i: number) =>
+      listSources(name, users[i])
+        .flatMap((source) => [...(preparations?.needed.get(source)?.after ?? []), source])
+        .flatMap((one) => send(one, users[i]));
+    return [...after.flatMap((name) => send(name, users.find(Boolean))), ...subjects.flatMap(sendSources)];
   }
 
-  return { drawArguments, request, requestEverywhere, prepare };
+  return { actAs, drawArguments, request, requestEverywhere, prepare };
+}
+
+/** Returns the first user who sends all of these operations that have users. The usual races are between that user's requests. */
+export function findCommonUser({ pilot }: ScriptInputs, names: readonly string[]): string | undefined {
+  const [first = [], ...others] = names
+    .map((name) => pilot.definition.operations[name].users)
+    .filter((users) => users !== undefined);
+  return first.find((user) => others.every((users) => users.includes(user)));
 }

@@ -22,6 +22,7 @@ import { type FoundPreparations, findPreparations, type Tracer } from './prepara
 import { readScriptTrace, readTrace, type TracedScript } from './read-trace.js';
 import { createRecordings, type Recordings, type ScriptRecorder, type TraceProblem } from './recordings.js';
 import type { ScriptInputs } from './script-inputs.js';
+import { findSecondUserArguments } from './two-users.js';
 
 /**
  * Finds the steps of each operation: the statements, commands and messages that its requests cause. Each operation gets a
@@ -49,7 +50,7 @@ export interface TracedSteps {
   /** The traffic of the members when they get no requests. */
   idle: WireTrace;
   /** The states in which the operations work. For example, `cancel` may work only after `book`. */
-  preparations: FoundPreparations;
+  preparations: FoundPreparations & ScriptInputs['preparations'];
   /** Traces a further script. A script that has already run is not run again. */
   trace(script: ScriptToTrace): Promise<TracedScript | TraceProblem>;
   /** The scripts whose steps are unknown. */
@@ -212,7 +213,8 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
   // An update that behaves differently in a further state is traced there too. Another result means that it took another path.
   for (const [name, further] of preparations.further)
     await collectSteps(scriptAlone(passInputs, name, further), further.hasOtherResult ? ' prepared' : '');
-  return { found, incomplete, waits: passInputs.waits, idle, preparations, trace };
+  const secondUser = await findSecondUserArguments({ ...passInputs, preparations }, tryTrace);
+  return { found, incomplete, waits: passInputs.waits, idle, preparations: { ...preparations, secondUser }, trace };
 }
 
 /** From this rate on, the traffic of idle members makes a long wait cost more than the script's requests. */

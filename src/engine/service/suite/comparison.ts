@@ -23,6 +23,7 @@ import { listOperationPairs } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { chooseMembers } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
+import { chooseTwoUsers, listRacesBetweenUsers } from '../observe/two-users.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
 import { describeSharedCrashes, type SharedCrash, shareCrashes } from './shared-crashes.js';
@@ -195,6 +196,7 @@ export async function scriptComparison(
     omissions: [
       ...describeUnshared(unshared.map(nameTrialSubject)),
       ...describeSharedCrashes(sharedCrashes),
+      ...describeUnpreparedUsers(inputs, racedPairs),
       ...describeFaultsOnMemory(faultedUpdates, special),
       ...describeUnseen(inputs.pilot, model),
     ],
@@ -217,7 +219,8 @@ function planPair(
       trialScripts: race.trialScripts,
       suffix: SPECIAL_RACES[race.kind],
       rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
-      since: race.kind === 'background' ? INTRODUCED_IN.furtherRaces : INTRODUCED_IN.specialRaces,
+      since:
+        race.kind === 'background' || race.kind === 'users' ? INTRODUCED_IN.furtherRaces : INTRODUCED_IN.specialRaces,
       isCold: race.kind === 'cold' || race.kind === 'memory',
       readsAfter: race.readsAfter,
     })),
@@ -356,6 +359,17 @@ function describeUnshared(pairs: readonly string[]): string[] {
   return pairs.length === 0
     ? []
     : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
+}
+
+function describeUnpreparedUsers(inputs: ScriptInputs, pairs: readonly OperationPair[]): string[] {
+  const names = pairs
+    .filter(({ subjects }) => chooseTwoUsers(inputs, subjects) && listRacesBetweenUsers(inputs, subjects).length === 0)
+    .map(({ subjects }) => nameTrialSubject(subjects));
+  return names.length === 0
+    ? []
+    : [
+        `The races of ${joinWithAnd(names)} between two users: the requests that prepare them were refused for the second.`,
+      ];
 }
 
 function describeFaultsOnMemory(faultedUpdates: readonly string[], { remembered }: SpecialStates): string[] {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { USER_ARGUMENT } from '../../../history/event.js';
 import { readReference, sourceOfReference } from '../../../history/references.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
@@ -16,8 +17,9 @@ import {
 import { combinePreparations } from '../observe/pair-scripts.js';
 import { findReadEffects, type ReadEffects } from '../observe/read-effects.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
-import { chooseMembers, createScriptWriter } from '../observe/script-writer.js';
+import { chooseMembers, createScriptWriter, findCommonUser } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
+import { BETWEEN_USERS, chooseTwoUsers, listRacesBetweenUsers } from '../observe/two-users.js';
 import { hasIdempotencyHeader } from '../perform/trial/stub-calls.js';
 import { hasWorkOnSameData } from '../plan/background-work.js';
 
@@ -30,6 +32,7 @@ import { hasWorkOnSameData } from '../plan/background-work.js';
  * - `sameKey`: both requests have the same idempotency key.
  * - `memory`: reads follow the race, and show what a member has cached in its memory.
  * - `background`: `cancel` takes its ID from an `order` of the same trial, and meets the job that this order has started.
+ * - `users`: Ann and Bob want the same seat. See two-users.ts.
  *
  * Each kind gets a scenario only where the recorded runs show that it can matter. Their number thus grows with the
  * operations, and not with the pairs. A trial script holds the requests to send `together`, and the entries `preparing`
@@ -47,6 +50,7 @@ export const SPECIAL_RACES = {
   sameKey: 'with one idempotency key',
   memory: 'with data in memory',
   background: 'during background work',
+  users: BETWEEN_USERS,
 } as const;
 
 export interface SpecialRace {
@@ -102,10 +106,19 @@ export function listSpecialRaces(
   if (needsColdRace(inputs, [name, other], writes, firstWrites))
     races.push({ kind: 'cold', trialScripts: inFirstState });
 
+  const betweenUsers = listRacesBetweenUsers(inputs, [name, other]).map((race) => ({ ...first, ...race }));
+  if (betweenUsers.length > 0) races.push({ kind: 'users', trialScripts: betweenUsers });
+
   // These three kinds race an update only with itself.
   if (other === name) {
     const limit = limits.get(name);
-    if (limit !== undefined) races.push({ kind: 'limit', trialScripts: [{ ...first, ...limit }] });
+    if (limit !== undefined) {
+      // A second user who needs no preparation may want the last unit too.
+      const isPrepared = betweenUsers[0]?.preparing.length === first.preparing.length;
+      const ofTwo = isPrepared ? [withUsers(limit.together, name, chooseTwoUsers(inputs, [name, name])!)] : [];
+      const trialScripts = [limit.together, ...ofTwo].map((together) => ({ ...first, ...limit, together }));
+      races.push({ kind: 'limit', trialScripts });
+    }
     add('swapped', swapArguments(inputs, name, first.together, writes));
     const hasKeyHeader = own.some(({ exchange }) => hasIdempotencyHeader(exchange));
     add('sameKey', shareKey(inputs, name, first.together, hasKeyHeader));
@@ -162,7 +175,8 @@ function scriptBackgroundRace(
   const { after, choice } = combinePreparations(
     [source, name].flatMap((one) => inputs.preparations?.needed.get(one) ?? []),
   );
-  const { request, prepare } = createScriptWriter(inputs, choice);
+  const { request, prepare, actAs } = createScriptWriter(inputs, choice);
+  actAs(findCommonUser(inputs, [source, name]));
   const [at, other] = chooseMembers(inputs);
   // The writer does not prepare an operation that it has already sent.
   const together = [request(source, at, 'c1'), { ...request(name, other, 'c2'), follows: true }];
@@ -181,6 +195,14 @@ const argumentsOf = (request: object, name: string): Arguments => Object(request
 
 function withArguments(requests: readonly object[], name: string, all: readonly Arguments[]): object[] {
   return requests.map((request, i) => ({ ...request, do: { [name]: all[i] } }));
+}
+
+function withUsers(requests: readonly object[], name: string, users: readonly string[]): object[] {
+  return withArguments(
+    requests,
+    name,
+    requests.map((request, i) => ({ ...argumentsOf(request, name), [USER_ARGUMENT]: users[i] })),
+  );
 }
 
 /**
@@ -278,6 +300,11 @@ function scriptMemoryRace(
       preparing,
       together: one.together.map((request) => ({ ...request, at })),
     })),
-    readsAfter: requests.slice(pair.length).map((request) => ({ ...request, client: 'c1' })),
+    readsAfter: reads.flatMap((read, i) => {
+      const request = { ...requests[pair.length + i], client: 'c1' };
+      // Each user may have a cache entry. But only the first has the results from which a read takes its arguments.
+      const { users, references } = inputs.pilot.definition.operations[read];
+      return users && !references ? withUsers(Array(users.length).fill(request), read, users) : request;
+    }),
   };
 }

@@ -42,6 +42,9 @@ export const REQUEST_RETRY_PAUSE_MS = 50;
 /** Many APIs have a field `type`. Such an argument has this name in a client's message, whose own type is the operation. */
 export const TYPE_ARGUMENT = '$type';
 
+/** Stands for the name of the request's user, unless an argument has this name. */
+export const USER_PLACEHOLDER = 'user';
+
 /** Other braces are text, as in JSON. */
 const PLACEHOLDER = /\\\{|\{([A-Za-z_][\w-]*(?:\.[^.\s{}]+)*)\}/g;
 

@@ -1,5 +1,5 @@
 import { unescape as decodePercents } from 'node:querystring';
-import { GIVEN_CLIENT } from '../../../history/event.js';
+import { GIVEN_CLIENT, USER_ARGUMENT } from '../../../history/event.js';
 import { describeReachedPaths, followReference, sourceOfReference } from '../../../history/references.js';
 import { type AdapterRequest, UnsentRequestError } from '../adapter/adapter.js';
 import {
@@ -13,6 +13,7 @@ import {
   listRequestPlaceholders,
   type PlaceholderLookup,
   TYPE_ARGUMENT,
+  USER_PLACEHOLDER,
 } from '../api/requests.js';
 import type { SessionCookie } from './cookies.js';
 
@@ -37,6 +38,9 @@ export interface BuiltRequest {
 export interface PlaceholderScope {
   /** Undefined for a probe, which only tests whether the service is up. */
   client: string | undefined;
+  user?: string | undefined;
+  /** Returns the users who have a result of this operation of `given`. */
+  listUsers?(operation: string): string[];
   config: Fields;
   cookies: readonly SessionCookie[];
   /** The results of the requests of `given`, by operation. */
@@ -59,7 +63,7 @@ const encodeUnprintable = createEncoder(/[^ -~]+/g);
 /** Throws UnsentRequestError if a value is missing. */
 export function buildDeclaredRequest(
   declared: DeclaredRequest,
-  { type: operation, [TYPE_ARGUMENT]: type, ...fields }: AdapterRequest,
+  { type: operation, [TYPE_ARGUMENT]: type, [USER_ARGUMENT]: _user, ...fields }: AdapterRequest,
   scope: PlaceholderScope,
 ): BuiltRequest {
   const args = { ...fields, ...(type !== undefined && { type }) };
@@ -96,8 +100,9 @@ export function buildDeclaredRequest(
 type Found = ({ value: unknown } | { why: string }) & { omitsHeader?: boolean };
 
 function findValue(name: string, operation: string, args: Fields, scope: PlaceholderScope): Found {
-  const { client, config, cookies, results } = scope;
+  const { client, user, config, cookies, results } = scope;
   if (Object.hasOwn(args, name)) return { value: args[name] };
+  if (name === USER_PLACEHOLDER && user !== undefined) return { value: user };
   const source = sourceOfReference(name);
   const key = name.slice(source.length + 1);
   if (key === '') return { why: 'it has no such argument', omitsHeader: true };
@@ -113,6 +118,13 @@ function findValue(name: string, operation: string, args: Fields, scope: Placeho
     if (cookie !== undefined) return { value: decodePercents(cookie.value!) };
     return { why: 'no reply has set that cookie. List the request that does under "given"', omitsHeader: true };
   }
+  // A guest has no token, and must not get that of another user.
+  const others = scope.listUsers?.(source) ?? [];
+  if (others.length > 0)
+    return {
+      why: `"${source}" has run only for ${others.join(', ')}. Send it as that user, or take the value as an argument {from: ${name}}`,
+      omitsHeader: true,
+    };
   // The login itself, and what precedes it, cannot have its token.
   const omitsHeader = client === undefined || client === GIVEN_CLIENT || source === operation;
   return { why: `"${source}" has not run. Add it to the "given" of this scenario`, omitsHeader };

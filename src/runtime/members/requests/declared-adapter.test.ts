@@ -82,6 +82,31 @@ test('the first retry comes soon, and the last at the end of the time', () => {
   expect([plan(1), plan(2), plan(3)]).toEqual([[5000], [50, 5000], [50, 500, 5000]]);
 });
 
+test('a user has only the own cookies, at every client, and falls back to the results without a user', () => {
+  const sessions = createRequestSessions();
+  const cookie = (value: string) => ({ name: 'sid', path: '/', value });
+  sessions.record({ client: 'given', cookie: cookie('anonymous') });
+  sessions.record({ client: 'given', user: 'ann', cookie: cookie('old') });
+  sessions.record({ hook: 'save-state' });
+  sessions.record({ client: 'c1', user: 'ann', cookie: cookie('renewed') });
+  const listValues = () => ['ann', 'bob', undefined].map((user) => sessions.cookiesOf('c2', user)[0]?.value);
+  expect(listValues()).toEqual(['renewed', undefined, 'anonymous']);
+  sessions.record({ hook: 'restore-state' });
+  expect(listValues()[0]).toBe('old');
+
+  sessions.record({ operation: 'shop', result: { id: 7 } });
+  sessions.record({ operation: 'login', user: 'ann', result: { token: 'of-ann' } });
+  function build(user: string, fields: Partial<DeclaredRequest>) {
+    const scope = { client: 'c1', config: {}, cookies: [], filledKeys: true, listUsers: sessions.listUsers };
+    const request = { type: 'op', $user: user };
+    return buildDeclaredRequest(declare(fields), request, { ...scope, user, results: sessions.givenResults(user) });
+  }
+  const fields = { target: '/{shop.id}/{user}', headers: { token: '{login.token}' } };
+  expect(build('ann', fields)).toMatchObject({ target: '/7/ann', headers: { token: 'of-ann' }, payload: '{}' });
+  expect(build('bob', fields).headers.token).toBeUndefined();
+  expect(() => build('bob', { target: '/{login.token}' })).toThrow('"login" has run only for ann');
+});
+
 describe('a reply on NATS', () => {
   const read = (reply: unknown, errorCode = '') =>
     toNatsResult({ text: JSON.stringify(reply), errorCode, errorText: '' }, 'nestjs');

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js';
 import { findReportedError, listErrorsIn } from '../../../history/error-table.js';
-import { GIVEN_CLIENT } from '../../../history/event.js';
+import { GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import { unwrapResult } from '../../../history/references.js';
 import type { Adapter, AdapterCluster, AdapterMember, AdapterRequest, AdapterRoute } from '../adapter/adapter.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
@@ -56,13 +56,16 @@ export function createDeclaredAdapter(
     const server = chooseServer(declared, connection.member, cluster);
     const host = server.host;
     const port = declared.port ? server.ports[declared.port] : 0;
-    const listCookies = () => sessions.cookiesOf(client);
+    const user = userOfArguments(request);
+    const listCookies = () => sessions.cookiesOf(client, user);
     const { filledKeys, spreadRetries, recordedHeaders } = conventions;
     const scope = {
       client,
+      user,
+      listUsers: sessions.listUsers,
       config: cluster.config,
       cookies: listCookies(),
-      results: sessions.givenResults(),
+      results: sessions.givenResults(user),
       filledKeys,
     };
     const built = buildDeclaredRequest(declared, request, scope);
@@ -80,13 +83,13 @@ export function createDeclaredAdapter(
       const reply = await sendHttpRequest({
         ...built,
         ...{ method: method!, host, port, signal, conventions, listCookies, isGiven: client === GIVEN_CLIENT },
-        onCookie: (cookie) => client && sessions.record({ client, cookie }),
+        onCookie: (cookie) => client && sessions.record({ client, user, cookie }),
       });
       const { status, headers, body } = reply;
       // An attempt that has failed may be repeated, and must not supply the placeholders of the next.
       if (status < 400) remember(route, request, { status, headers, body });
       if (DENYING_STATUSES.includes(status) && built.headers.cookie === undefined) {
-        const advice = explainWithheldCookie(scope.cookies, reply.target);
+        const advice = explainWithheldCookie(scope.cookies, reply.target) ?? explainMissingUser(client, user);
         if (advice)
           notify({ adapter: 'note', text: `"${request.type}" was denied with the status ${status}. ${advice}` });
       }
@@ -100,8 +103,13 @@ export function createDeclaredAdapter(
     return sendWithRetries(declared, settings, method === undefined ? sendOnNats : sendOnHttp);
   }
 
-  function remember({ client }: AdapterRoute, { type: operation }: AdapterRequest, result: unknown): void {
-    if (client === GIVEN_CLIENT) sessions.record({ operation, result });
+  function explainMissingUser(client: string | undefined, user: string | undefined): string | undefined {
+    const [example] = client === undefined || user !== undefined ? [] : sessions.listUsers();
+    return example && `It has no user, and so none of their sessions. If it needs one, add: user: ${example}`;
+  }
+
+  function remember({ client }: AdapterRoute, request: AdapterRequest, result: unknown): void {
+    if (client === GIVEN_CLIENT) sessions.record({ operation: request.type, user: userOfArguments(request), result });
   }
 
   return {

@@ -3,7 +3,7 @@ import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
-import { hasWritten } from '../../observe/request-effects.js';
+import { hasWritten } from '../../model/wire-steps.js';
 import { usesDataOf } from '../../plan/background-work.js';
 import { sendDuringWork } from './planned-trials.js';
 import { awaitCallback, type TrialTask } from './task.js';

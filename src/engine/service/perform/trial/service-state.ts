@@ -1,3 +1,4 @@
+import { USER_ARGUMENT } from '../../../../history/event.js';
 import type { StoreChange, StoredRow } from '../../../../history/store-changes.js';
 import type { OperationRequest } from '../../../../runtime/clients/session.js';
 import { describeGivenFailure } from '../../../run/drivers/given.js';
@@ -151,15 +152,18 @@ function fillTrialRequests(ports: TrialPorts): Map<OperationStep, OperationReque
 
 /**
  * Returns the requests of the final read. Each operation is sent once, with its constant arguments. A read whose only argument is `key`,
- * which is when `requestsFor` is set, is sent once for each key that the trials' requests use.
+ * which is when `requestsFor` is set, is sent once for each key that the trials' requests use. Each of its users sends it.
  */
 function planFinalReads(ports: TrialPorts, requests: readonly OperationRequest[]): OperationRequest[] {
   const { system } = ports.run;
   const { operations = [], requestsFor } = system.finalRead ?? {};
   const keys = new Set(requests.flatMap(({ arguments: { key } }) => key ?? []));
   return operations.flatMap((name) => {
-    const { constants, references } = system.operations[name];
+    const { constants, references, users } = system.operations[name];
     const argumentSets = requestsFor === undefined ? [constants] : [...keys].map((key) => ({ key }));
-    return argumentSets.map((args) => fillRequest(ports, name, ports.context.nodes[0], args, references));
+    const ofEachUser = users?.flatMap((user) => argumentSets.map((args) => ({ ...args, [USER_ARGUMENT]: user })));
+    return (ofEachUser ?? argumentSets).map((args) =>
+      fillRequest(ports, name, ports.context.nodes[0], args, references),
+    );
   });
 }

@@ -1,4 +1,5 @@
 import { describeTrialReply } from '../../../../../checkers/compare/trial-results.js';
+import { userOfArguments } from '../../../../history/event.js';
 import type { StoreChange, StoredRow } from '../../../../history/store-changes.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationCompletion, OperationRequest } from '../../../../runtime/clients/session.js';
@@ -33,7 +34,11 @@ export function* sendFinalReads(ports: TrialPorts, reads: readonly OperationRequ
     if (read.outcome !== 'acknowledged' && read.outcome !== 'not-found')
       throw new TrialError(`the final read "${request.name}" ${describeTrialReply(read)}`);
     const { key } = request.arguments;
-    addAsRows(tables, request.name, key === undefined ? read.reply : { key, result: read.reply });
+    addAsRows(
+      tables,
+      nameTable(request.name, request.arguments),
+      key === undefined ? read.reply : { key, result: read.reply },
+    );
   }
   return tables;
 }
@@ -49,9 +54,15 @@ export function* sendReadsAfter(
   const tables: ReplyTables = new Map();
   for (const step of ports.run.scenario.trials!.readsAfter ?? []) {
     const { reply } = yield* sendRead(ports, requestOf(step));
-    addAsRows(tables, `reply of ${step.operation}`, reply);
+    addAsRows(tables, nameTable(`reply of ${step.operation}`, step.arguments), reply);
   }
   return tables;
+}
+
+/** Each user's view is a table of its own, such as `cart.ann`. A waiver for `cart` covers them all. */
+function nameTable(name: string, args: Record<string, unknown>): string {
+  const user = userOfArguments(args);
+  return user === undefined ? name : `${name}.${user}`;
 }
 
 /** Sends a read through the client of the trials' first request. It gets the ID 0, which no request of a trial has. */
