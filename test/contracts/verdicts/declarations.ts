@@ -145,7 +145,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['system', ['check', 'property'], 'extends'],
   ['system', ['check', 'completion'], 'setup'],
   [FILES, ['completion'], 'given'],
-  ['scenario.given system.given', 'setting', 'user OPERATION'],
+  ['scenario.given system.given', 'setting', 'user'],
   ['system', ['check', 'effect'], 'compare'],
   ['system.compare', 'setting', 'ignore allow repeatable strict'],
   ['scenario', ['effect'], 'trials'],
