@@ -115,7 +115,6 @@ export const REVISION_CHANGES = {
   cpuLimit: [8, "`RLIMIT_CPU` counts a native program's virtual CPU time, not the host's."],
   movingCustomers: [8, "By default, the clients of `branch-bank`'s workload move, and messages are delayed."],
   retriedBodyErrors: [8, 'A retry that gets an error in the body of a reply below 400 counts as refused.'],
-  patientHolds: [8, "A trial's hold ends before the clients give up, unless background work needs a longer one."],
   sharedAllowances: [8, 'The nodes share their limits on messages and events, which are lower for all but heartbeats.'],
   ownFrames: [
     8,

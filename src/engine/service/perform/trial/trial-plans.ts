@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario, ScenarioTrials } from '../../../scenario/scenario.js';
@@ -203,7 +202,7 @@ function planHoldsOf(
     const full = toTest(hold, place, { atReply });
     const limitMs = (PATIENT_HOLD * scenario.limits.timeout) / 1e6;
     const isTooLong = hold.kind === 'delay' && hold.step.afterReplyMs < 0 && hold.limitMs > limitMs;
-    if (!isTooLong || !revisionOf(scenario).patientHolds) return full;
+    if (!isTooLong) return full;
     const shortened = toTest({ ...hold, limitMs }, place, { atReply });
     if (other.steps.some(({ lagMs }) => lagMs > limitMs))
       shortened.plans.push({ ...full.plans[0], outlastsClients: true });
