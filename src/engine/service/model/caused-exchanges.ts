@@ -26,6 +26,9 @@ import { getOrCreate, groupByKey } from '../../../support/collections.js';
  *
  * In real time, no timer keeps its rhythm, and a needless step may never occur again. So only the simulator tests for rhythm.
  *
+ * A periodic job that passes through a queue keeps no rhythm, and its messages have new IDs each time. It is recognized as a whole: a burst of
+ * several kinds of exchange is not caused if the idle run has each of them, with the same text and reply apart from IDs.
+ *
  * A worker may also wait at its server instead of polling, as with Redis's BLPOP. It sends that read before `book`, and
  * `book` wakes it by pushing a job. Such a woken exchange is dated by its reply, so that it is attributed to `book`.
  */
@@ -56,6 +59,12 @@ const WAIT_NS = 5e6;
 const TIMEOUT_NS = 500e6;
 /** An exchange that recurs this often follows any work at once by chance, so that is no evidence of a cause. */
 const BUSY_GAP_NS = 10e6;
+/** A silence of this length ends a burst. */
+const BURST_GAP_NS = 100e6;
+/** A burst with fewer kinds of exchange may be a request's late write that merely looks like a timer's. */
+const MIN_JOB_KINDS = 3;
+/** Long texts are clipped at a place that depends on the length of their IDs, so only this many characters are compared. */
+const COMPARED_LENGTH = 60;
 /** How many of a machine's latest caused events are compared with each exchange. */
 const MAX_RECENT_ACTIVITY = 64;
 
@@ -93,7 +102,9 @@ export function findCausedExchanges(
     getOrCreate(activityTimes, from, () => []).push(one.start, one.end ?? one.start);
     getOrCreate(activityTimes, to, () => []).push(one.arrival ?? one.start);
   }
+  const periodic = findPeriodicJobs(trace, idle, sideOf);
   return caused
+    .filter((one) => !periodic.has(one))
     .map((exchange) => ({ exchange, wasWoken: wasWoken(exchange) }))
     .map((one) => ({ ...one, time: one.wasWoken ? one.exchange.replied! : one.exchange.start }))
     .sort((a, b) => a.time - b.time);
@@ -143,6 +154,37 @@ function createCauseTest(trace: TracedTraffic, idle: TracedTraffic, sideOf: (mac
     // It looks like idle traffic and is on time. It is still caused if it follows caused work at once, unless that is by chance.
     return !trace.isRealTime && rhythm?.isBusy === false && followsCausedWork(one) && !ticks.has(one);
   };
+}
+
+/** Returns the exchanges of the bursts that only repeat what idle members do. */
+function findPeriodicJobs(
+  trace: TracedTraffic,
+  idle: TracedTraffic,
+  sideOf: (machine: string) => string,
+): Set<TrafficExchange> {
+  // Each word with a digit may be an ID or a time. A lone 0 stays, because it shows that a poll has found nothing.
+  const withoutIds = (text = '') =>
+    text.replace(/[\w.+/-]+/g, (word) => (word !== '0' && /\d/.test(word) ? '1' : word)).slice(0, COMPARED_LENGTH);
+  const keyOf = ({ from, to, message, request, reply }: TrafficExchange) =>
+    `${sideOf(from)} ${sideOf(to)} ${message} ${withoutIds(request)} ${withoutIds(reply)}`;
+  const idleKeys = new Set(idle.exchanges.map(keyOf));
+  const idleOutlines = new Set(idle.exchanges.map(outlineExchange));
+  const isKnown = (one: TrafficExchange) =>
+    one.outcome === 'unanswered' ? isBlockingRead(one) : idleKeys.has(keyOf(one));
+  const timeOf = (one: TrafficExchange) => (isBlockingRead(one) ? (one.replied ?? one.start) : one.start);
+  const bursts: TrafficExchange[][] = [];
+  for (const one of trace.exchanges.toSorted((a, b) => timeOf(a) - timeOf(b))) {
+    const burst = bursts.at(-1);
+    if (burst !== undefined && timeOf(one) - timeOf(burst.at(-1)!) < BURST_GAP_NS) burst.push(one);
+    else bursts.push([one]);
+  }
+  const isPeriodicJob = (burst: readonly TrafficExchange[]) => {
+    const kinds = new Set(burst.filter(({ role }) => role !== 'transaction').map(signatureOf));
+    // Other work of timers is recognized by its rhythm, which is more exact.
+    const usesQueue = burst.some((one) => isBlockingRead(one) || !idleOutlines.has(outlineExchange(one)));
+    return kinds.size >= MIN_JOB_KINDS && usesQueue && burst.every(isKnown);
+  };
+  return new Set(bursts.filter(isPeriodicJob).flat());
 }
 
 /** Numbers and UUIDs. The digits in `stage2` are part of a name. */

@@ -160,12 +160,20 @@ export function createStepMatcher(
     // A poll that has found work differs from idle ones only in its reply. An outline is the pattern with a simplified reply.
     isDistinct: (one) => !idleKinds.has(kindOf(one)) || !idleOutlines.has(outlineExchange(one)),
   };
-  // A blocking read needs no count. The matcher fires at a reply to such a read that idle members never get.
-  if (step.wasWoken)
-    return ({ isReply, exchange }) =>
-      isReply && recognition.isAlike(step.exchange, exchange) && recognition.isDistinct(exchange);
   const sentByRequest = steps.flatMap(({ exchange, wasWoken }) => (wasWoken ? [] : exchange));
   const address = locateStep(step, sentByRequest, idle, recognition);
+  if (step.wasWoken) {
+    // A blocking read needs no count. The matcher fires at a reply to such a read that idle members never get. If a periodic job
+    // gives them the step's reply too, it fires at the first such reply after the anchor.
+    const { anchor } = address;
+    const isStepReply = (exchange: TrafficExchange, sent: readonly TrafficExchange[]) =>
+      recognition.isDistinct(exchange) ||
+      (outlineExchange(exchange) === outlineExchange(step.exchange) &&
+        anchor !== undefined &&
+        listAnchors(anchor.example, sent, recognition).length >= anchor.nth);
+    return ({ isReply, exchange }, sent) =>
+      isReply && recognition.isAlike(step.exchange, exchange) && isStepReply(exchange, sent);
+  }
   return ({ isReply, exchange }, sent) =>
     isReply === atReply &&
     recognition.isAlike(address.example, exchange) &&
