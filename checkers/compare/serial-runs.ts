@@ -200,6 +200,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     listUncompared: () => listUncomparedPaths(index, bookkeeping, compared, settings, queues.listUses()),
     listUsedWaivers: () => [
       ...reader.listUsedPatterns(),
+      ...(settings.ignore ?? []).filter(queues.isNamedBy),
       ...repeatable.filter((pattern) => [...routes].some((route) => matchesIgnored(pattern, route))),
     ],
   };

@@ -113,6 +113,13 @@ test("so is one that resembles the keys of the service's queue", () => {
   expect(check([credit(5), BULL_LOG, key('orders:active')]).verdict).toBe('fail');
 });
 
+test("a waiver for a queue's records still counts as used", () => {
+  const serially = (order: string[]) => ({ changes: order.includes('pay') ? [credit(5), BULL_LOG] : [] });
+  const settings = { ignore: ['bull:*', 'bull:mail:events.jobId', 'rq:*'] };
+  const { check } = checkModelTrial(serially, { order: ['pay'], changes: [credit(5)] }, { settings });
+  expect(check.coverage.comparison!.usedWaivers).toEqual(settings.ignore.slice(0, 2));
+});
+
 test('jobs that serial runs leave queued are compared by their number and their payload', () => {
   const scheduled = (...jobs: StoredRow[]) => ({ ...key('schedule'), added: jobs });
   const verdictOf = (...jobs: StoredRow[]) =>

@@ -2,7 +2,7 @@ import type { StoreChange, StoredRow } from '../../../src/history/store-changes.
 import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
-import { type ChangedRow, flattenChanges, nameKeyTable, parseEmbeddedJson } from '../state/rows.js';
+import { type ChangedRow, flattenChanges, nameKeyTable, omitPaths, parseEmbeddedJson } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { JOB_QUEUES, type JobQueue, type JobState, type QueuePlace } from './table.js';
 
@@ -26,6 +26,8 @@ export interface QueueData {
   listLeftJobs(trial: TrialEvent): LeftJobs[];
   /** Returns the libraries that the observations have shown so far. */
   listUses(): QueueUse[];
+  /** Returns whether an entry of `compare.ignore` names some of their data. It is needless then, but no mistake. */
+  isNamedBy(pattern: string): boolean;
 }
 
 export interface QueueUse {
@@ -79,8 +81,14 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
         .filter((key) => runs.every((run) => countJobs(run, key) > 0)),
     ),
   );
+  const listOwned = () => [...references, ...ownersByTrial.keys()].flatMap((trial) => [...ownersOf(trial)]);
 
   return {
+    isNamedBy(pattern) {
+      const rows = flattenChanges(listOwned().map(([change]) => change));
+      const countCells = (all: ChangedRow[]) => sum(all.map(({ cells }) => cells.length));
+      return countCells(omitPaths(rows, (path) => matchesIgnored(pattern, path))) < countCells(rows);
+    },
     readRows: (trial) => [
       ...flattenChanges(trial.changes.filter((change) => !ownersOf(trial).has(change))),
       ...jobsOf(trial).flatMap((job) => (compared.has(keyOfJobs(job)) ? job.row : [])),
@@ -96,9 +104,8 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
       });
     },
     listUses() {
-      const owned = [...references, ...ownersByTrial.keys()].flatMap((trial) => [...ownersOf(trial)]);
       return Array.from(
-        groupByKey(owned, ([, { queue }]) => queue.library),
+        groupByKey(listOwned(), ([, { queue }]) => queue.library),
         ([library, own]) => ({ library, paths: [...new Set(own.map(([change]) => tableOf(change)))].sort() }),
       );
     },

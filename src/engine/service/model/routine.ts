@@ -1,6 +1,7 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { isBlockingRead, serverKindOf } from '../../../history/traffic/protocols.js';
+import { isStoreProtocol } from './wire-steps.js';
 
 /**
  * A member's routine is what it sends without any request, such as its polls and heartbeats. The poll that takes a request's job is a
@@ -9,11 +10,10 @@ import { isBlockingRead, serverKindOf } from '../../../history/traffic/protocols
 
 /** Returns the exchanges that precede the first request of a client. */
 export function listBeforeRequests(exchanges: readonly TrafficExchange[]): TrafficExchange[] {
-  const first = exchanges.findIndex(({ from, protocol, role }) => {
-    // The adapter, which plays the clients, also connects to the stores to save them.
-    const isToStore = ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
-    return from === ADAPTER_NAME && role !== 'housekeeping' && !isToStore;
-  });
+  // The adapter, which plays the clients, also connects to the stores to save them.
+  const first = exchanges.findIndex(
+    ({ from, protocol, role }) => from === ADAPTER_NAME && role !== 'housekeeping' && !isStoreProtocol(protocol),
+  );
   return exchanges.slice(0, first < 0 ? undefined : first);
 }
 

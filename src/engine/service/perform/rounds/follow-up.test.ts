@@ -1,4 +1,4 @@
-import { add, type FakeService, get, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import { add, type FakeService, get, remove, set, sleep } from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,
   describeFakeRun,
@@ -115,4 +115,39 @@ test('two successes are compared with requests that do not wait for background w
     return checks[0].violations.map(({ rule }) => rule);
   }
   expect([listViolations(true), listViolations(false)]).toEqual([[], ['both-succeeded']]);
+});
+
+describe('a job that a crash has left in a known queue', () => {
+  const TAKEN = 'asynq:{default}:active';
+  const redelivering = (write: typeof set | typeof add, leaseMs: number): FakeService => {
+    function* work() {
+      yield* exactlyOnce(write('points', 10));
+      yield* exactlyOnce(remove(TAKEN));
+    }
+    return {
+      *pay() {
+        yield* exactlyOnce(set(TAKEN, 1));
+        yield* work();
+      },
+      *start() {
+        if (!(yield* get(TAKEN))) return;
+        yield* sleep(leaseMs);
+        if (yield* get(TAKEN)) yield* work();
+      },
+    };
+  };
+  const CRASH_AFTER_WORK = createFakeScenario(['pay'], { first: 'crash after INCRBY points' });
+
+  test('is awaited although the data looks right, and in the simulator for as long as its default lease', () => {
+    expect(run(redelivering(set, 200_000))).toBe('pass');
+    expect(run(redelivering(add, 200_000), CRASH_AFTER_WORK)).toMatch(/^fail: .*points, value 20/);
+  });
+
+  test('is awaited in a hurried run too', () => {
+    expect(describeFakeRun(runFakeService(redelivering(add, 20_000), FAULTS, 'nats'))).toMatch(/^fail: .*points/);
+  });
+
+  test('is named if it never comes back', () => {
+    expect(run(redelivering(set, 1e9))).toMatch(/^pass; .*a job was left there/);
+  });
 });
