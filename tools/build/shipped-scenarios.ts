@@ -25,9 +25,13 @@ export function listShippedScenarios(): BuiltFile[] {
   return [{ path: SHIPPED_DIGESTS_FILE, contents: JSON.stringify([...new Set(digests)].sort()) }];
 }
 
-/** A run sees a scenario with its short forms expanded. Only the bundled steps use them, and parsing all files would slow the build. */
+/**
+ * A run sees a scenario with its short forms expanded. Parsing all files would slow the build, so this parses only those that may use
+ * short forms. test/contracts/verdicts/authors.test.ts fails if another file does.
+ */
 function readDocument(file: string): Record<string, unknown> {
   const document = Object(load(readFileSync(file, 'utf8')));
-  const mayUseShortForms = file.startsWith(join(PACKAGE_ROOT, 'scenarios')) && 'steps' in document;
-  return mayUseShortForms && document.system in SYSTEMS ? Object(openScenario(file).source) : document;
+  const isIn = (folder: string) => file.startsWith(join(PACKAGE_ROOT, folder));
+  const mayUseShortForms = isIn('bench/real-bugs/failures') || (isIn('scenarios') && document.system in SYSTEMS);
+  return mayUseShortForms && 'steps' in document ? Object(openScenario(file).source) : document;
 }

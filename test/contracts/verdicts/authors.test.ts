@@ -14,7 +14,7 @@ import { SET } from '../../support/verdicts/projects.js';
 
 const readDocument = (file: string) => Object(load(readFileSync(file, 'utf8')));
 const findFiles = (pattern: string, cwd = PACKAGE_ROOT) =>
-  globSync(pattern, { cwd, absolute: true, ignore: ['examples/**/{node_modules,runs}/**'] });
+  globSync(pattern, { cwd, absolute: true, ignore: ['{examples,bench}/**/{node_modules,runs}/**'] });
 
 function authorOfScenario({ source, workloadRevision = WORKLOAD_REVISION }: Scenario) {
   return authorOf({ scenario: source, workloadRevision });
@@ -30,6 +30,15 @@ test('every shipped scenario of a built-in system is recognized, also with --nod
     return [scenario, replaced, mixed, withSeed(replaced, 7)].some((one) => authorOfScenario(one) !== 'touchstone');
   });
   expect(unrecognized).toEqual([]);
+});
+
+test('every other shipped scenario is recognized', () => {
+  const files = findFiles('{scenarios,examples,bench}/**/*.yaml').filter((file) => {
+    const { system } = readDocument(file);
+    return system !== undefined && (!(system in SYSTEMS) || file.startsWith(join(PACKAGE_ROOT, 'bench')));
+  });
+  expect(files.length).toBeGreaterThan(50);
+  expect(files.filter((file) => authorOfScenario(openScenario(file)) !== 'touchstone')).toEqual([]);
 });
 
 test("a shipped scenario with another fault is the user's", () => {
