@@ -12,7 +12,8 @@ import { runEachAlone } from './run-round.js';
 
 /**
  * Shows in a dry run what the comparison will leave out. A round is a scenario's serial runs and trials. It begins with the serial
- * runs of each single request, and learns from them what is noise. A preview performs only that beginning, in just enough scenarios to see each operation work once.
+ * runs of each single request, and learns from them what is noise. A preview performs only that beginning,
+ * in just enough scenarios to see each operation work once.
  *
  * Noise is data that differs between equal runs, such as IDs. A control is an extra run that finds its cause. The costliest one starts all
  * members twice more (two fresh starts).
