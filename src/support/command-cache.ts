@@ -14,6 +14,7 @@ const LOCK_POLL_MS = 20;
 
 let ownFolder: string | undefined;
 let activeCommands = 0;
+const memos: Map<unknown, unknown>[] = [];
 
 /** Runs a command. Calls of the library that overlap share a cache, which ends with the last. */
 export async function withCommandCache<Result>(command: () => Promise<Result>): Promise<Result> {
@@ -34,6 +35,14 @@ export function shareCommandCache(): Record<string, string> {
 export function discardCommandCache(): void {
   if (ownFolder !== undefined) removeGuardedFolder(ownFolder);
   ownFolder = undefined;
+  for (const memo of memos) memo.clear();
+}
+
+/** Returns a map for this process's own copies of what the cache holds. It is emptied when the command ends. */
+export function createCommandMemo<Key, Value>(): Map<Key, Value> {
+  const memo = new Map<Key, Value>();
+  memos.push(memo);
+  return memo;
 }
 
 function findFolder(): string | undefined {

@@ -74,13 +74,23 @@ function describeFile(path: string): string {
   return stats.isFile() ? [stats.mode & constants.S_IRWXU, stats.size, crc32(readFileSync(path))].join(' ') : '';
 }
 
-/** Removes the folders of a kind, except the `kept` that were used last. */
-export function pruneCache(root: string, kind: string, kept: number): void {
+/** Removes the folders of a kind, except the `kept` that were used last, or as many of those as fit into `maxBytes`. */
+export function pruneCache(root: string, kind: string, kept: number, maxBytes?: number): void {
   const folders = readdirSync(root)
     .filter((name) => name.startsWith(`${kind}-`))
-    .map((name) => ({ name, usedAt: lstatSync(join(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .map((name) => join(root, name))
+    .map((path) => ({ path, usedAt: lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
     .sort((a, b) => b.usedAt - a.usedAt);
-  for (const { name } of folders.slice(kept)) rmSync(join(root, name), { recursive: true, force: true });
+  let bytes = 0;
+  for (const [index, { path }] of folders.entries()) {
+    if (maxBytes !== undefined) bytes += ignoreErrors(() => measureFolder(path)) ?? 0;
+    if (index >= kept || bytes > (maxBytes ?? Infinity)) rmSync(path, { recursive: true, force: true });
+  }
+}
+
+function measureFolder(folder: string): number {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return names.reduce((bytes, name) => bytes + lstatSync(join(folder, name)).size, 0);
 }
 
 /** Returns the user's cache, or undefined if no private folder can be created. */

@@ -21,6 +21,9 @@ typedef struct {
   const bool *change;  // If set, the test applies only in revisions with that change.
 } Condition;
 
+// What a call learns about a file, besides its status and contents. Removing or replacing a folder reveals whether it is empty.
+typedef enum { FINDS, LISTS, READS_ATTRIBUTES, EXECUTES } FileUse;
+
 // table.c
 enum { CALL_COUNT = 512, MAX_CONDITIONS = 3 };
 typedef struct {
@@ -28,6 +31,10 @@ typedef struct {
   Handler *handler;                   // NULL if the kernel runs it without a stop.
   Condition only_if[MAX_CONDITIONS];  // If there are any, the handler is needed only when one holds.
   bool serves_terminal;               // The conditions do not apply to a program with a terminal.
+  // A letter for each argument, up to the last that names a file: `p` for a path, `d` for a descriptor and `-` for any other.
+  // The path in `dp` is relative to the descriptor. A descriptor alone counts only if the call reveals more than opening it did.
+  const char *files;
+  FileUse use;
 } CallEntry;
 extern const CallEntry call_table[CALL_COUNT];
 
@@ -37,6 +44,8 @@ int install_filter(void);
 void stop_at_call(Thread *thread, int number);
 
 // serving.c
+// Returns NULL if the call is unsupported.
+const CallEntry *find_call(long number);
 const char *name_of_call(long number);
 // After RUN, the thread must run before any other does.
 Outcome serve_call(Thread *thread);

@@ -28,7 +28,8 @@ static void emit_call(int number, const CallEntry *entry) {
   int jump = instruction_count;
   emit(BPF_JMP | BPF_JEQ, number, 0);
   for (int i = 0; i < MAX_CONDITIONS && entry->only_if[i].test != NO_TEST; i++) emit_condition(entry->only_if[i]);
-  emit(BPF_RET, is_recording && needs_recording(number) ? SECCOMP_RET_TRACE | ONLY_TO_RECORD : SECCOMP_RET_ALLOW, 0);
+  bool is_observed = (is_recording && needs_recording(number)) || (settings.reports_lookups && entry->files);
+  emit(BPF_RET, is_observed ? SECCOMP_RET_TRACE | ONLY_TO_RECORD : SECCOMP_RET_ALLOW, 0);
   instructions[jump].jf = instruction_count - jump - 1;
 }
 

@@ -3,12 +3,12 @@
 
 enum { SYSCALL_LENGTH = 2 };
 
-static const CallEntry *find_entry(long number) {
+const CallEntry *find_call(long number) {
   return number >= 0 && number < CALL_COUNT && call_table[number].name ? &call_table[number] : NULL;
 }
 
 const char *name_of_call(long number) {
-  const CallEntry *entry = find_entry(number);
+  const CallEntry *entry = find_call(number);
   return entry ? entry->name : "-";
 }
 
@@ -27,7 +27,7 @@ static void reenter_call(Thread *thread) {
 }
 
 Outcome serve_call(Thread *thread) {
-  const CallEntry *entry = find_entry(thread->call.number);
+  const CallEntry *entry = find_call(thread->call.number);
   calling_pid = thread->process->pid;
   if (!entry) refuse("call", "%ld", thread->call.number);
   unwatch_all(thread);

@@ -49,6 +49,9 @@ void mark_changed(Inode *inode, int fd);
 
 // paths.c
 enum { MAX_NAME = 3 * PATH_MAX };
+bool read_link(const char *link, char target[PATH_MAX]);
+// `folder` and `name` may lie in `path`. Returns false if the result is too long.
+bool join_path(char path[PATH_MAX], const char *folder, const char *name);
 void read_descriptor_path(int fd, char path[PATH_MAX]);
 // Reads a path that is relative to the descriptor `folder`, and makes it absolute. Returns false if the call must fail.
 bool read_path(const Thread *thread, long folder, long address, char path[PATH_MAX]);
@@ -58,8 +61,10 @@ bool resolve_parent(char path[PATH_MAX]);
 const char *path_within(const char *path, const char *folder);
 // Formats a resolved path for a frame. Returns false if it is outside the data folder.
 bool format_stored_name(const char *path, char name[MAX_NAME]);
-// Reports a path outside the data folder before the program uses it, if the settings ask for that. `use` is "open" or "stat".
-void report_lookup(const Thread *thread, long folder, long address, const char *use);
+
+// lookups.c
+// Reports the names outside the data folder to which an absolute path leads. Only the last one has this use.
+void report_lookup(const char *path, FileUse use);
 
 // scratch.c
 // Notes that the program writes to a resolved path outside its data folder.

@@ -41,7 +41,6 @@ Outcome open_file(Thread *thread, const long *args) {
     perform_instead(thread, with_argument(thread, path_index, SHARED_PAGE_ADDRESS + offsetof(SharedPage, path)));
     return DONE;
   }
-  report_lookup(thread, folder, args[path_index], "open");
   // This would be the user's terminal. Programs fall back on stdin.
   if (settings.has_terminal && equals(path, "/dev/tty")) return finish(thread, -ENXIO);
   report_if_hidden(path);

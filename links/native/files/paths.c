@@ -3,7 +3,7 @@
 
 #include "files/files.h"
 
-static bool read_link(const char *link, char target[PATH_MAX]) {
+bool read_link(const char *link, char target[PATH_MAX]) {
   long length = readlink(link, target, PATH_MAX - 1);
   target[MAX(length, 0)] = '\0';
   return length > 0;
@@ -15,7 +15,7 @@ void read_descriptor_path(int fd, char path[PATH_MAX]) {
   read_link(link, path);
 }
 
-static bool join_path(char path[PATH_MAX], const char *folder, const char *name) {
+bool join_path(char path[PATH_MAX], const char *folder, const char *name) {
   char joined[PATH_MAX];
   int length = snprintf(joined, sizeof joined, "%s/%s", equals(folder, "/") ? "" : folder, name);
   if (length >= PATH_MAX) return false;
@@ -57,19 +57,6 @@ bool resolve_parent(char path[PATH_MAX]) {
 const char *path_within(const char *path, const char *folder) {
   size_t length = strlen(folder);
   return strncmp(path, folder, length) == 0 && (path[length] == '\0' || path[length] == '/') ? path + length : NULL;
-}
-
-void report_lookup(const Thread *thread, long folder, long address, const char *use) {
-  char path[PATH_MAX];
-  char resolved[PATH_MAX];
-  if (!settings.reports_lookups || !read_path(thread, folder, address, path)) return;
-  // A symbolic link or ".." may lead out of the data folder.
-  const char *target = path_within(path, DATA_FOLDER) && realpath(path, resolved) ? resolved : path;
-  if (path_within(target, DATA_FOLDER) && !strstr(target, "/../")) return;
-  long previous = last_frame_at;
-  send_payload(target, (long)strlen(target), "ask lookup %s", use);
-  last_frame_at = previous;
-  await_answer();
 }
 
 bool format_stored_name(const char *path, char name[MAX_NAME]) {

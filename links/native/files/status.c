@@ -81,7 +81,6 @@ Outcome get_status(Thread *thread, const long *args) {
     return FINISH_WITH(thread, address, status);
   }
   if (thread->call.number != SYS_fstat) refuse_lost_file(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder]);
-  if (thread->call.number != SYS_fstat) report_lookup(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], "stat");
   long result = perform(thread);
   if (result == -ENOENT && read_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) report_if_hidden(path);
   if (result < 0 || !READ(thread, address, status)) return DONE;

@@ -84,6 +84,7 @@ bool read_socket_path(const Thread *thread, long address, long length, char path
   if (name.sun_family != AF_UNIX || name.sun_path[0] == '\0') return false;
   int start = name.sun_path[0] == '/' ? 0 : snprintf(path, PATH_MAX, "/proc/%d/cwd/", thread->tid);
   snprintf(path + start, PATH_MAX - start, "%.*s", (int)sizeof name.sun_path, name.sun_path);
+  if (settings.reports_lookups) report_lookup(path, FINDS);
   return true;
 }
 

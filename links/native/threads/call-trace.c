@@ -25,10 +25,11 @@ static void trace_text(const char *text, long size) {
   fputc('"', call_trace);
 }
 
-// Returns the index of the argument that is a path to open or to inspect, or -1.
+// Returns the index of the first argument that is a path, or -1.
 static int find_path_argument(long call) {
-  if (call == SYS_openat || call == SYS_newfstatat) return 1;
-  return call == SYS_open || call == SYS_stat || call == SYS_lstat ? 0 : -1;
+  const CallEntry *entry = find_call(call);
+  const char *letter = entry && entry->files ? strchr(entry->files, 'p') : NULL;
+  return letter ? (int)(letter - entry->files) : -1;
 }
 
 void trace_stop(const Thread *thread) {

@@ -340,6 +340,10 @@ void note_poll_result(Thread *thread, bool has_result);
 void count_busy_call(Thread *thread);
 void check_memory_use(void);
 
+// files/lookups.c
+// Reports the files of the call at whose entry the thread has stopped.
+void report_lookups(const Thread *thread);
+
 // startup/startup.c
 typedef enum { STARTED, STARTING, ENDING } StartupPhase;
 extern StartupPhase startup_phase;

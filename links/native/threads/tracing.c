@@ -122,7 +122,6 @@ static void run_until_event(Thread *thread, int how) {
   long signal = thread->signal_to_deliver;
   thread->signal_to_deliver = 0;
   thread->is_stopped = false;
-  stop_count++;
   ptrace(how, thread->tid, 0, signal);
   while (!thread->is_stopped) collect_event();
   if (thread->state == DEAD) reap_killed_processes();
@@ -152,10 +151,13 @@ static bool has_stopped_only_to_record(const Thread *thread) {
 }
 
 void resume(Thread *thread, int how) {
-  while (thread->state != DEAD) {
+  for (bool is_first = true; thread->state != DEAD; is_first = false) {
+    // A loop of calls that stop only for their lookups must still be found to spin.
+    if (is_first || is_recording) stop_count++;
     run_until_event(thread, is_recording && enters_recorded_call(thread) ? PTRACE_SYSCALL : how);
-    if (!is_recording) return;
-    if (record_stop(thread) ? how == PTRACE_SYSCALL : !has_stopped_only_to_record(thread)) return;
+    if (!is_recording && !settings.reports_lookups) return;
+    if (settings.reports_lookups && is_at_entry(thread)) report_lookups(thread);
+    if (is_recording && record_stop(thread) ? how == PTRACE_SYSCALL : !has_stopped_only_to_record(thread)) return;
   }
 }
 

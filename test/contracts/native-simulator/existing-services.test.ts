@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { findNativeLink } from '../../../src/runtime/hosts/sim/native/build.js';
@@ -43,17 +42,18 @@ for (const [host, addresses] of [
 
 const IDLE = 'exec sleep 1000';
 
-testService('a kept installation gives the same history, until a file that the schema includes changes', async () => {
+testService('a kept database gives the same history, until a file that the schema includes changes', async () => {
   const included = write('included.sql', 'CREATE TABLE t AS SELECT random(), now();');
   const adapter = write('adapter.mjs', 'export default { open() {}, invoke: async () => ({}) };');
   const db = { use: 'postgres', schema: write('schema.sql', `\\i ${included}`) };
   const command = `psql "$DATABASE_URL" -c 'TABLE t' && ${IDLE}`;
-  const members = { count: 1, command, ready: '1 row', groups: { db } };
+  const migrate = `psql "$DATABASE_URL" -c 'INSERT INTO t SELECT random(), now()'`;
+  const members = { count: 1, command, migrate, ready: '2 rows', groups: { db } };
   const system = write('system.yaml', { name: 'service', adapter, operations: { ask: {} }, members });
   const scenario = write('scenario.yaml', { system, steps: ['ask'] });
   const cache = mkdtempSync(join(folder, 'cache-'));
   const env = { ...process.env, XDG_CACHE_HOME: cache, TOUCHSTONE_NATIVE_LINK: dirname(findNativeLink()) };
-  // A process remembers its installations, so each command needs its own.
+  // Only a process of its own can have another cache.
   function simulate() {
     const out = mkdtempSync(join(folder, 'out-'));
     const args = [compiledEntry('src/cli/main.ts'), 'run', scenario, '--sim', '--seed', '1', '--out', out];
@@ -63,20 +63,17 @@ testService('a kept installation gives the same history, until a file that the s
   }
   const root = join(cache, 'touchstone', 'installations');
   const listWriteTimes = () => readdirSync(root).map((name) => statSync(join(root, name, 'install')).mtimeMs);
-  // Nothing is kept that depends on a file which has just changed.
-  const aged = sleep(2000);
   // This file makes the cache unusable.
   mkdirSync(dirname(root), { mode: 0o700 });
   writeFileSync(root, '');
   const { files } = simulate();
   expect(files.join()).toMatch(/random=0\.\d+/);
   rmSync(root);
-  await aged;
   expect(simulate().files).toEqual(files);
-  const [writtenAt] = listWriteTimes();
-  expect(writtenAt).toBeDefined();
+  const writeTimes = listWriteTimes();
+  expect(writeTimes).toHaveLength(2);
   expect(simulate().files).toEqual(files);
-  expect(listWriteTimes()).toEqual([writtenAt]);
+  expect(listWriteTimes()).toEqual(writeTimes);
   writeFileSync(included, 'CREATE NOVELTY;');
   expect(simulate().stdout).toMatch(/^BROKEN .*NOVELTY/s);
 });

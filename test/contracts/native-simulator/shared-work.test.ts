@@ -29,7 +29,7 @@ function writeProject(mode: 'durable' | 'volatile') {
     members: {
       count: 1,
       ports: ['client'],
-      install: `cp ${TESTDATA}/installed-set.py set.py`,
+      install: `cp ${TESTDATA}/installed-set.py set.py # Only for ${folder}, so nothing is kept yet.`,
       command: `python3 -S set.py {host} {port.client} ${mode}`,
     },
   });
@@ -56,10 +56,10 @@ async function countInstallations(folder: string, ...args: string[]) {
   return { code, installations, out, err };
 }
 
-testNatively('run installs once for all files, and again in the next command', async () => {
+testNatively('run installs once for all files, and not in the next command', async () => {
   const { folder, files } = writeProject('durable');
   expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
-  expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 1 });
+  expect(await countInstallations(folder, 'run', ...files)).toMatchObject({ code: 0, installations: 0 });
 });
 
 testNatively('a search, its shrinker and the nearby schedules of the fix each install once', async () => {

@@ -1,20 +1,16 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { load } from 'js-yaml';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { probeNativeLink } from '../../../../test/support/native-link.js';
 import { LATEST_SETTINGS } from '../../../history/revisions.js';
-import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { whyNativeLinkUnavailable } from '../../hosts/sim/native/build.js';
+import type { FileUse } from '../../hosts/sim/native/program.js';
 import type { MemberGroupSection } from '../api/members.js';
-import { keepInstallation } from './install-cache.js';
-import type { MemberSetup } from './programs.js';
+import { keepResult } from './install-cache.js';
+import { createCommandProgram, type MemberSetup } from './programs.js';
 
 const testNatively = testUnlessMissing(probeNativeLink());
-const readGroup = (name: string) =>
-  load(readFileSync(join(PACKAGE_ROOT, `groups/${name}.yaml`), 'utf8')) as MemberGroupSection;
-const { install } = readGroup('postgres');
 const { env } = process;
 let folder: string;
 let root: string;
@@ -27,8 +23,6 @@ beforeEach(() => {
   mkdirSync(join(folder, 'home'));
   writeFileSync(join(folder, 'home/input'), 'one');
   process.env = { PATH: '/usr/bin', HOME: join(folder, 'home'), XDG_CACHE_HOME: folder };
-  // The files of a test must not count as just changed.
-  jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 60_000);
 });
 afterEach(() => {
   process.env = env;
@@ -36,9 +30,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Returns whether the installation had to run. It opens `path` and returns `result`. */
-function installs(keys: Partial<MemberGroupSection> = {}, path = '/run/home/input', result: unknown = [1]): boolean {
-  const group = { command: 'true', install, ...keys };
+/** Returns whether the installation had to run. It uses `path` and returns `result`. */
+function installs(
+  keys: Partial<MemberGroupSection> = {},
+  path = '/run/home/input',
+  use: FileUse = 'find',
+  result: object | string = { disk: 1 },
+): boolean {
+  const group = { command: 'true', install: 'true', ...keys };
   const member = {
     name: 'db1',
     index: 0,
@@ -58,27 +57,45 @@ function installs(keys: Partial<MemberGroupSection> = {}, path = '/run/home/inpu
     group,
     scope,
     machine: { revision: LATEST_SETTINGS },
-  };
+  } as unknown as MemberSetup;
   let hasRun = false;
-  const returned = keepInstallation(setup as unknown as MemberSetup, 1, ({ onLookup }) => {
-    hasRun = true;
-    onLookup?.(path, true);
-    return result;
-  });
-  expect(returned).toEqual(result);
+  const returned = keepResult(
+    () => ({ programs: [[setup, createCommandProgram(group.install, setup, {})]], details: 1 }),
+    ({ onLookup }) => {
+      hasRun = true;
+      onLookup?.(path, use);
+      return result;
+    },
+  );
+  expect(returned).toEqual(typeof result === 'string' ? result : expect.objectContaining(result));
   return hasRun;
 }
 
-for (const [event, path, changed] of [
-  ['a file changes', '/run/home/input', 'input'],
-  ['a missing file appears', '/run/home/new', 'new'],
-  ['an opened folder gets an entry', '/run/home', 'new'],
+for (const [event, path, use, changed] of [
+  ['a file changes', '/run/home/input', 'find', 'input'],
+  ['a missing file appears', '/run/home/new', 'find', 'new'],
+  ['a listed folder gets an entry', '/run/home', 'list', 'new'],
 ] as const)
   testNatively(`installs again after ${event}`, async () => {
-    expect([installs({}, path), installs({}, path)]).toEqual([true, false]);
+    // The files must not count as just changed.
+    jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 60_000);
+    expect([installs({}, path, use), installs({}, path, use)]).toEqual([true, false]);
     writeFileSync(join(folder, 'home', changed), 'other');
-    expect([installs({}, path), installs({}, path)]).toEqual([true, false]);
+    expect([installs({}, path, use), installs({}, path, use)]).toEqual([true, false]);
   });
+
+testNatively('notices a change that the times of a file do not show', async () => {
+  const input = join(folder, 'home/input');
+  const stats = statSync(input);
+  const { lstatSync } = fs;
+  jest.spyOn(Date, 'now').mockReturnValue(stats.ctimeMs);
+  jest
+    .spyOn(fs, 'lstatSync')
+    .mockImplementation((path, options) => (path === input ? stats : lstatSync(path, options)));
+  expect([installs({}, input), installs({}, input)]).toEqual([true, false]);
+  writeFileSync(input, 'two');
+  expect(installs({}, input)).toBe(true);
+});
 
 testNatively('installs again for other files, copies or variables', async () => {
   const copies = { 'a.sql': join(folder, 'a.sql') };
@@ -89,18 +106,18 @@ testNatively('installs again for other files, copies or variables', async () => 
   expect(installs({ copies })).toBe(true);
 });
 
-testNatively("never keeps a user's script, a failure, or the result of a file that has just changed", async () => {
-  installs({ install: `${install}\ntrue` });
-  installs({ copies: { 'a.sh': join(folder, 'home/input') } });
-  installs({}, '/run/home/input', 'failed');
-  jest.spyOn(Date, 'now').mockReturnValue(statSync(join(folder, 'home/input')).ctimeMs);
-  installs();
+testNatively('never keeps a failure, or a result whose input may change unnoticed', async () => {
+  installs({}, '/run/home/input', 'find', 'failed');
+  installs({}, '/not-utf8-\ufffd');
+  jest.spyOn(Date, 'now').mockReturnValue(statSync(join(folder, 'home')).ctimeMs);
+  installs({}, '/run/home', 'attributes');
   expect(readdirSync(root)).toEqual([]);
 });
 
-testNatively("keeps MySQL's installation too", async () => {
-  const mysql = { install: readGroup('mysql').install! };
-  expect([installs(mysql), installs(mysql)]).toEqual([true, false]);
+testNatively('TOUCHSTONE_DISABLE_INSTALL_CACHE ignores a kept result', async () => {
+  installs();
+  process.env.TOUCHSTONE_DISABLE_INSTALL_CACHE = '1';
+  expect(installs()).toBe(true);
 });
 
 testNatively('replaces a damaged entry', async () => {
@@ -109,8 +126,16 @@ testNatively('replaces a damaged entry', async () => {
   expect([installs(), installs()]).toEqual([true, false]);
 });
 
-testNatively('keeps eight entries, which no other user can read', async () => {
-  for (let i = 0; i < 10; i++) installs({ files: { schema: `${i}` } });
-  expect(readdirSync(root)).toHaveLength(8);
+testNatively('keeps 64 entries, which no other user can read', async () => {
+  for (let i = 0; i < 66; i++) installs({ files: { schema: `${i}` } });
+  expect(readdirSync(root)).toHaveLength(64);
   expect(statSync(root).mode & 0o077).toBe(0);
+});
+
+testNatively('removes the oldest entries beyond 1 GiB', async () => {
+  installs();
+  const [first] = readdirSync(root);
+  truncateSync(join(root, first!, 'install'), 2 ** 30);
+  installs({ files: { schema: 'x' } });
+  expect(readdirSync(root)).toEqual([expect.not.stringContaining(first!)]);
 });

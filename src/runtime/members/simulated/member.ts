@@ -54,7 +54,7 @@ export interface SimulatedMember
 export interface SimulatedMemberPorts {
   /** The simulator is created later, because it needs the programs. */
   simulator(): Simulator;
-  machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup' | 'snapshots'>;
+  machine: Pick<NativeServer, 'canStall' | 'timerSlack' | 'sharesStartup' | 'snapshots' | 'onLookup'>;
   terminals: MemberTerminals;
   onEvent(line: MemberLine): void;
   onExit(why: string): void;

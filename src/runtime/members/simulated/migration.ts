@@ -1,5 +1,6 @@
 import { withActivity } from '../../../support/activity.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { createCommandMemo } from '../../../support/command-cache.js';
 import type { FileData, FrozenContents } from '../../hosts/sim/disk-contents.js';
 import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import { leftoversOf } from '../../hosts/sim/native/leftovers.js';
@@ -10,11 +11,12 @@ import { MIGRATION_PROBLEMS, type Migration } from '../api/migration.js';
 import { createMemberTerminals } from '../terminal/member-terminals.js';
 import { explainDeadEnds } from './dead-ends.js';
 import { freezeDisk, readDisk } from './disk-copy.js';
-import { createExitListener, formatMemberExit, type Installation, installOnce } from './install.js';
+import { createExitListener, findInstallation, formatMemberExit, type Installation, installOnce } from './install.js';
+import { keepResult, type LookupObserver, type Recipe } from './install-cache.js';
 import { createSimulatedMember, type SimulatedMember } from './member.js';
-import { createCommandProgram, type MemberSetup } from './programs.js';
+import { createCommandProgram, createMemberProgram, type MemberSetup } from './programs.js';
 
-/** Like `install`, a migration runs in a simulation of its own, and all runs of a command begin with its result. */
+/** Like `install`, a migration runs in a simulation of its own, all runs begin with its result, and later commands may too. */
 
 interface MigrationResult<File = FileData> {
   installations: [member: string, installation: Installation<File>][];
@@ -29,7 +31,7 @@ const SEED = 0x6d696772;
 const POLL_INTERVAL = 50e6;
 const MAX_RESULTS = 4;
 
-const migrated = new WeakMap<MembersSection, Map<string, MigrationResult<FrozenContents>>>();
+const migrated = createCommandMemo<MembersSection, Map<string, MigrationResult<FrozenContents>>>();
 const ignore = () => {};
 
 /** Returns a message for the user if it fails. Throws NotSimulableError. */
@@ -42,7 +44,12 @@ export function migrateOnce(
   const results = getOrCreate(migrated, plan.members, () => new Map<string, MigrationResult<FrozenContents>>());
   const key = JSON.stringify([scope.cluster, machine]);
   if (results.has(key)) return results.get(key)!;
-  const result = installOnce([plan.folder, plan.members, key], () => simulateMigration(migration, setups, layout));
+  const result = installOnce([plan.folder, plan.members, key], () =>
+    keepResult(
+      () => describeMigration(migration, setups, layout),
+      (observer) => simulateMigration(migration, setups, layout, observer),
+    ),
+  );
   if (typeof result === 'string') return result;
   if (results.size === MAX_RESULTS) results.delete(results.keys().next().value!);
   results.set(key, {
@@ -55,15 +62,41 @@ export function migrateOnce(
   return results.get(key)!;
 }
 
+function findSetup(setups: readonly MemberSetup[], member: string): MemberSetup {
+  return setups.find(({ scope }) => scope.member.name === member)!;
+}
+
+/** It must cover all that `simulateMigration` takes from the system file. Returns undefined if an installation has no version. */
+function describeMigration(
+  migration: Migration,
+  setups: readonly MemberSetup[],
+  layout: NetworkLayout,
+): Recipe | undefined {
+  const servers = migration.servers.flat().map((name) => findSetup(setups, name));
+  const jobs = migration.jobs.map(({ member, command }) => ({ setup: findSetup(setups, member), command }));
+  const programs: Recipe['programs'] = [
+    ...servers.map((setup) => [setup, createMemberProgram(setup.group.command, setup, {})] as const),
+    ...jobs.map(({ setup, command }) => [setup, createCommandProgram(command, setup, {})] as const),
+  ];
+  const versions = programs
+    .filter(([{ group }]) => group.install !== undefined)
+    .map(([setup]) => findInstallation(setup, migration.timeout))
+    .map((installation) => (typeof installation === 'string' ? undefined : installation.version));
+  if (versions.includes(undefined)) return undefined;
+  // A server's group also says when it is ready, and how it stops.
+  return { programs, details: [migration, layout, versions, servers.map(({ group, scope }) => [group, scope.member])] };
+}
+
 function simulateMigration(
   migration: Migration,
   setups: readonly MemberSetup[],
   layout: NetworkLayout,
+  observer: LookupObserver,
 ): MigrationResult | string {
   const { jobs, timeout } = migration;
   const { plan, machine } = setups[0]!;
   const servers = migration.servers.flat();
-  const setupOf = (member: string) => setups.find(({ scope }) => scope.member.name === member)!;
+  const setupOf = (member: string) => findSetup(setups, member);
   // A machine runs one program at a time.
   const machineOfJobs = (member: string) => (servers.includes(member) ? `${member}.migrate` : member);
   let problem: string | undefined;
@@ -85,7 +118,7 @@ function simulateMigration(
   const createMember = (name: string): SimulatedMember =>
     createSimulatedMember(setupOf(name), {
       simulator: () => simulator,
-      machine: {},
+      machine: observer,
       terminals,
       onEvent: ignore,
       onLoss: ignore,
@@ -114,7 +147,7 @@ function simulateMigration(
     const { member, command } = jobs[index]!;
     const name = machineOfJobs(member);
     if (name !== member) network.addGuest(name, member);
-    simulator.start(name, index + 1, createCommandProgram(command, setupOf(member), {}));
+    simulator.start(name, index + 1, createCommandProgram(command, setupOf(member), observer));
     const explain = () =>
       MIGRATION_PROBLEMS.timedOut(migration, index, machineOf(name).latestCode?.outputTail?.() ?? '');
     withActivity('migrating', member, () => runUntil(() => finishedJobs > index, explain));

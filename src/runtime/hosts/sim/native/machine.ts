@@ -12,7 +12,7 @@ import { findFatalLookup, type HiddenLookup } from './hidden-files.js';
 import { listInodeRecords, noteInode } from './inode-numbers.js';
 import { isInUserCache, leftoversOf, listLostFiles } from './leftovers.js';
 import type { NodeBroker } from './node-broker.js';
-import type { NativeServer } from './program.js';
+import type { FileUse, NativeServer } from './program.js';
 import { createQuestionHandler, type QuestionHandler } from './questions.js';
 import { refuseNatively } from './refusals.js';
 import { listMachineSettings } from './settings.js';
@@ -46,9 +46,12 @@ export function createServerKind(node: LinkedNode, server: NativeServer): LinkKi
     boot: (seed, stalls, dataFolder) =>
       machine.boot(seed, server.canStall ? stalls : { ...stalls!, listed: [] }, dataFolder),
     answer(question) {
-      if (question.words[1] === 'code') server.onCode?.(question.payload.toString());
-      if (question.words[1] !== 'lookup') return machine.answer(question);
-      server.onLookup!(question.payload.toString(), question.words[2] === 'open');
+      const [, topic, use] = question.words;
+      if (topic === 'code') server.onCode?.(question.payload.toString());
+      // The kernel opens the dynamic loader without a call.
+      if (topic === 'code') server.onLookup?.(question.payload.toString(), 'find');
+      if (topic !== 'lookup') return machine.answer(question);
+      server.onLookup!(question.payload.toString(), use as FileUse);
       return { payload: Buffer.alloc(0) };
     },
     applyFrame(frame) {

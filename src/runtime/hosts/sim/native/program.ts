@@ -14,6 +14,9 @@ export interface NativeProgram {
   variables: Record<string, string>;
 }
 
+/** `find` reveals a file's status and contents. The others also reveal a folder's entries, or extended attributes. */
+export type FileUse = 'find' | 'list' | 'attributes';
+
 /** A member of a cluster, or its adapter. */
 export interface NativeServer {
   /** These replace the machine's own, such as TZ. */
@@ -34,8 +37,8 @@ export interface NativeServer {
   onTerminalOutput?: ((bytes: Buffer) => void) | undefined;
   /** Receives the path of each program and library that is loaded. */
   onCode?(path: string): void;
-  /** Receives each path outside the data folder before it is opened or inspected, even if it does not exist. */
-  onLookup?(path: string, isOpened: boolean): void;
+  /** Receives each name outside the data folder that a call visits, even a missing one. Only its last part may be a symbolic link. */
+  onLookup?(path: string, use: FileUse): void;
   canStall?: boolean;
   /** How late its timers may expire, in ns. By default they are exact. */
   timerSlack?: number;

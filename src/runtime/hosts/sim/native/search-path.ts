@@ -85,6 +85,6 @@ function writeForwarder(path: string, target: string, PATH: string): void {
   else symlinkSync(target, path);
 }
 
-export function holdsShims(folder: string): boolean {
+function holdsShims(folder: string): boolean {
   return basename(folder) === 'shims';
 }
