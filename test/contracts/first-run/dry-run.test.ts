@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
@@ -78,4 +78,12 @@ test.each([
     code: 2,
     err: expect.stringContaining(message),
   });
+});
+
+testWith(BOOKINGS)('a dry run works with an adapter and without a store', async () => {
+  const members = { command: 'echo up; exec sleep 1000', ready: 'up' };
+  const system = join(out, 'adapted.yaml');
+  writeFileSync(join(out, 'adapter.mjs'), 'export default { open() {}, invoke: async () => ({}) };');
+  writeFileSync(system, JSON.stringify({ name: 'adapted', adapter: './adapter.mjs', operations: { ask: {} }, members }));
+  expect(await conform(system, '--dry-run')).toEqual([0, expect.stringContaining('A dry run gives no verdict')]);
 });

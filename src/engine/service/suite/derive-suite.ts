@@ -98,7 +98,8 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     const scenarios = [createSuiteScenario(inputs, name, title, { steps: entries })];
     return { ...common, scenarios, omissions: observed.omissions, isDiagnostic: true };
   }
-  const forRules = await scriptForRules(inputs, scripts, pairs, model, isCompared ? undefined : trace);
+  const testsOverlap = !isCompared && !inputs.sharesMembers;
+  const forRules = await scriptForRules(inputs, scripts, pairs, model, testsOverlap ? trace : undefined);
   // An adapter may send the requests of a race one at a time, and without the traffic that would go unnoticed.
   const hidesOverlaps = pairs.forRules.length > 0 && !seesTraffic && pilot.members!.adapter !== undefined;
   const unseenWrites = model ? describeUnseenWrites(inputs, listScriptedOperations(scripts).updates, model) : [];
@@ -121,7 +122,7 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
 /**
  * Writes the scenarios for the user's rules: each operation alone, all updates in turn, the races, a concurrent load, a fault at each
  * step, the holds, and the faults of each group. The steps and the holds need the `model`. `trace` serves to test that the requests of
- * a race overlap. It is absent if the comparison's trials show that anyway.
+ * a race overlap. It is absent if the comparison's trials show that anyway, and in a dry run, whose shared members have too few clients.
  */
 async function scriptForRules(
   inputs: SuiteInputs,
