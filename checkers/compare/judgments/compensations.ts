@@ -196,10 +196,13 @@ function listWrongAmounts(later: ChangedRow, call: ChangedRow, serialCells: read
     serialCells.some(({ column, value }) => column === cell.column && value === cell.value);
   const amounts = listSentCells(call).filter((cell) => isAmount(cell) && isInSerialRun(cell));
   const magnitudeOf = ({ value }: Cell) => Math.abs(readAmount(value)!);
+  // `CHG01` looks like `EUR25`, so only amounts with the same unit can contradict each other.
+  const unitOf = ({ value }: Cell) => String(value).replace(/\P{L}/gu, '');
+  const areComparable = (a: Cell, b: Cell) => a.column === b.column && unitOf(a) === unitOf(b);
   return listSentCells(later)
     .filter(isAmount)
     .flatMap((sent) => {
-      const expected = amounts.find((one) => one.column === sent.column && magnitudeOf(one) !== magnitudeOf(sent));
+      const expected = amounts.find((one) => areComparable(one, sent) && magnitudeOf(one) !== magnitudeOf(sent));
       return expected ? { sent, expected } : [];
     });
 }

@@ -242,9 +242,9 @@ describe('counters, reads and mixed values', () => {
     const service: FakeService = {
       *pay() {
         if (yield* get('paid')) return 409;
-        const charge = yield* post('/charges', { amount: '25 EUR', reference: 'step-1' });
+        const charge = yield* post('/charges', { amount: '25 EUR', reference: 'step-1', code: 'CHG01' });
         if (yield* setIfAbsent('paid', 1)) return 201;
-        yield* post('/refunds', { charge, amount, reference: 'step-2' });
+        yield* post('/refunds', { charge, amount, reference: 'step-2', code: 'RFD02' });
         return 409;
       },
     };
