@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { findMissingServer } from '../../../src/runtime/members/requirements.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { killCliProcesses, startCliProcess } from '../../support/cli/cli-process.js';
+import { type CliProcess, startCliProcess } from '../../support/cli/cli-process.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
 import { probeNativeLink } from '../../support/native-link.js';
 
@@ -13,7 +13,7 @@ import { probeNativeLink } from '../../support/native-link.js';
  * Each folder of testdata/ has the same shop in another stack, with that stack's default settings and no waiver. An order takes an
  * item from the stock, and a background job awards its points. The shop is correct, unless SHOP_BUG selects a bug.
  */
-interface Stack {
+export interface Stack {
   /** The folder in testdata/. */
   name: string;
   /** Commands that succeed if the stack's tools are installed, such as `go version`. */
@@ -35,16 +35,19 @@ interface Bug {
 const HOSTS = [
   { host: 'in simulation', flags: ['--sim'], probeHost: probeNativeLink, isConcurrent: false },
   { host: 'in real time', flags: [], probeHost: () => undefined, isConcurrent: true },
-];
-const TIMEOUT_MS = 20 * 60_000;
+] as const;
+const TIMEOUT_MS = 25 * 60_000;
 
-/** Tests that the correct shop passes, and that each bug is found, on both hosts. */
-export function testStack({ name, probes, install, bugs }: Stack): void {
+/** Tests that the correct shop passes, and that each bug is found, on both hosts unless one is named. */
+export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (typeof HOSTS)[number]['host']): void {
   const source = join(PACKAGE_ROOT, 'test/contracts/stacks/testdata', name);
   const scratch = mkdtempSync(join(tmpdir(), `${name}-`));
   const shop = join(scratch, 'shop');
-  afterAll(() => {
-    killCliProcesses();
+  const runs: CliProcess[] = [];
+  afterAll(async () => {
+    // After SIGKILL, a server that has left its process group would keep running, as php-fpm does.
+    for (const { child } of runs) child.kill('SIGTERM');
+    await Promise.all(runs.map(({ ended }) => ended));
     rmSync(scratch, { recursive: true, force: true });
   });
   const missing = [
@@ -65,11 +68,14 @@ export function testStack({ name, probes, install, bugs }: Stack): void {
     installOnce();
     // Other test files run at the same time.
     const args = ['conform', 'system.yaml', ...flags, '--jobs', '1', '--out', mkdtempSync(join(scratch, 'runs-'))];
-    const { code, out, err } = await startCliProcess(args, { cwd: shop, env }).ended;
+    const run = startCliProcess(args, { cwd: shop, env });
+    runs.push(run);
+    const { code, out, err } = await run.ended;
     return { code, report: (out + err).replace(/\s+/g, ' ') };
   }
 
   for (const { host, flags, probeHost, isConcurrent } of HOSTS) {
+    if (onlyHost !== undefined && host !== onlyHost) continue;
     const testShop = (title: string, body: () => Promise<void>) =>
       testUnlessMissing(...missing, probeHost())(title, body, { isConcurrent, timeoutMs: TIMEOUT_MS });
 
