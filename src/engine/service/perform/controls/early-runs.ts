@@ -80,12 +80,11 @@ export function* addEarlyRuns(round: Round, order: readonly OperationStep[]): Tr
   if (start !== undefined) yield* addEarlyRun(round, pair, start);
   // If the hold has stopped the second request through a lock, it cannot precede the work in a trial either. On a shared connection it
   // only queues behind the held statement, and may then win, which no serial run would show.
-  else if (listStepsOnSameData(work, second.allSteps).some((step) => sharesConnection(step, pair.second)))
-    return undefined;
+  else if (listStepsOnSameData(work, listOwnSteps(pair)).some((step) => blocksSecond(pair, step))) return undefined;
 
   const steps = work.slice(start === undefined ? 0 : work.indexOf(start.step));
   const conflicts = listConflictingSteps(steps, pair.second.steps);
-  for (const { step, isNewJob } of listLaterStages(steps, conflicts)) {
+  for (const { step, isNewJob } of listLaterStages(steps, listConflictingSteps(steps, listOwnSteps(pair)))) {
     const stage = { step, hold: planWorkHold(round, pair, step), mustGiveUp: !isNewJob };
     if (yield* tryOvertaking(round, pair, stage)) yield* addEarlyRun(round, pair, stage);
   }
@@ -112,6 +111,22 @@ export function hasEarlyRun({ earlyRequests }: Round, requests: readonly Operati
   return earlyRequests.some(({ overtakes }) => requests.includes(overtakes!.request));
 }
 
+const listAwaitedSteps = ({ second }: StudiedPair) => second.steps.filter(({ outlastsReply }) => !outlastsReply);
+
+/**
+ * Returns the steps of the second request that decide where the work begins: those before its reply, if they use any data of the work.
+ * What follows the reply may be only a worker's upkeep of its queue.
+ */
+function listOwnSteps(pair: StudiedPair): readonly WireStep[] {
+  const awaited = listAwaitedSteps(pair);
+  return listStepsOnSameData(pair.work, awaited).length > 0 ? awaited : pair.second.steps;
+}
+
+/** Returns whether holding this step would also keep the second request from replying. */
+function blocksSecond(pair: StudiedPair, step: WireStep): boolean {
+  return sharesConnection(step, { ...pair.second, steps: listAwaitedSteps(pair) });
+}
+
 type Place = Omit<Overtaking, 'request'>;
 
 /** Returns how the second request can end before the work has used its data, if it can. Adds to `pair.second` what it does then. */
@@ -121,10 +136,10 @@ function* findStartOfWork(round: Round, pair: StudiedPair): TrialTask<Place | un
   // If a step before the reply is one that the client waits for after all, the work begins with a later one.
   const candidates = [pair.work, pair.work.filter(({ outlastsReply }) => outlastsReply)];
   for (const steps of candidates) {
-    const findFirst = () => listStepsOnSameData(steps, pair.second.steps)[0];
-    for (let step = findFirst(); addIfAbsent(tried, step); step = findFirst()) {
+    const findFirst = () => listStepsOnSameData(steps, listOwnSteps(pair))[0];
+    for (let step = findFirst(); step && addIfAbsent(tried, step); step = findFirst()) {
       const hold = planWorkHold(round, pair, step);
-      const holds = sharesConnection(step, pair.second) ? [] : [hold, { ...hold, limit: longHold }];
+      const holds = blocksSecond(pair, step) ? [] : [hold, { ...hold, limit: longHold }];
       // Without a hold, the request must be quicker than the work.
       const isSlowWork = step.afterReplyMs > 2 * pair.second.latencyMs + round.runner.pace.scheduling / 1e6;
       for (const one of [...holds, ...(isSlowWork ? [undefined] : [])]) {
@@ -143,7 +158,12 @@ function* tryOvertaking(round: Round, pair: StudiedPair, place: Place): TrialTas
   const order = toEarlyOrder(pair, place);
   const run = yield* attemptEarlyRun(round.runner, order[0], order[1]);
   if (run === undefined) return false;
-  const { steps, latencyMs } = studyLastRequest(round, order, [run.trace]);
+  const { steps: seen, latencyMs, groupOf } = studyLastRequest(round, order, [run.trace]);
+  // The workers go on talking to their queue meanwhile. That is no step of the request, unless it is known to call them.
+  const listGroups = (all: readonly WireStep[]) => all.flatMap(({ exchange }) => groupOf(exchange.from) ?? []);
+  const called = listGroups(listAwaitedSteps(pair));
+  const workers = listGroups(pair.work).filter((group) => !called.includes(group));
+  const steps = seen.filter((step) => !listGroups([step]).some((group) => workers.includes(group)));
   const { second } = pair;
   pair.second = { ...second, steps: [...steps, ...second.steps], latencyMs: Math.max(latencyMs, second.latencyMs) };
   return true;
