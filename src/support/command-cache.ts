@@ -14,7 +14,7 @@ const LOCK_POLL_MS = 20;
 
 let ownFolder: string | undefined;
 let activeCommands = 0;
-const memos: Map<unknown, unknown>[] = [];
+let endedCommands = 0;
 
 /** Runs a command. Calls of the library that overlap share a cache, which ends with the last. */
 export async function withCommandCache<Result>(command: () => Promise<Result>): Promise<Result> {
@@ -35,14 +35,19 @@ export function shareCommandCache(): Record<string, string> {
 export function discardCommandCache(): void {
   if (ownFolder !== undefined) removeGuardedFolder(ownFolder);
   ownFolder = undefined;
-  for (const memo of memos) memo.clear();
+  endedCommands++;
 }
 
-/** Returns a map for this process's own copies of what the cache holds. It is emptied when the command ends. */
-export function createCommandMemo<Key, Value>(): Map<Key, Value> {
-  const memo = new Map<Key, Value>();
-  memos.push(memo);
-  return memo;
+/**
+ * Returns a function that gives the current command's map for this process's own copies of what the cache holds. The map is weak,
+ * because a worker is one command that loads many system files.
+ */
+export function createCommandMemo<Key extends object, Value>(): () => WeakMap<Key, Value> {
+  let memo = { command: endedCommands, map: new WeakMap<Key, Value>() };
+  return () => {
+    if (memo.command !== endedCommands) memo = { command: endedCommands, map: new WeakMap() };
+    return memo.map;
+  };
 }
 
 function findFolder(): string | undefined {

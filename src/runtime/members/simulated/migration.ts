@@ -41,7 +41,7 @@ export function migrateOnce(
   layout: NetworkLayout,
 ): MigrationResult<FrozenContents> | string {
   const { plan, scope, machine } = setups[0]!;
-  const results = getOrCreate(migrated, plan.members, () => new Map<string, MigrationResult<FrozenContents>>());
+  const results = getOrCreate(migrated(), plan.members, () => new Map<string, MigrationResult<FrozenContents>>());
   const key = JSON.stringify([scope.cluster, machine]);
   if (results.has(key)) return results.get(key)!;
   const result = installOnce([plan.folder, plan.members, key], () =>
