@@ -1,0 +1,14 @@
+CREATE TABLE "Product" ("id" SERIAL PRIMARY KEY, "stock" INTEGER NOT NULL);
+
+CREATE TABLE "Customer" ("id" SERIAL PRIMARY KEY, "points" INTEGER NOT NULL DEFAULT 0);
+
+CREATE TABLE "Order" (
+    "id" SERIAL PRIMARY KEY,
+    "productId" INTEGER NOT NULL REFERENCES "Product"("id"),
+    "customerId" INTEGER NOT NULL REFERENCES "Customer"("id"),
+    "awarded" BOOLEAN NOT NULL DEFAULT false,
+    "createdAt" TIMESTAMP(3) NOT NULL DEFAULT CURRENT_TIMESTAMP
+);
+
+INSERT INTO "Product" ("stock") VALUES (100);
+INSERT INTO "Customer" DEFAULT VALUES;

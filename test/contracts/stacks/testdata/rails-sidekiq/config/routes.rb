@@ -1,0 +1,4 @@
+Rails.application.routes.draw do
+  resources :orders, only: :create
+  resources :products, only: :show
+end

@@ -1,0 +1,2 @@
+Product.create!(stock: 100)
+Customer.create!
