@@ -45,6 +45,7 @@ const LIBRARIES: [library: string, records: StoreChange[], held: StoreChange][] 
     table('graphile_worker._private_jobs', { locked_at: 1 }),
   ],
   ['Sidekiq', [SIDEKIQ_PROCESS, key('queues'), key('stat:processed:2026-01-01')], key('retry', sidekiqJob([1]))],
+  ['Sidekiq', [SIDEKIQ_PROCESS, key('Shop::Remind-01-14:5')], key('schedule', sidekiqJob([1]))],
   ['Resque', [key('resque:stat:processed'), key('resque:workers:heartbeat')], key('resque:delayed:1700000000')],
   [
     'GoodJob',
@@ -109,6 +110,8 @@ test.each([
 
 test("so is one that resembles the keys of the service's queue", () => {
   expect(check([credit(5), SIDEKIQ_PROCESS, key('queue:tickets')]).verdict).toBe('fail');
+  expect(check([credit(5), SIDEKIQ_PROCESS, table('queues', { title: 'support' })]).verdict).toBe('fail');
+  expect(check([credit(5), SIDEKIQ_PROCESS, key('visits:2026-01-01:14')]).verdict).toBe('fail');
   expect(check([credit(5), BULL_LOG, key('bull:mail:subscribers')]).verdict).toBe('fail');
   expect(check([credit(5), BULL_LOG, key('orders:active')]).verdict).toBe('fail');
 });

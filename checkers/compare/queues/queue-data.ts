@@ -54,6 +54,8 @@ interface Namespace {
   queue: JobQueue;
   /** Undefined if the place does not show where the library's other places are. */
   prefix: string | undefined;
+  /** Whether it is in a database. Sidekiq's key `queues` says nothing about a table of that name. */
+  hasTables: boolean;
 }
 
 /** One job that an observation has added or removed. Its `row` has only the payload. */
@@ -124,7 +126,7 @@ function recognize(change: StoreChange): (Owner & Namespace) | undefined {
     const [found] = JOB_QUEUES.flatMap((queue) =>
       queue.places.flatMap((place) => {
         const match = place.isCommon ? undefined : matchPlace(place, change.name, change);
-        return match ? { queue, place, prefix: match.groups?.prefix } : [];
+        return match ? { queue, place, prefix: match.groups?.prefix, hasTables: change.kind === 'table' } : [];
       }),
     );
     recognized.set(change, found);
@@ -134,8 +136,8 @@ function recognize(change: StoreChange): (Owner & Namespace) | undefined {
 
 function findOwners(changes: readonly StoreChange[], namespaces: readonly Namespace[]): Map<StoreChange, Owner> {
   const findCommonPlace = (change: StoreChange) =>
-    namespaces.flatMap(({ queue, prefix }) => {
-      if (prefix === undefined || !change.name.startsWith(prefix)) return [];
+    namespaces.flatMap(({ queue, prefix, hasTables }) => {
+      if (prefix === undefined || !change.name.startsWith(prefix) || hasTables !== (change.kind === 'table')) return [];
       const place = queue.places.find(
         (one) => one.isCommon && matchPlace(one, change.name.slice(prefix.length), change),
       );

@@ -185,7 +185,8 @@ export const JOB_QUEUES: readonly JobQueue[] = [
         name: /queues|processes|stat:(?:processed|failed)(?::[\d-]+)?|[^:]+:\d+:[\da-f]{12}:work(?:ers)?/,
         isCommon: true,
       },
-      { name: /process_cleanup|j\|[\d|:]+|h\|.+-[\d:-]+|[\w:]+-\d\d-\d\d:\d\d?/, isCommon: true },
+      // The last is a job class with the day and the time, as in `Shop::Remind-01-14:5`.
+      { name: /process_cleanup|j\|[\d|:]+|h\|.+-[\d:-]+|[A-Z]\w*(?:::\w+)*-\d\d-\d\d:\d\d?/, isCommon: true },
     ],
     payload: ['value.class', 'value.args'],
   },
