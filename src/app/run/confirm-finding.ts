@@ -89,14 +89,12 @@ export function chooseFindingToConfirm(
 ): ComparisonFinding | undefined {
   function isConfirmed(one: ComparisonFinding): boolean {
     const symptom = toSymptom(one);
-    // Another pair says nothing on whether this one only needed more patience. And a baseline may excuse the other pair, so that
-    // this one alone would fail the command.
+    // Another finding does not show whether this one only needed more patience. And a baseline may excuse the other, so that
+    // this one alone would fail the command. In both cases, only the very same finding counts.
     const isHurriedFault = isHurriedRun(screened.scenario, screened.host) && isFaultSymptom(symptom);
     const needsOwnRun = isHurriedFault || (knownFindings !== undefined && !isListed(one, knownFindings));
-    return hasKnownCause(
-      symptom,
-      confirmedFindings.filter(({ name }) => !needsOwnRun || name === symptom.name),
-    );
+    if (!needsOwnRun) return hasKnownCause(symptom, confirmedFindings);
+    return confirmedFindings.some(({ name, paths }) => name === symptom.name && paths.join() === symptom.paths.join());
   }
   return isConfirmed(finding) ? findTrialFinding(screened, (other) => !isConfirmed(other)) : finding;
 }

@@ -3,6 +3,7 @@ import { checkModelTrial, type ModelOutcome } from '../../../../test/support/his
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
 import type { RunResult } from '../../../engine/run/result.js';
 import { renderJunit } from '../../../report/ci/junit.js';
+import { toSymptom } from '../../../report/conformance/causes.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
 import { nameDataFindings } from '../../../report/conformance/data-findings.js';
 import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../../run/confirm-finding.js';
@@ -110,5 +111,16 @@ describe('after another pair has confirmed a cause', () => {
   test('a finding that the baseline does not list is still confirmed', () => {
     expect(choose(loseUpdates(['total']), [])).toEqual(['users.total']);
     expect(choose(loseUpdates(['total']), ['compare/no-serial-order "pay + pay" in users.total'])).toBeUndefined();
+  });
+
+  test('so is one that differs in more data than the same pair did in another state', () => {
+    const screened = loseUpdates(['clicks', 'total']);
+    const finding = findComparisonFinding(screened.checks)!;
+    const isChosenAfter = (paths: string[]) =>
+      chooseFindingToConfirm(screened, finding, {
+        confirmedFindings: [{ ...toSymptom(finding), paths }],
+        knownFindings: [],
+      }) !== undefined;
+    expect([isChosenAfter(['users.total']), isChosenAfter(['users.clicks', 'users.total'])]).toEqual([true, false]);
   });
 });
