@@ -114,7 +114,7 @@ export function listReportedCodes(error: unknown): (string | number)[] {
 /**
  * Returns the row for an error, or for a result with `ok: false` or a status from 400 up. The most specific row applies: the
  * longest text, then the status, then the code. Any other result has a row only for a text or a code of the error that it reports.
- * An error in a field of `errorsIn` is a refusal if no row matches it, unless the caller asks only for the rows of `onlyRows`.
+ * An error in a field of `errorsIn` is a refusal if no row matches it. `onlyRows` replaces the operation's rows, and that default too.
  */
 export function findErrorRow(
   spec: SystemSpec,

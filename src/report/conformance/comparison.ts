@@ -31,7 +31,7 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
 }
 
 export interface SuiteFinding extends Symptom {
-  /** Numbers the causes from 1. The first finding of a cause has been confirmed. */
+  /** Numbers the causes from 1. Within a cause, the confirmed findings come first. */
   cause: number;
   trial: string;
   /** The scenario that shows it. */
@@ -99,7 +99,7 @@ export function summarizeComparison(
   };
 }
 
-/** Several seeds, or several starting states, may show one finding. Only one of them has confirmed it. */
+/** Lists the findings by cause. Several seeds, or several starting states, may show one finding, which is listed once. */
 function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
   const confirmedFirst = runs.toSorted((a, b) => Number(!a.report.findingFile) - Number(!b.report.findingFile));
   const all = confirmedFirst.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
@@ -119,7 +119,7 @@ export function countCauses({ findings }: ComparisonSummary): string {
   return `Found ${pluralize(count, 'cause')}${findings.length > count ? ` of ${findings.length} findings` : ''}. `;
 }
 
-/** Only the confirmed finding has its file. The others name the data in which only they differ. */
+/** The first finding is shown with its file, and the others with any further data in which they differ. */
 function describeCause([first, ...others]: readonly SuiteFinding[]): SummarySection {
   const describeOther = ({ name, trial, paths }: SuiteFinding) => {
     const further = paths.filter((path) => !first.paths.includes(path));

@@ -132,11 +132,13 @@ export function createScriptWriter(inputs: ScriptInputs, choice?: number) {
 
   /** Returns the operations whose results this user's request takes, as in `book.id`. One that `given` has sent is not needed again. */
   function listSources(name: string, user: string | undefined): string[] {
-    const isGiven = (source: string) =>
-      given.some(
-        ({ operation, arguments: args }) =>
-          operation === source && (chooseUser(source, user) !== user || userOfArguments(args) === user || !user),
-      );
+    function isGiven(source: string): boolean {
+      const senders = given
+        .filter(({ operation }) => operation === source)
+        .map((one) => userOfArguments(one.arguments));
+      const needsOwnResult = user !== undefined && operations[source]?.users?.includes(user);
+      return needsOwnResult ? senders.includes(user) : senders.length > 0;
+    }
     return (operations[name].references ?? []).map(sourceOfReference).filter((source) => !isGiven(source));
   }
 

@@ -176,7 +176,7 @@ export async function scriptComparison(
   const plans = [
     ...racedPairs.flatMap((pair) => planPair(inputs, pair, model, special)),
     ...onlyObserved(special.writers).map((name) => planWritingRead(inputs, name)),
-    ...onlyObserved(faultedUpdates).flatMap((name) => planFaults(inputs, name, model, sharedCrashes)),
+    ...onlyObserved(faultedUpdates).flatMap((name) => planFaultScenarios(inputs, name, model, sharedCrashes)),
   ];
   const prioritize = createPriorities();
 
@@ -229,12 +229,17 @@ function planPair(
 
 /** If the user asks for the faults of some updates by name, each of them gets a crash of its own. */
 function groupUpdatesForCrashes(updates: string[], isWanted: SuiteInputs['isWanted']): string[][] {
-  if (isWanted === undefined || isWanted(titleOf(['']))) return [updates];
+  // A filter that matches a title without an operation, as `--only fault` does, matches the faults of every update.
+  const wantsAll = isWanted === undefined || isWanted(titleOf(['']));
+  if (wantsAll) return [updates];
   return updates.flatMap((name) => (isWanted(titleOf([name])) ? [[name]] : []));
 }
 
-/** Plans the faults of one update. If it shares a crash, it has that in its first state, or else only losses, if those are tolerated. */
-function planFaults(
+/**
+ * Plans the fault scenarios of one update. A shared crash belongs to the first scenario of the last update that shares it. All other
+ * scenarios of those updates have only losses, and are left out if the system tolerates none.
+ */
+function planFaultScenarios(
   inputs: ScriptInputs,
   name: string,
   model: ServiceModel,

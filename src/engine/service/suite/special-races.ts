@@ -114,8 +114,8 @@ export function listSpecialRaces(
     const limit = limits.get(name);
     if (limit !== undefined) {
       // A second user who needs no preparation may want the last unit too.
-      const isPrepared = betweenUsers[0]?.preparing.length === first.preparing.length;
-      const ofTwo = isPrepared ? [withUsers(limit.together, name, chooseTwoUsers(inputs, [name, name])!)] : [];
+      const needsNoPreparation = betweenUsers[0]?.preparing.length === first.preparing.length;
+      const ofTwo = needsNoPreparation ? [withUsers(limit.together, name, chooseTwoUsers(inputs, [name, name])!)] : [];
       const trialScripts = [limit.together, ...ofTwo].map((together) => ({ ...first, ...limit, together }));
       races.push({ kind: 'limit', trialScripts });
     }

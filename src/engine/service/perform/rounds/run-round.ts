@@ -133,7 +133,7 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
     if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
   }
   const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
-  // An update that does nothing alone has not shown its steps, so no hold is aimed at the work of the other that it could meet.
+  // If `cancel` is refused until there is an order, it shows none of its writes alone. `planRace` then cannot aim a hold at the order's job.
   const needy = areDifferentUpdates(round, pair) ? pair.find((request) => !hasEffect(round, request)) : undefined;
   const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
   yield* tests.runTests({ list: 'races', index }, [...planned, ...(duringWork ?? [])]);
@@ -189,8 +189,9 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
   const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
   if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
   noteUnseenWrites(round, studied);
+  const atomicLimit = crashes === 'one' && !hasFirstArguments ? 'none' : crashes;
   // The scenario's limit holds only while the request makes one atomic write, as it did when the scenario was written.
-  const crashLimit = studied.canTear ? undefined : crashes && (hasFirstArguments ? crashes : 'none');
+  const crashLimit = studied.canTear ? undefined : atomicLimit;
   const planned = planFaults({ ...studied, steps }, scenario, omit, crashLimit);
   yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
 }
