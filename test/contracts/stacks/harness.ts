@@ -31,9 +31,9 @@ interface Bug {
   finding: RegExp;
 }
 
-// A run in real time mostly waits, for several minutes, so those runs overlap.
+// A run in real time mostly waits, for several minutes, so those runs and their scenarios overlap. Other test files need the second core.
 const HOSTS = [
-  { host: 'in simulation', flags: ['--sim'], probeHost: probeNativeLink, isConcurrent: false },
+  { host: 'in simulation', flags: ['--sim', '--jobs', '1'], probeHost: probeNativeLink, isConcurrent: false },
   { host: 'in real time', flags: [], probeHost: () => undefined, isConcurrent: true },
 ] as const;
 const TIMEOUT_MS = 25 * 60_000;
@@ -66,8 +66,7 @@ export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (ty
 
   async function conform(env: Record<string, string>, flags: readonly string[]) {
     installOnce();
-    // Other test files run at the same time.
-    const args = ['conform', 'system.yaml', ...flags, '--jobs', '1', '--out', mkdtempSync(join(scratch, 'runs-'))];
+    const args = ['conform', 'system.yaml', ...flags, '--out', mkdtempSync(join(scratch, 'runs-'))];
     const run = startCliProcess(args, { cwd: shop, env });
     runs.push(run);
     const { code, out, err } = await run.ended;

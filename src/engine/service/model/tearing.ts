@@ -1,4 +1,3 @@
-import { groupByKey } from '../../../support/collections.js';
 import { isAdapterRequest } from './conflicts.js';
 import { isStoreProtocol, mayWrite, type WireStep } from './wire-steps.js';
 
@@ -6,11 +5,6 @@ import { isStoreProtocol, mayWrite, type WireStep } from './wire-steps.js';
  * A crash *tears* a request if it leaves a part of its work done. That takes two effects. `UPDATE prices` alone has happened or has not,
  * whenever its member crashes, and so has a transaction with many statements. But two commits can be torn, and so can a write and a job.
  */
-
-/** Returns the steps of each request. The steps may come from several traces on the same members. */
-export function groupByRequest<Step extends WireStep>(steps: readonly Step[]): Step[][] {
-  return [...groupByKey(steps, ({ time, lagMs }) => Math.round(time - 1e6 * lagMs)).values()];
-}
 
 /** Counts the commits, the writes outside a transaction, and the calls among the steps of one request. */
 export function countLastingEffects(steps: readonly WireStep[]): number {

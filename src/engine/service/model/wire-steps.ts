@@ -323,24 +323,7 @@ function listTransactions(exchanges: readonly TrafficExchange[]): Map<TrafficExc
   return transactions;
 }
 
-/**
- * Returns how long to wait for these steps after a request: twice the longest lag that was seen. If a step is a poll,
- * it may by chance have found its work at once in every trace. So the poll's period is added instead, if that is
- * longer.
- */
-export function estimateLagMs(steps: readonly WireStep[], idle: TracedTraffic): number {
-  const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
-  const polled = new Set(
-    steps.flatMap(({ exchange, wasWoken }) =>
-      wasWoken || exchange.role === 'transaction' ? [] : signatureOf(exchange),
-    ),
-  );
-  const pollGapsMs = [...groupByKey(idle.exchanges, signatureOf)].flatMap(([signature, all]) =>
-    polled.has(signature) ? all.slice(1).map(({ start }, i) => (start - all[i].start) / 1e6) : [],
-  );
-  const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
-  // In real time, only the lag after the reply counts. A request may be slow by chance, and its client waits for it
-  // anyway.
-  const lagMs = longest(steps.map((step) => (idle.isRealTime ? step.afterReplyMs : step.lagMs)));
-  return lagMs + Math.max(lagMs, longest(pollGapsMs));
+/** Returns the steps of each request. The steps may come from several traces. */
+export function groupByRequest<Step extends WireStep>(steps: readonly Step[]): Step[][] {
+  return [...groupByKey(steps, ({ time, lagMs }) => Math.round(time - 1e6 * lagMs)).values()];
 }

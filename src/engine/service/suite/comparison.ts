@@ -9,9 +9,10 @@ import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { estimateLagMs } from '../model/lag.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
-import { countLastingEffects, groupByRequest } from '../model/tearing.js';
-import { estimateLagMs, mayWrite } from '../model/wire-steps.js';
+import { countLastingEffects } from '../model/tearing.js';
+import { groupByRequest, mayWrite } from '../model/wire-steps.js';
 import {
   isObserved,
   listScriptedOperations,

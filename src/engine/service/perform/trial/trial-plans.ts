@@ -2,12 +2,12 @@ import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { OperationStep, Scenario, ScenarioTrials } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
+import { estimateLagMs } from '../../model/lag.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
 import type { StepFault } from '../../model/step-faults.js';
 import { canTear } from '../../model/tearing.js';
 import {
   createGroupLookup,
-  estimateLagMs,
   findWireSteps,
   formatStepLabel,
   mayWrite,

@@ -1,0 +1,52 @@
+import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { groupByKey } from '../../../support/collections.js';
+import type { TracedTraffic } from './caused-exchanges.js';
+import { groupByRequest, mayWrite, type WireStep } from './wire-steps.js';
+
+/** Decides how long a script or a trial waits after a request, from the steps that the request has had in its traces. */
+
+/** In real time, a step that comes this many ms after its reply may stem from a slow timer. */
+const LATE_MS = 2000;
+/** A poll comes this early in its period once in ten times. */
+const EARLY_SHARE = 0.1;
+
+/**
+ * Drops the late steps that only read, or that write what idle members write too, such as a worker's statistics. A real trace has them
+ * whenever a slow timer fires. If they lead to the work of a request, the steps of that work remain.
+ */
+function omitLateUpkeep(steps: readonly WireStep[], idle: TracedTraffic): WireStep[] {
+  const mayChange = (one: TrafficExchange) => mayWrite(one) && one.changedRows !== 0;
+  const upkeep = new Set(idle.exchanges.filter(mayChange).flatMap(({ resources = [] }) => resources));
+  const isWork = (access: TrafficExchange) =>
+    mayChange(access) && !(access.resources?.length && access.resources.every((name) => upkeep.has(name)));
+  return steps.filter(
+    ({ afterReplyMs, accesses, effect }) =>
+      afterReplyMs < LATE_MS || (accesses.length > 0 ? accesses.some(isWork) : effect !== 'none'),
+  );
+}
+
+/**
+ * Returns how long to wait for these steps after a request: twice the longest lag that was seen. If a step is a poll,
+ * it may by chance have found its work at once in every trace. So the poll's period is added instead, if that is
+ * longer.
+ */
+export function estimateLagMs(all: readonly WireStep[], idle: TracedTraffic): number {
+  const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : all;
+  const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
+  const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
+  const mayPoll = steps.filter(({ exchange, wasWoken }) => !wasWoken && exchange.role !== 'transaction');
+  const stepsBySignature = groupByKey(mayPoll, ({ exchange }) => signatureOf(exchange));
+  const pollGapsMs = [...groupByKey(idle.exchanges, signatureOf)].flatMap(([signature, polls]) => {
+    const own = stepsBySignature.get(signature);
+    if (own === undefined) return [];
+    const periodMs = longest(polls.slice(1).map(({ start }, i) => (start - polls[i].start) / 1e6));
+    // A sweep may send the same statement as a request or its job. Real time is too costly to wait for it if the step is always prompt.
+    const areAllEarly = own.every(({ afterReplyMs }) => afterReplyMs < EARLY_SHARE * periodMs);
+    const isPrompt = periodMs > LATE_MS && areAllEarly && groupByRequest(own).length > 1;
+    return idle.isRealTime && isPrompt ? [] : periodMs;
+  });
+  // In real time, only the lag after the reply counts. A request may be slow by chance, and its client waits for it
+  // anyway.
+  const lagMs = longest(steps.map((step) => (idle.isRealTime ? step.afterReplyMs : step.lagMs)));
+  return lagMs + Math.max(lagMs, longest(pollGapsMs));
+}
