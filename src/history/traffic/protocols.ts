@@ -50,6 +50,10 @@ export function serverKindOf(name: TrafficExchange['protocol']): WireProtocol['s
   return protocolNamed(name).server;
 }
 
+export function isStoreProtocol(name: TrafficExchange['protocol']): boolean {
+  return ['database', 'key-value'].includes(serverKindOf(name) ?? '');
+}
+
 /** Whether a request waits at its server until there is something to do. */
 export function isBlockingRead({ protocol, request }: TrafficExchange): boolean {
   return protocolNamed(protocol).blockingRead?.test(request) === true;

@@ -1,7 +1,6 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { isBlockingRead, serverKindOf } from '../../../history/traffic/protocols.js';
-import { isStoreProtocol } from './wire-steps.js';
+import { isBlockingRead, isStoreProtocol, serverKindOf } from '../../../history/traffic/protocols.js';
 
 /**
  * A member's routine is what it sends without any request, such as its polls and heartbeats. The poll that takes a request's job is a

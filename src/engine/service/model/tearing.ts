@@ -1,5 +1,6 @@
+import { isStoreProtocol } from '../../../history/traffic/protocols.js';
 import { isAdapterRequest } from './conflicts.js';
-import { isStoreProtocol, mayWrite, type WireStep } from './wire-steps.js';
+import { mayWrite, type WireStep } from './wire-steps.js';
 
 /**
  * A crash *tears* a request if it leaves a part of its work done. That takes two effects. `UPDATE prices` alone has happened or has not,

@@ -271,10 +271,6 @@ export function mayWrite({ role }: TrafficExchange): boolean {
   return role === 'write' || role === undefined;
 }
 
-export function isStoreProtocol(protocol: TrafficExchange['protocol']): boolean {
-  return ['database', 'key-value'].includes(serverKindOf(protocol) ?? '');
-}
-
 /** Returns whether the exchange is certainly a write. One that is not decoded has no role, and does not count. */
 export function hasWritten({ role, outcome, changedRows }: TrafficExchange): boolean {
   return role === 'write' && outcome !== 'error' && changedRows !== 0;

@@ -4,6 +4,7 @@ import { groupByKey } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { LEASE_MS } from '../../explore/generate/generate.js';
 import { createGroupLookup } from '../model/wire-steps.js';
+import { serviceWaitsOf } from '../waits.js';
 import type { ScriptRecorder, TraceProblem } from './recordings.js';
 import type { ScriptInputs } from './script-inputs.js';
 import { type TracedSteps, traceSteps } from './trace-steps.js';
@@ -58,7 +59,7 @@ export async function observeService(inputs: ScriptInputs, record: ScriptRecorde
   return {
     model: { ...traced, lagMs: measureLag(traced, inputs), leaseMs, leaseWaitMs },
     omissions: [
-      `Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience).`,
+      `Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience, up to ${serviceWaitsOf().longest / 1e9} s).`,
       ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs)]),
       ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
       ...[...preparations.ineffective].map(

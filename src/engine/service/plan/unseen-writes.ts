@@ -5,10 +5,10 @@
  */
 
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { serverKindOf } from '../../../history/traffic/protocols.js';
+import { isStoreProtocol, serverKindOf } from '../../../history/traffic/protocols.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
 import type { GroupLookup } from '../model/step-address.js';
-import { isStoreProtocol, mayWrite, type WireStep } from '../model/wire-steps.js';
+import { mayWrite, type WireStep } from '../model/wire-steps.js';
 
 /** Where a table or key was read: in the `state` of a group, in that of the serving members, or in the reply to a final read. */
 export type DataSource = { group: string } | 'members' | 'final read';

@@ -1,5 +1,5 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { serverKindOf } from '../../../history/traffic/protocols.js';
+import { isStoreProtocol } from '../../../history/traffic/protocols.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { WireCall } from './tasks.js';
 import { listResources, readWholeReply, readWholeRequest } from './wire-text.js';
@@ -45,8 +45,7 @@ export function createReadRating(runs: readonly (readonly WireCall[])[]): ReadRa
 /** Whether a call only reads named data of a store. One that takes a lock matters even if its data is constant. */
 export function isPlainRead({ exchange }: WireCall): boolean {
   const { role, protocol, outcome } = exchange;
-  const isOfStore = serverKindOf(protocol) === 'database' || serverKindOf(protocol) === 'key-value';
-  if (role !== 'read' || outcome !== 'ok' || !isOfStore || listResources(exchange).length === 0) return false;
+  if (role !== 'read' || outcome !== 'ok' || !isStoreProtocol(protocol) || listResources(exchange).length === 0) return false;
   return !/ FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)\b| LOCK IN SHARE MODE|_lock\w*\(|^WATCH /i.test(
     readWholeRequest(exchange),
   );
