@@ -103,7 +103,7 @@ export const JUDGMENTS = {
     note: 'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
   },
   'second-success': {
-    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`. If the refusal is "not found", only the IDs and the number count',
+    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`. If every refusal is "not found", only the IDs and the number count',
     spares: 'Two cancellations',
     hides: 'Two winners of a prize that is only a flag',
   },

@@ -17,7 +17,7 @@ import { listChangedCells, listRowsOfState } from '../state/states.js';
  * - A request changes a number, such as a balance. Both clients were then paid, but the balance shows only one payment.
  * - A request stores a value that has one owner, such as the holder of a seat.
  *
- * The first and the last sign do not count if a serial run's refusal is "not found", as after a deletion.
+ * The first and the last sign do not count if every refusal is "not found", as after a deletion.
  *
  * `refusals` are the refused requests of those serial runs. Equal requests have the same `id`. A generated value is one that differs
  * between equal runs, and is recognized by its mask. In a run's state, a row has the sign 1 if it was added, and -1 if it was removed.
@@ -27,8 +27,9 @@ export function isSecondSuccessHarmful(
   refusals: readonly TrialRequest[],
   serial: SerialRuns,
 ): boolean {
-  // "Not found" means that the other request has deleted the row. Any other refusal means that it has taken something.
-  const isTaken = refusals.every(({ outcome }) => outcome !== 'not-found');
+  // "Not found" means that the other request has deleted the row, or has yet to create it. Any other refusal means that it has taken
+  // something.
+  const isTaken = refusals.some(({ outcome }) => outcome !== 'not-found');
   if (a.id !== b.id && isTaken) return true;
   const first = listIdsInReply(a, serial).join();
   const second = listIdsInReply(b, serial).join();

@@ -101,6 +101,15 @@ describe('in an ordinary race, an update that needs the other may precede its jo
 
   test('so a conditional write passes', () => expect(compareWithJob(claim, cancel, false).verdict).toBe('pass'));
   test('but a stale one fails', () => expect(compareWithJob(checkAndClaim, cancel, false).verdict).toBe('fail'));
+
+  test('also if the update gets "not found" when it comes first', () => {
+    function* cancelIfFound(): FakeTask<number> {
+      if (!(yield* get('state'))) return 404;
+      return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+    }
+    const listRule = (job: () => FakeTask) => compareWithJob(job, cancelIfFound, false).rule;
+    expect([listRule(claim), listRule(checkAndClaim)]).toEqual([undefined, 'both-succeeded']);
+  });
 });
 
 describe('so may an update that also works alone', () => {
