@@ -36,4 +36,6 @@ test("real time waits for a request's late write, but not for a worker's upkeep"
   const late = (label: string) => [job, step(send(label, 'write'), 0, 20_000)];
   expect(estimateLagMs(late('UPDATE workers'), idleFor(true))).toBe(60);
   expect(estimateLagMs(late('UPDATE orders'), idleFor(true))).toBe(40_000);
+  const startup = [{ ...send('SET mutex', 'write'), protocol: 'redis' as const }];
+  expect(estimateLagMs(late('SET mutex'), { ...idleFor(true), startup })).toBe(60);
 });

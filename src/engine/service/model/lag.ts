@@ -1,9 +1,12 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { TracedTraffic } from './caused-exchanges.js';
-import { groupByRequest, mayWrite, type WireStep } from './wire-steps.js';
+import { groupByRequest, mayWrite, type WireStep, type WireTrace } from './wire-steps.js';
 
 /** Decides how long a script or a trial waits after a request, from the steps that the request has had in its traces. */
+
+type IdleTraffic = TracedTraffic & Pick<WireTrace, 'startup'>;
 
 /** In real time, a step that comes this many ms after its reply may stem from a slow timer. */
 const LATE_MS = 2000;
@@ -14,9 +17,11 @@ const EARLY_SHARE = 0.1;
  * Drops the late steps that only read, or that write what idle members write too, such as a worker's statistics. A real trace has them
  * whenever a slow timer fires. If they lead to the work of a request, the steps of that work remain.
  */
-function omitLateUpkeep(steps: readonly WireStep[], idle: TracedTraffic): WireStep[] {
+function omitLateUpkeep(steps: readonly WireStep[], idle: IdleTraffic): WireStep[] {
+  // A slow timer may have fired only at the start. In a database, the start's writes are more likely to be the initial data.
+  const startup = (idle.startup ?? []).filter(({ protocol }) => serverKindOf(protocol) === 'key-value');
   const mayChange = (one: TrafficExchange) => mayWrite(one) && one.changedRows !== 0;
-  const upkeep = new Set(idle.exchanges.filter(mayChange).flatMap(({ resources = [] }) => resources));
+  const upkeep = new Set([...idle.exchanges, ...startup].filter(mayChange).flatMap(({ resources = [] }) => resources));
   const isWork = (access: TrafficExchange) =>
     mayChange(access) && !(access.resources?.length && access.resources.every((name) => upkeep.has(name)));
   return steps.filter(
@@ -30,7 +35,7 @@ function omitLateUpkeep(steps: readonly WireStep[], idle: TracedTraffic): WireSt
  * it may by chance have found its work at once in every trace. So the poll's period is added instead, if that is
  * longer.
  */
-export function estimateLagMs(all: readonly WireStep[], idle: TracedTraffic): number {
+export function estimateLagMs(all: readonly WireStep[], idle: IdleTraffic): number {
   const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : all;
   const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
   const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
