@@ -114,7 +114,8 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
   };
 }
 
-const keyOfJobs = ({ table, state }: LeftJobs) => `${state} ${table}`;
+/** One table may hold jobs in all states, so the state is part of the key. */
+export const keyOfJobs = ({ table, state }: LeftJobs) => `${state} ${table}`;
 const tableOf = ({ kind, name }: StoreChange) => (kind === 'key' ? nameKeyTable(name) : name);
 
 /** The engine studies the same changes again after each run. */

@@ -1,4 +1,12 @@
-import { add, type FakeService, get, remove, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  add,
+  type FakeService,
+  type FakeTask,
+  get,
+  remove,
+  set,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,
   describeFakeRun,
@@ -145,6 +153,32 @@ describe('a job that a crash has left in a known queue', () => {
 
   test('is awaited in a hurried run too', () => {
     expect(describeFakeRun(runFakeService(redelivering(add, 20_000), FAULTS, 'nats'))).toMatch(/^fail: .*points/);
+  });
+
+  test('is awaited although a job in another state is stuck in the same table', () => {
+    const JOBS = 'pgboss.job';
+    function* saveJob(state: string): FakeTask {
+      yield { command: 'UPSERT', key: JOBS, value: 0, row: { id: 1, state } };
+    }
+    function* work(write: typeof set | typeof add) {
+      yield* exactlyOnce(write('points', 10));
+      yield* exactlyOnce(saveJob('completed'));
+    }
+    // After a restart, an active job is delivered again, but nobody takes a job that was only created.
+    const writingWith = (write: typeof set | typeof add): FakeService => ({
+      *pay() {
+        for (const state of ['created', 'active']) yield* exactlyOnce(saveJob(state));
+        yield* work(write);
+      },
+      *start() {
+        if (Object(yield* get(JOBS)).state !== 'active') return;
+        yield* sleep(200_000);
+        if (Object(yield* get(JOBS)).state === 'active') yield* work(write);
+      },
+    });
+    const scenario = createFakeScenario(['pay'], { first: `crash after UPSERT ${JOBS}` });
+    expect(run(writingWith(add), scenario)).toMatch(/^fail: .*points, value 20/);
+    expect(run(writingWith(set), scenario)).toMatch(/^pass/);
   });
 
   test('is named if it never comes back', () => {

@@ -9,6 +9,7 @@ import {
   listUnfinishedJobs,
 } from '../../../../../checkers/compare/compare-trial.js';
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
+import { keyOfJobs } from '../../../../../checkers/compare/queues/queue-data.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { ChangedRow } from '../../../../../checkers/compare/state/rows.js';
 import { listChangedPaths } from '../../../../../checkers/compare/state/states.js';
@@ -124,18 +125,19 @@ function* watchState(round: Round, investigation: Investigation): TrialTask {
     observations.push(latest);
     if (haveDifferentStates(round, latest, previous)) investigation.changedAfter = waited;
   }
-  for (const { table } of listUnfinishedJobs(observations.at(-1)!, round.serial))
-    runner.crossTrial.stuckJobs.add(table);
+  for (const jobs of listUnfinishedJobs(observations.at(-1)!, round.serial))
+    runner.crossTrial.stuckJobs.add(keyOfJobs(jobs));
 }
 
 /**
  * Returns for how many ns a trial is watched because of its unfinished jobs, even in a hurried run. Simulated time is cheap enough to
- * outlast a queue's default lease. A place in which one job has outlasted the watch is not waited for again if the data is right.
+ * outlast a queue's default lease. If one job has outlasted the watch, later jobs in the same place and state are not
+ * waited for if the data is right.
  */
 function limitJobWatch(round: Round, observations: TrialEvent[]): number {
   const { pace, crossTrial } = round.runner;
   const jobs = listUnfinishedJobs(observations.at(-1)!, round.serial).filter(
-    ({ table }) => !crossTrial.stuckJobs.has(table) || (!pace.isHurried && isFailingTrial(round, observations)),
+    (one) => !crossTrial.stuckJobs.has(keyOfJobs(one)) || (!pace.isHurried && isFailingTrial(round, observations)),
   );
   const limits = jobs.map(({ queue: { redeliveryMinutes = 0 }, state }) =>
     Math.max(pace.patience, pace.isRealTime || state === 'waiting' ? 0 : redeliveryMinutes * 60e9),

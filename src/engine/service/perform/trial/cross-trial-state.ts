@@ -40,7 +40,7 @@ export interface CrossTrialState {
   generatedColumns: Map<string, Set<string>>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
-  /** The tables and keys of job queues in which a job has outlasted a whole watch. */
+  /** The places and states (`keyOfJobs`) in which a job has outlasted a whole watch. */
   stuckJobs: Set<string>;
   /** How often the trials have started all members anew. */
   freshStarts: number;
