@@ -1,7 +1,7 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { areInConflict } from '../model/conflicts.js';
-import { mayWrite, type WireStep } from '../model/wire-steps.js';
+import { hasWritten, mayWrite, type WireStep } from '../model/wire-steps.js';
 
 /**
  * Finds the places at which a request can meet the background work of an earlier one. Suppose that `order` answers its client, and a job
@@ -53,6 +53,43 @@ export function listWorkSteps(steps: readonly WireStep[], isWorker: (member: str
   return steps.filter(
     ({ outlastsReply, exchange: { from } }) => outlastsReply || (senders.has(from) && isWorker(from)),
   );
+}
+
+/** The reply to a counter's command is its new value, which says nothing about whether it has changed. */
+const COUNTER_COMMAND = /^[HZ]?(?:INCR|DECR)/;
+
+/** Returns whether only the reply can show that a write has done nothing, as with `SETNX`, which counts no rows. */
+export function mayDecline({ changedRows, label = '' }: TrafficExchange): boolean {
+  return changedRows === undefined && !COUNTER_COMMAND.test(label);
+}
+
+const hasEmptyReply = (write: TrafficExchange) => mayDecline(write) && /^(?:0|nil)\b/.test(write.reply ?? '');
+
+/**
+ * Returns whether the work of a request has given way to a second request, which shows in the usual writes that it
+ * omits. `sent` has the exchanges of the members in a run of both. Data is contested if the second request writes it.
+ *
+ * - If the work omits a write to contested data, it has lost a claim.
+ * - Other omissions count only if the work writes no contested data. A job that overdraws an account has not given up,
+ *   even if it then awards no points.
+ */
+export function hasGivenUp(
+  usualSteps: readonly WireStep[],
+  sent: readonly TrafficExchange[],
+  isOfSecond: (exchange: TrafficExchange) => boolean,
+): boolean {
+  const usual = [...new Set(usualSteps.flatMap(({ accesses }) => accesses))].filter(hasWritten);
+  const omitted = [...usual];
+  const otherWrites: TrafficExchange[] = [];
+  for (const write of sent.filter(hasWritten)) {
+    const index = isOfSecond(write) ? -1 : omitted.findIndex(({ label }) => label === write.label);
+    // A write that the work does not usually make may belong to a job of the second request.
+    if (index < 0) otherWrites.push(write);
+    else if (!hasEmptyReply(write) || hasEmptyReply(omitted[index])) omitted.splice(index, 1);
+  }
+  const isContested = (write: TrafficExchange) =>
+    otherWrites.some((other) => areInConflict(withoutIds(write), withoutIds(other)));
+  return omitted.some(isContested) || (omitted.length > 0 && !usual.some(isContested));
 }
 
 /** A step with which the work may begin anew. */

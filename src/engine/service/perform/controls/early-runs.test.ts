@@ -127,6 +127,58 @@ describe('so may an update that also works alone', () => {
     expect(compareWithJob(() => set('fate', PACKED), cancel, false).verdict).toBe('fail'));
 });
 
+describe('in an ordinary race, a job that first writes shared data', () => {
+  function* cancel(): FakeTask<number> {
+    if (!(yield* get('state'))) return 404;
+    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+  }
+  function* cancelIfFound(): FakeTask<number> {
+    if (!(yield* get('state'))) return 404;
+    yield* set('fate', CANCELLED);
+    return 200;
+  }
+  const markingBefore = (mayPack: () => FakeTask<boolean>) =>
+    function* () {
+      yield* add('state', 10);
+      if (yield* mayPack()) yield* add('parcels', 1);
+    };
+  function* isOpen(): FakeTask<boolean> {
+    return !(yield* get('fate'));
+  }
+
+  test('gives up if it then loses its claim', () => {
+    const job = markingBefore(() => setIfAbsent('fate', PACKED));
+    expect(compareWithJob(job, cancel, false).verdict).toBe('pass');
+  });
+
+  test('gives up if it then sees the cancellation', () => {
+    expect(compareWithJob(markingBefore(isOpen), cancelIfFound, false).verdict).toBe('pass');
+  });
+});
+
+describe('two withdrawals must not both succeed because a job has yet to debit the first', () => {
+  function* withdraw(): FakeTask<number> {
+    if (!(yield* get('state'))) return 404;
+    if ((yield* get('balance')) < 70) return 409;
+    yield* add('balance', -70);
+    return 200;
+  }
+
+  test.each([0, 1])('even if that job then omits %d reward points', (points) => {
+    function* debit(): FakeTask {
+      yield* sleep(5);
+      if ((yield* add('balance', -60)) > 0 && points > 0) yield* add('points', points);
+    }
+    function* pay({ spawn }: FakeMember): FakeTask {
+      yield* set('balance', 100);
+      yield* set('state', NEW);
+      spawn(debit());
+    }
+    const scenario = createFakeScenario(['pay', 'cancel']);
+    expect(compareFakeService({ pay, cancel: withdraw }, scenario).verdict).toBe('fail');
+  });
+});
+
 test('a request that is refused at every moment leaves the run undecided', () => {
   function* refuse(): FakeTask<number> {
     yield* get('state');

@@ -39,6 +39,7 @@ import { ensureSerialRun } from './round-serial-runs.js';
  *
  * In an ordinary race, neither request `follows` the other, and an early run counts only if the work then gives up. A shipment may rightly
  * be cancelled before its job, but two withdrawals must not both succeed because a job has yet to debit the first.
+ * The work gives up if it leaves alone the data at which it was held, or omits usual writes (see `hasGivenUp`).
  */
 
 /** A hold that lasts this share of `limits.timeout` lets a slow request end, and does not make a blocked one time out. */
@@ -178,7 +179,9 @@ function* addEarlyRun(round: Round, pair: StudiedPair, place: Place): TrialTask 
 
 function toEarlyOrder({ first, second: { request } }: StudiedPair, place: Place): SerialRequest[] {
   const mustGiveUp = place.mustGiveUp || !request.follows;
-  return [first.request, { ...request, overtakes: { ...place, mustGiveUp, request } }];
+  // In the middle of a job, any further write to the step's data may rely on an earlier read.
+  const usualSteps = place.mustGiveUp ? undefined : first.steps;
+  return [first.request, { ...request, overtakes: { ...place, mustGiveUp, usualSteps, request } }];
 }
 
 /** Plans to stop the work at a step for as long as the second request needs. */

@@ -4,7 +4,7 @@ import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
 import { hasWritten } from '../../model/wire-steps.js';
-import { usesDataOf } from '../../plan/background-work.js';
+import { hasGivenUp, mayDecline, usesDataOf } from '../../plan/background-work.js';
 import { sendDuringWork } from './planned-trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { planCrashOf, planFaultAt } from './trial-faults.js';
@@ -122,7 +122,7 @@ export function* attemptEarlyRun(
   first: OperationStep,
   second: SerialRequest,
 ): TrialTask<SerialTrial | undefined> {
-  const { step, hold, mustGiveUp } = second.overtakes!;
+  const { step, hold, mustGiveUp, usualSteps } = second.overtakes!;
   const trial = yield* runner.begin();
   const start = runner.ports.context.now();
   const sent = yield* sendDuringWork(runner, first, second, hold);
@@ -136,11 +136,15 @@ export function* attemptEarlyRun(
   const isInTime = hold ? sent.end < (held?.until ?? 0) : latencyMs < step.afterReplyMs && laterOnData.length > 0;
   // A conditional command of Redis counts no rows, but it gets another reply if it has done nothing.
   const wasDeclined = (one: TrafficExchange) =>
-    one === held?.exchange && one.changedRows === undefined && outlineExchange(one) !== outlineExchange(step.exchange);
+    one === held?.exchange && mayDecline(one) && outlineExchange(one) !== outlineExchange(step.exchange);
   const hasChangedData = (one: TrafficExchange) => hasWritten(one) && !wasDeclined(one);
+  const ofMembers = runner.crossTrial.traffic.sent.filter((one) => one.from !== ADAPTER_NAME && one.start >= start);
+  const isOfSecond = (one: TrafficExchange) =>
+    one.start >= sent.start && !later.includes(one) && !hold?.isOtherJob(one);
+  const carriesOn = laterOnData.some(hasChangedData) && !(usualSteps && hasGivenUp(usualSteps, ofMembers, isOfSecond));
   // If the first request has failed, it has no work. The caller then sees that its outcome has changed.
   const hasWork = requests[0].outcome === 'acknowledged';
-  if (hasWork && (!isInTime || (mustGiveUp && laterOnData.some(hasChangedData)))) return undefined;
+  if (hasWork && (!isInTime || (mustGiveUp && carriesOn))) return undefined;
   const windows = [{ operation: second.operation, from: sent.start, to: sent.end }];
   return { ...trial, requests, trace: readSerialTrace(runner, { start, windows, latencyMs }) };
 }

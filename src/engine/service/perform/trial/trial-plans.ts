@@ -77,6 +77,8 @@ export interface Overtaking {
   hold?: WorkHold | undefined;
   /** Set if the run is serial only if the work then writes nothing more to the step's data. */
   mustGiveUp?: boolean;
+  /** The usual steps of the first request. With them, the work also gives up by omitting some of their writes. */
+  usualSteps?: readonly WireStep[] | undefined;
 }
 
 /** A request of a serial run. */
