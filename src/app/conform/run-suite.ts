@@ -18,7 +18,7 @@ import type { DerivedScenario } from '../../engine/service/suite/suite.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { matchesIgnored } from '../../history/trials.js';
-import { isFaultSymptom, type Symptom, toSymptom } from '../../report/conformance/causes.js';
+import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../../report/conformance/causes.js';
 import { type ConformanceRun, measureCoverage, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
 import { isAdvisory } from '../../report/conformance/requirements.js';
@@ -122,8 +122,11 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     isOver: () => performance.now() >= deadline || obligations.length > 0,
     shouldStop(finished) {
       estimate.countRun(finished.index);
-      const finding = finished.report.findingFile && findComparisonFinding(finished.report.checks);
-      if (finding) confirmedFindings.push(toSymptom(finding));
+      const finding = findComparisonFinding(finished.report.checks);
+      // A finding that has joined a confirmed cause narrows the data that further ones must share.
+      const isConfirmed = finished.report.findingFile !== undefined;
+      if (finding && (isConfirmed || hasKnownCause(toSymptom(finding), confirmedFindings)))
+        confirmedFindings.push(toSymptom(finding));
       const wasNeverOnWorker = remote !== undefined && finished.worker === undefined;
       // All derived scenarios start in the same way, so if one cannot, the others would each waste up to a minute.
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);

@@ -1,4 +1,3 @@
-import { operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { toDuration } from '../../explore/generate/draws.js';
@@ -6,7 +5,7 @@ import { outlineExchange } from '../model/caused-exchanges.js';
 import { estimateLagMs } from '../model/lag.js';
 import type { WireStep, WireTrace } from '../model/wire-steps.js';
 import { serviceWaitsOf } from '../waits.js';
-import type { ScriptToTrace } from './operation-scripts.js';
+import { listSentOperations, type ScriptToTrace } from './operation-scripts.js';
 import type { TracedScript } from './read-trace.js';
 
 /**
@@ -48,9 +47,7 @@ export function createKnownWork() {
   function shorten(script: ScriptToTrace, longWait: string, idle: WireTrace): object[] | undefined {
     const { entries, preparingCount = 0 } = script;
     const isLongWait = (entry: object, i: number) => i >= preparingCount && 'wait' in entry && entry.wait === longWait;
-    const sent = entries
-      .slice(preparingCount, entries.findLastIndex(isLongWait) + 1)
-      .flatMap((entry) => ('do' in entry ? operationOfRequest(entry as WrittenRequest) : []));
+    const sent = listSentOperations(entries.slice(preparingCount, entries.findLastIndex(isLongWait) + 1));
     if (sent.length === 0 || !sent.every((name) => stepsByOperation.has(name))) return undefined;
     const lagMs = estimateLagMs(
       sent.flatMap((name) => stepsByOperation.get(name)!),

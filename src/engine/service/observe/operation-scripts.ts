@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
 import { splitMix } from '../../run/drivers/requests.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
@@ -175,6 +176,11 @@ export function scriptTrial(
   );
   const read = findWarmingRead(inputs);
   return { preparing, together, reads: read === undefined ? [] : [request(read, at[0])] };
+}
+
+/** Returns the operation of each request among a script's entries. */
+export function listSentOperations(entries: readonly object[]): string[] {
+  return entries.flatMap((entry) => ('do' in entry ? operationOfRequest(entry as WrittenRequest) : []));
 }
 
 /** Returns the read that is sent before the trials, so that they meet a service in use, with filled caches. */

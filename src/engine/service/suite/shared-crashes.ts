@@ -1,10 +1,10 @@
 import { nameKeyTable } from '../../../../checkers/compare/state/rows.js';
-import { findWaiver, nameTrialSubject, operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
+import { findWaiver, nameTrialSubject } from '../../../history/trials.js';
 import { joinWithAnd } from '../../../support/format-text.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import { canTear, countLastingEffects } from '../model/tearing.js';
 import { groupByRequest } from '../model/wire-steps.js';
-import { scriptSingleRequests } from '../observe/operation-scripts.js';
+import { listSentOperations, scriptSingleRequests } from '../observe/operation-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { SpecialStates } from './special-races.js';
@@ -47,14 +47,15 @@ export async function shareCrashes(
   return crashes;
 }
 
-function needsNoOwnCrash({ pilot }: ScriptInputs, model: ServiceModel, special: SpecialStates, name: string): boolean {
-  const { cluster, finalRead, spec } = pilot.definition;
+function needsNoOwnCrash(inputs: ScriptInputs, model: ServiceModel, special: SpecialStates, name: string): boolean {
+  const { cluster, finalRead, spec } = inputs.pilot.definition;
   // A retry after a crash meets a member that has forgotten the first attempt. The user's own adapter may retry too.
   const isSentOnce = cluster!.requests?.[name]?.retries === 0;
   const hasOtherState =
     finalRead !== undefined || cluster!.members.state !== undefined || Boolean(special.remembered.get(name)?.length);
-  // Its waiver would also accept the loss of the other updates' data.
-  const isWaived = findWaiver(spec.compare || {}, nameTrialSubject([name])) !== undefined;
+  // A waiver must neither accept the loss of the other updates' data, nor be bypassed by their crash.
+  const sent = [...listSentOperations(scriptSingleRequests(inputs, name)[0].preparing), name];
+  const isWaived = sent.some((one) => findWaiver(spec.compare || {}, nameTrialSubject([one])) !== undefined);
   const requests = groupByRequest(model.found.filter(({ operation }) => operation === name));
   return isSentOnce && !hasOtherState && !isWaived && !requests.some(canTear);
 }
@@ -74,10 +75,7 @@ async function traceSharedCrash(
   if (typeof traced === 'string' || traced.changed === undefined) return undefined;
   // The trace has a window for each request of these operations, including those that only prepare another.
   const { windows } = traced.trace;
-  const listSent = (entries: object[]) =>
-    entries
-      .flatMap((one) => ('do' in one ? operationOfRequest(one as WrittenRequest) : []))
-      .filter((name) => updates.includes(name));
+  const listSent = (entries: object[]) => listSentOperations(entries).filter((name) => updates.includes(name));
   const failed = updates.findIndex((_, i) => {
     const sent = listSent(parts.slice(0, i + 1).flat());
     if (sent.some((name, position) => windows[position]?.operation !== name)) return true;

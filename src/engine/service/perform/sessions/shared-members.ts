@@ -16,7 +16,7 @@ import { repeatUntilServed } from '../trial/unserved-requests.js';
 import { createStoreMarks, type GivenRenewal, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import {
   findFailingWitness,
-  hasUntestableDenial,
+  hasUntestableSuspect,
   listOperationsToCheck,
   mayBeDenied,
   noteRequest,
@@ -36,8 +36,8 @@ import {
  * That check is needed because rewinding does not reset a member's memory. If `book` was refused or changed nothing, it is a suspect,
  * and its witness is sent again: a script in which `book` has worked on these members before. If the witness works, the result stands. If
  * it works only after a new `given`, the tokens from the old one have expired, and the scenario is repeated. If it does not work even
- * then, the members are unusable, and the scenario needs new ones. An operation that has never worked has no witness. If its reply may mean
- * that an old token has expired, the scenario is repeated after a new `given` too.
+ * then, the members are unusable, and the scenario needs new ones. An operation that has never worked has no witness. If `given` is old
+ * when it is refused, the scenario is repeated after a new `given` too.
  *
  * So a scenario ends in one of three ways:
  *
@@ -145,7 +145,7 @@ function* serve(
   beginNextExcerpt(shared);
   if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
   if (check.result === 'working') {
-    if (!mayRenewGiven || !marks.mayHaveExpired() || !hasUntestableDenial(witnesses)) return { ...outcome, ranges };
+    if (!mayRenewGiven || !marks.mayHaveExpired() || !hasUntestableSuspect(witnesses)) return { ...outcome, ranges };
     yield* marks.rewind('renew');
     beginNextExcerpt(shared);
     return yield* serve(shared, task, { mayRepeat: false });

@@ -70,9 +70,9 @@ export function noteRequest({ byOperation, suspects }: Witnesses, witness: Witne
   if (isSuspect && (isAcknowledged(request) || !suspects.has(operation))) suspects.set(operation, request);
 }
 
-/** Returns whether a request may have been denied, although no witness can show whether its credential still works. */
-export function hasUntestableDenial({ byOperation, suspects }: Witnesses): boolean {
-  return [...suspects].some(([operation, request]) => !byOperation.has(operation) && mayBeDenied(request));
+/** Returns whether a suspect has no witness that could show whether what it needs from `given`, such as a token or a cart, has expired. */
+export function hasUntestableSuspect({ byOperation, suspects }: Witnesses): boolean {
+  return [...suspects.keys()].some((operation) => !byOperation.has(operation));
 }
 
 /**

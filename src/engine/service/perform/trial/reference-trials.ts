@@ -1,7 +1,7 @@
 import { ADAPTER_NAME } from '../../../../history/event.js';
 import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import type { TrialRequest } from '../../../../history/trials.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
+import { listTrialRequests, type OperationStep } from '../../../scenario/scenario.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
 import { hasWritten } from '../../model/wire-steps.js';
 import { hasGivenUp, mayDecline, usesDataOf } from '../../plan/background-work.js';
@@ -47,7 +47,8 @@ export function* runSerially(
   const trial = yield* attempt();
   const wasServed = firstAnswer.countUnserved() === unservedBefore || scenario.given !== undefined;
   if (wasServed || crossTrial.warmUpTime !== undefined) return trial;
-  yield* sendUntilServed(runner, order[0]);
+  // In an idle run, it was a request of the preparation that came too early.
+  yield* sendUntilServed(runner, order[0] ?? listTrialRequests(scenario.trials)[0]);
   crossTrial.warmUpTime = ports.context.now() - trial.trace.start;
   return yield* attempt();
 }

@@ -67,3 +67,15 @@ test('a request that is never served ends the wait', () => {
   };
   expect(compareFakeService(service, createFakeScenario(['pay', 'pay'])).verdict).toBe('unknown');
 });
+
+test('fresh members also get that time if a request of the preparation is the first to come too early', () => {
+  const remembering: FakeService = {
+    ...ATOMIC,
+    *pay({ memory }) {
+      memory.price = (memory.price ?? 0) + 5;
+      yield* add('total', memory.price);
+    },
+  };
+  const race = createFakeScenario(['pay', 'pay'], {}, ['pay']);
+  expect(compareFakeService(warmingUp(remembering), race).verdict).toBe('pass');
+});
