@@ -166,7 +166,7 @@ function describeSerialRun(run: SerialRun, limit: number): string {
  */
 export function listRunDifferences({ requests, differences, omittedDifferences }: SerialRun, limit: number): string[] {
   if (differences.length === 0) {
-    const replies = requests.slice(-limit).map((one) => `${one.name} ${one.reply} there`);
+    const replies = requests.slice(-limit).map((one) => `in that run, ${one.name} ${one.reply}`);
     return [['the state is the same', ...replies].join('; ')];
   }
   const stated = differences.slice(0, limit).map(formatStateDifference);

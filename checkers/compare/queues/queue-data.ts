@@ -116,7 +116,7 @@ export function learnQueueData(references: readonly TrialEvent[], index: RunInde
 
 /** One table may hold jobs in all states, so the state is part of the key. */
 export const keyOfJobs = ({ table, state }: LeftJobs) => `${state} ${table}`;
-const tableOf = ({ kind, name }: StoreChange) => (kind === 'key' ? nameKeyTable(name) : name);
+const tableOf = ({ kind, name }: StoreChange) => (kind === 'table' ? name : nameKeyTable(name));
 
 /** The engine studies the same changes again after each run. */
 const recognized = new WeakMap<StoreChange, (Owner & Namespace) | undefined>();

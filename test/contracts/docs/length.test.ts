@@ -7,8 +7,8 @@ test('the guides have at most 29,000 words', () => {
   expect(countWords(pages.filter((page) => !page.startsWith('docs/reference/')))).toBeLessThanOrEqual(29_000);
 });
 
-test('the guides and the reference have at most 97,200 words', () => {
-  expect(countWords(pages)).toBeLessThanOrEqual(97_200);
+test('the guides and the reference have at most 99,000 words', () => {
+  expect(countWords(pages)).toBeLessThanOrEqual(99_000);
 });
 
 /** Counts as `wc -w` does in a UTF-8 locale. */

@@ -169,7 +169,7 @@ function deployFakeService(service: FakeService, scenario: Scenario, host: RunRe
       },
       awaitFaults: (then: () => void) => then(),
     },
-    members: { ...createSupervisor(machines, clock, service), firstAnswer },
+    members: { ...createSupervisor(machines, clock, service, firstAnswer), firstAnswer },
   };
 
   function runUntil(start: (done: () => void) => void): void {
@@ -247,7 +247,7 @@ function createClient(
   };
 }
 
-function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, service: FakeService) {
+function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, service: FakeService, firstAnswer: FirstAnswerWatch) {
   const { restoreError, findUnfinishedWork } = service;
   const { hooks } = machines.store;
   function waitBetweenRequests(then: (pending?: object) => void): void {
@@ -270,6 +270,7 @@ function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, 
       then(call.hook === 'restore-state' && restoreError ? { error: restoreError } : { value: hooks[call.hook](call) }),
     restartAll(then: () => void) {
       machines.restartWithEmptyStore();
+      firstAnswer.expect();
       then();
     },
   };

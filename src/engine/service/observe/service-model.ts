@@ -60,7 +60,7 @@ export async function observeService(inputs: ScriptInputs, record: ScriptRecorde
     model: { ...traced, lagMs: measureLag(traced, inputs), leaseMs, leaseWaitMs },
     omissions: [
       `Work that a timer begins more than ${waitedMs / 1000} s after its request (limits.patience, up to ${serviceWaitsOf().longest / 1e9} s).`,
-      ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs)]),
+      ...(worker === undefined ? [] : [describeLongLeases(worker, leaseWaitMs, inputs)]),
       ...incomplete.map(({ title, problem }) => `The steps of "${title}": its run ${TRACE_PROBLEMS[problem].what}.`),
       ...[...preparations.ineffective].map(
         ([name, why]) => `The work of "${name}", which never did anything: ${why}. It may need "given" or "from".`,
@@ -83,7 +83,9 @@ function measureLag({ found, idle }: TracedSteps, { pilot }: ScriptInputs): numb
   return distinctSteps.reduce((longest, step) => Math.max(longest, step.lagMs), periodicLagMs);
 }
 
-function describeLongLeases(worker: string, waitMs: number): string {
+function describeLongLeases(worker: string, waitMs: number, { isComparedOnly }: ScriptInputs): string {
+  if (isComparedOnly)
+    return `A job that ${worker} repeats long after it has done its work. Trials wait for that only in a known job queue.`;
   return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them.`;
 }
 

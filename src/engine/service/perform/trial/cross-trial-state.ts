@@ -44,6 +44,8 @@ export interface CrossTrialState {
   stuckJobs: Set<string>;
   /** How often the trials have started all members anew. */
   freshStarts: number;
+  /** When the latest of those starts had ended, in ns. */
+  freshStartTime?: number;
   /** Where each table or key that has changed so far was read, by its name. */
   sources: Map<string, DataSource>;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */

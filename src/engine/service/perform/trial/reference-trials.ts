@@ -49,7 +49,7 @@ export function* runSerially(
   if (wasServed || crossTrial.warmUpTime !== undefined) return trial;
   // In an idle run, it was a request of the preparation that came too early.
   yield* sendUntilServed(runner, order[0] ?? listTrialRequests(scenario.trials)[0]);
-  crossTrial.warmUpTime = ports.context.now() - trial.trace.start;
+  crossTrial.warmUpTime = ports.context.now() - (crossTrial.freshStartTime ?? trial.trace.start);
   return yield* attempt();
 }
 

@@ -120,6 +120,7 @@ export function createServiceState(
 function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): TrialTask {
   yield* awaitCallback(ports.members.restartAll);
   crossTrial.freshStarts++;
+  crossTrial.freshStartTime = ports.context.now();
   if (crossTrial.warmUpTime !== undefined) yield* sleep(ports, crossTrial.warmUpTime);
   yield* awaitCallback((then) => markBeforePreparation(ports, then, true));
   const failure = yield* sendGiven(ports);

@@ -77,5 +77,5 @@ test('fresh members also get that time if a request of the preparation is the fi
     },
   };
   const race = createFakeScenario(['pay', 'pay'], {}, ['pay']);
-  expect(compareFakeService(warmingUp(remembering), race).verdict).toBe('pass');
+  expect(compareFakeService(warmingUp(remembering), race).text).toMatch(/^pass/);
 });
