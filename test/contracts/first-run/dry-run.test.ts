@@ -84,6 +84,9 @@ testWith(BOOKINGS)('a dry run works with an adapter and without a store', async 
   const members = { command: 'echo up; exec sleep 1000', ready: 'up' };
   const system = join(out, 'adapted.yaml');
   writeFileSync(join(out, 'adapter.mjs'), 'export default { open() {}, invoke: async () => ({}) };');
-  writeFileSync(system, JSON.stringify({ name: 'adapted', adapter: './adapter.mjs', operations: { ask: {} }, members }));
+  writeFileSync(
+    system,
+    JSON.stringify({ name: 'adapted', adapter: './adapter.mjs', operations: { ask: {} }, members }),
+  );
   expect(await conform(system, '--dry-run')).toEqual([0, expect.stringContaining('A dry run gives no verdict')]);
 });

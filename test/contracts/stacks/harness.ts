@@ -86,7 +86,10 @@ export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (ty
     for (const [bug, { only, finding }] of Object.entries(bugs))
       testShop(`the bug "${bug}" is found ${host}`, async () => {
         const report = expect.stringMatching(finding);
-        expect(await conform({ SHOP_BUG: bug }, [...flags, '--only', only, '--fail-fast'])).toEqual({ code: 1, report });
+        expect(await conform({ SHOP_BUG: bug }, [...flags, '--only', only, '--fail-fast'])).toEqual({
+          code: 1,
+          report,
+        });
       });
   }
 }

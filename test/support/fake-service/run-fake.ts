@@ -247,7 +247,12 @@ function createClient(
   };
 }
 
-function createSupervisor(machines: FakeMachines, { now, schedule }: FakeClock, service: FakeService, firstAnswer: FirstAnswerWatch) {
+function createSupervisor(
+  machines: FakeMachines,
+  { now, schedule }: FakeClock,
+  service: FakeService,
+  firstAnswer: FirstAnswerWatch,
+) {
   const { restoreError, findUnfinishedWork } = service;
   const { hooks } = machines.store;
   function waitBetweenRequests(then: (pending?: object) => void): void {

@@ -45,7 +45,8 @@ export function createReadRating(runs: readonly (readonly WireCall[])[]): ReadRa
 /** Whether a call only reads named data of a store. One that takes a lock matters even if its data is constant. */
 export function isPlainRead({ exchange }: WireCall): boolean {
   const { role, protocol, outcome } = exchange;
-  if (role !== 'read' || outcome !== 'ok' || !isStoreProtocol(protocol) || listResources(exchange).length === 0) return false;
+  if (role !== 'read' || outcome !== 'ok' || !isStoreProtocol(protocol) || listResources(exchange).length === 0)
+    return false;
   return !/ FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)\b| LOCK IN SHARE MODE|_lock\w*\(|^WATCH /i.test(
     readWholeRequest(exchange),
   );
