@@ -4,8 +4,6 @@ import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { nameTrialSubject } from '../../../history/trials.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { groupByKey } from '../../../support/collections.js';
-import { joinWithAnd } from '../../../support/format-text.js';
-import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -24,9 +22,14 @@ import { listOperationPairs } from '../observe/pair-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import { chooseMembers } from '../observe/script-writer.js';
 import type { ServiceModel } from '../observe/service-model.js';
-import { chooseTwoUsers, listRacesBetweenUsers } from '../observe/two-users.js';
 import { serviceWaitsOf } from '../waits.js';
 import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './choose-pairs.js';
+import {
+  describeFaultsOnMemory,
+  describeUnpreparedUsers,
+  describeUnseen,
+  describeUnshared,
+} from './comparison-omissions.js';
 import { describeSharedCrashes, type SharedCrash, shareCrashes } from './shared-crashes.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';
 import {
@@ -354,50 +357,4 @@ function estimateSize(
   if (needsFreshMembers || !hasSavedStore(pilot)) return { trials, starts: trials };
   const hasCrashes = !isRace && faultModelOf(pilot).crashes;
   return { trials, starts: hasCrashes ? steps.filter(({ effect }) => effect === 'lasting').length : 0 };
-}
-
-/** A large API has hundreds of pairs that share no data, so a longer list is replaced by one example. */
-const MAX_NAMED_PAIRS = 12;
-
-/** This and the following functions return entries for the report's list of what was not tested. */
-function describeUnshared(pairs: readonly string[]): string[] {
-  const names = pairs.length > MAX_NAMED_PAIRS ? `, such as ${pairs[0]}` : `: ${pairs.join(', ')}`;
-  return pairs.length === 0
-    ? []
-    : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
-}
-
-function describeUnpreparedUsers(inputs: ScriptInputs, pairs: readonly OperationPair[]): string[] {
-  const names = pairs
-    .filter(({ subjects }) => chooseTwoUsers(inputs, subjects) && listRacesBetweenUsers(inputs, subjects).length === 0)
-    .map(({ subjects }) => nameTrialSubject(subjects));
-  return names.length === 0
-    ? []
-    : [
-        `The races of ${joinWithAnd(names)} between two users: the requests that prepare them were refused for the second.`,
-      ];
-}
-
-function describeFaultsOnMemory(faultedUpdates: readonly string[], { remembered }: SpecialStates): string[] {
-  return faultedUpdates.flatMap((name) => {
-    const reads = remembered.get(name) ?? [];
-    return reads.length > 0
-      ? `Whether ${joinWithAnd(reads)} may answer from stale memory after a fault in ${name}.`
-      : [];
-  });
-}
-
-/** Names the groups whose data cannot be read, and the routes whose protocol is not decoded. A route is "SENDER RECEIVER". */
-function describeUnseen({ members }: Scenario, { found }: ServiceModel): string[] {
-  const called = new Set(found.flatMap(({ route, accesses }) => (accesses.length > 0 ? route.split(' ')[1] : [])));
-  const unsaved = [...called].filter((name) => members!.members.groups?.[name]?.state === undefined);
-  const undecoded = found.flatMap(({ exchange, route }) => (exchange.message ? [] : route.replace(' ', ' to ')));
-  return [
-    ...unsaved.map(
-      (name) => `The comparison of the data that the group ${name} keeps itself: that needs its key "state".`,
-    ),
-    ...(undecoded.length === 0
-      ? []
-      : [`The comparison at the steps from ${joinWithAnd([...new Set(undecoded)])}: their protocol is not decoded.`]),
-  ];
 }
