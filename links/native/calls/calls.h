@@ -30,11 +30,11 @@ typedef struct {
   const char *name;                   // NULL if the call is unsupported.
   Handler *handler;                   // NULL if the kernel runs it without a stop.
   Condition only_if[MAX_CONDITIONS];  // If there are any, the handler is needed only when one holds.
-  bool serves_terminal;               // The conditions do not apply to a program with a terminal.
   // A letter for each argument, up to the last that names a file: `p` for a path, `d` for a descriptor and `-` for any other.
   // The path in `dp` is relative to the descriptor. A descriptor alone counts only if the call reveals more than opening it did.
   const char *files;
   FileUse use;
+  bool serves_terminal;  // If set, the conditions do not apply to a program with a terminal.
 } CallEntry;
 extern const CallEntry call_table[CALL_COUNT];
 

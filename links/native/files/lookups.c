@@ -1,6 +1,6 @@
 // Reports the files on which a program depends, so that its result can be kept while they are unchanged. The table of calls
-// says which arguments name files. Before such a call runs, the link resolves each path as the kernel will, and reports every name
-// that it visits. No reported path therefore leads through a symbolic link, even through one that only this machine has.
+// says which arguments name files. Before such a call runs, the link resolves each path as the kernel will, and reports
+// every name that it visits. No reported path therefore leads through a symbolic link, even one that only this machine has.
 #include "files/files.h"
 
 // The first two are the kernel's limits.

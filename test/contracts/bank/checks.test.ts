@@ -111,7 +111,9 @@ describe('evidence', () => {
     const program = withReplies(createPrimaryBank({ evidence: 'journal' }), (reply) =>
       reply.type === 'transfer_ok' && replies++ % 4 > 0 ? { type: 'error', code: 0 } : reply,
     );
-    const result = runBank(program, { workload: { clients: 40, operations: 600 }, checks: ['linearizability'] });
+    // The node's last transfers fail too, which would otherwise leave open whether it still serves.
+    const checks = ['linearizability', { progress: { everyNode: false } }];
+    const result = runBank(program, { workload: { clients: 40, operations: 600 }, checks });
     expect(verdictOf(result)).toBe('pass');
     expect(countsOf(result)['in doubt']).toBeGreaterThan(100);
   });

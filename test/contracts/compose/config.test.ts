@@ -86,7 +86,9 @@ function describeParsed(repository: Repository, service: ComposeService) {
   const reveal = (text: string) => revealEnvReferences(repository, text);
   const revealAll = (entries: [string, string][]) =>
     Object.fromEntries(entries.map(([key, text]) => [key, reveal(text)]));
-  const fileVariables = service.envFiles.flatMap(({ path }) => [...listEnvReferences(repository, path)]);
+  const fileVariables = service.envFiles
+    .flatMap(({ path }) => [...listEnvReferences(repository, path)])
+    .filter(([name]) => !service.valueless.includes(name));
   return {
     image: service.image,
     build: build && [
