@@ -5,6 +5,7 @@ testStack({
   probes: ['npm --version'],
   // Prisma's install scripts download native engines, which this client does not use.
   install: 'npm install --ignore-scripts --no-audit --no-fund && npx prisma generate',
+  smallService: 'chained-jobs',
   bugs: {
     race: { only: 'order + order', finding: /no-serial-order.* Product\.stock.* is 99 instead of 98/ },
     job: { only: 'order + fault', finding: /not-atomic.* Customer\.points.* is 20 instead of 10/ },

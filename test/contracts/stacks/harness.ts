@@ -20,6 +20,8 @@ export interface Stack {
   probes: readonly string[];
   /** A shell command that installs the packages into a copy of the folder, and builds the shop there. */
   install?: string;
+  /** A subfolder with a smaller correct service, which uses the same packages. */
+  smallService?: string;
   /** `race` saves the stock without a lock, and `job` loses or repeats a job. */
   bugs: Record<'race' | 'job', Bug>;
 }
@@ -39,7 +41,10 @@ const HOSTS = [
 const TIMEOUT_MS = 25 * 60_000;
 
 /** Tests that the correct shop passes, and that each bug is found, on both hosts unless one is named. */
-export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (typeof HOSTS)[number]['host']): void {
+export function testStack(
+  { name, probes, install, smallService, bugs }: Stack,
+  onlyHost?: (typeof HOSTS)[number]['host'],
+): void {
   const source = join(PACKAGE_ROOT, 'test/contracts/stacks/testdata', name);
   const scratch = mkdtempSync(join(tmpdir(), `${name}-`));
   const shop = join(scratch, 'shop');
@@ -64,9 +69,9 @@ export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (ty
     isInstalled = true;
   }
 
-  async function conform(env: Record<string, string>, flags: readonly string[]) {
+  async function conform(env: Record<string, string>, flags: readonly string[], folder = '.') {
     installOnce();
-    const args = ['conform', 'system.yaml', ...flags, '--out', mkdtempSync(join(scratch, 'runs-'))];
+    const args = ['conform', join(folder, 'system.yaml'), ...flags, '--out', mkdtempSync(join(scratch, 'runs-'))];
     const run = startCliProcess(args, { cwd: shop, env });
     runs.push(run);
     const { code, out, err } = await run.ended;
@@ -82,6 +87,12 @@ export function testStack({ name, probes, install, bugs }: Stack, onlyHost?: (ty
       const report = expect.stringMatching(/Ran (\d+) of \1 scenarios .* \1 passed/);
       expect(await conform({}, flags)).toEqual({ code: 0, report });
     });
+
+    if (smallService !== undefined && !isConcurrent)
+      testShop(`${smallService} passes ${host}`, async () => {
+        const report = expect.stringContaining('All scenarios passed');
+        expect(await conform({}, flags, smallService)).toEqual({ code: 0, report });
+      });
 
     for (const [bug, { only, finding }] of Object.entries(bugs))
       testShop(`the bug "${bug}" is found ${host}`, async () => {
