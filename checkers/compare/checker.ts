@@ -103,7 +103,7 @@ export const compare: Checker = {
 /**
  * Chooses the trial to report, which is the one that differs in the most tables. A harmless log of attempts may differ in many
  * trials, and a trial that shows a real bug differs in further tables. Among those, different requests are preferred: two equal
- * requests that both set a password mislead nobody, but of two different ones, one is lost.
+ * requests that both set a password lose nothing, but of two different ones, one is lost.
  */
 function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): TrialResult {
   const countTables = (result: TrialResult) => listDifferingTables(result.observations, serial).length;

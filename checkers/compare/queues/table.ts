@@ -4,7 +4,7 @@ import type { StoredRow } from '../../../src/history/store-changes.js';
  * What the known job queues store for themselves, with one row for each library. queue-data.ts applies the rows.
  *
  * A row must never match an application's own data. So a place either has a name or fields that only its library uses, or is marked
- * `isCommon`. Sidekiq's `queue:default` is recognized by the field `jid` of its elements. Its `queues` could be anybody's set, and counts
+ * `isCommon`. Sidekiq's `queue:default` is recognized by the field `jid` of its elements. Its `queues` could be an application's set, and counts
  * only if another place has shown that the service uses Sidekiq.
  */
 

@@ -9,7 +9,7 @@ import type { SystemFileSource } from './source.js';
 
 /**
  * Compiles `user`. A request's user travels as one more argument, which selects a session and is not sent. Histories, shrinking, kept
- * failures and the comparison thus tell two users' requests apart as they do any two arguments.
+ * failures and the comparison thus distinguish two users' requests as they do any two arguments.
  */
 
 /** Returns the users that the operations and `given` name. */

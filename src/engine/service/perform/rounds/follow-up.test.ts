@@ -164,7 +164,7 @@ describe('a job that a crash has left in a known queue', () => {
       yield* exactlyOnce(write('points', 10));
       yield* exactlyOnce(saveJob('completed'));
     }
-    // After a restart, an active job is delivered again, but nobody takes a job that was only created.
+    // After a restart, an active job is delivered again, but no worker takes a job that was only created.
     const writingWith = (write: typeof set | typeof add): FakeService => ({
       *pay() {
         for (const state of ['created', 'active']) yield* exactlyOnce(saveJob(state));
