@@ -129,7 +129,7 @@ function createTaskRunner(
   let stubCalls = 0;
 
   function callStore(connection: number, command: StoreCommand, onReply: OnReply<number>): void {
-    const request = { protocol, connection, from: MEMBER, to: STORE, ...describeCommand(command, service.nameKey) };
+    const request = { protocol, connection, from: MEMBER, to: STORE, ...describeCommand(command, service) };
     network.call(request, (reply) => reply(store.execute(command)), onReply);
   }
 
@@ -176,11 +176,16 @@ function createTaskRunner(
 /** Returns what a real decoder would report of a command. Like those, it gives one name to the keys that differ only in their IDs. */
 function describeCommand(
   { command, key }: StoreCommand,
-  nameKey = (name: string) => name.replace(/\d+$/, '*'),
-): Pick<FakeRequest, 'role' | 'transaction' | 'resources' | 'message'> {
+  { nameKey = (name) => name.replace(/\d+$/, '*'), tableOf = (name) => name }: FakeService,
+): Omit<FakeRequest, 'protocol' | 'connection' | 'from' | 'to'> {
   if (command === 'BEGIN' || command === 'COMMIT')
     return { role: 'transaction', transaction: command === 'BEGIN' ? 'begin' : 'end', message: command };
   const name = nameKey(key);
   const isRead = command === 'GET' || command === 'KEYS';
-  return { role: isRead ? 'read' : 'write', resources: [name], message: `${command} ${name}` };
+  return {
+    role: isRead ? 'read' : 'write',
+    resources: [tableOf(name)],
+    message: `${command} ${name}`,
+    label: `${command} ${tableOf(name)}`,
+  };
 }

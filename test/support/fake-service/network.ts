@@ -23,7 +23,7 @@ export type OnReply<Reply> = (reply: Reply | undefined) => void;
 /** Its text is the same as its `message`, unless it has a `request`. */
 export type FakeRequest = Pick<
   TrafficExchange,
-  'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources' | 'transaction'
+  'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources' | 'transaction' | 'label'
 > & {
   message: string;
   request?: string;
@@ -79,8 +79,8 @@ export function createFakeNetwork({ now, schedule }: FakeClock, crashMember: () 
     const { message } = request;
     const exchange: TrafficExchange = {
       request: message,
-      ...request,
       label: message,
+      ...request,
       start: now(),
       outcome: 'unanswered',
     };

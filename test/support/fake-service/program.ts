@@ -77,6 +77,8 @@ export interface FakeService {
   protocol?: 'postgresql' | 'mysql';
   /** Returns the name under which the traffic shows a key. By default, a `*` replaces its trailing digits. */
   nameKey?(key: string): string;
+  /** Returns the table of which a key is a column. Writes to one table have the same label, and conflict. */
+  tableOf?(key: string): string;
   /** The error with which each restore of its store fails. */
   restoreError?: string;
   /** Is asked after each wait. Returns the name of any work that the wait was too short for. */

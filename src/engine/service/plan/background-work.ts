@@ -72,6 +72,7 @@ const hasEmptyReply = (write: TrafficExchange) => mayDecline(write) && /^(?:0|ni
  * - If the work omits a write to contested data, it has lost a claim.
  * - Other omissions count only if the work writes no contested data. A job that overdraws an account has not given up,
  *   even if it then awards no points.
+ * - Only the same statement counts as the usual write, whatever its values. `UPDATE orders SET note` omits `UPDATE orders SET state`.
  */
 export function hasGivenUp(
   usualSteps: readonly WireStep[],
@@ -82,10 +83,13 @@ export function hasGivenUp(
   const omitted = [...usual];
   const otherWrites: TrafficExchange[] = [];
   for (const write of sent.filter(hasWritten)) {
-    const index = isOfSecond(write) ? -1 : omitted.findIndex(({ label }) => label === write.label);
-    // A write that the work does not usually make may belong to a job of the second request.
-    if (index < 0) otherWrites.push(write);
-    else if (!hasEmptyReply(write) || hasEmptyReply(omitted[index])) omitted.splice(index, 1);
+    // A write whose label the work does not usually have may belong to a job of the second request.
+    if (isOfSecond(write) || !omitted.some(({ label }) => label === write.label)) {
+      otherWrites.push(write);
+      continue;
+    }
+    const index = omitted.findIndex(({ message }) => message === write.message);
+    if (index >= 0 && (!hasEmptyReply(write) || hasEmptyReply(omitted[index]))) omitted.splice(index, 1);
   }
   const isContested = (write: TrafficExchange) =>
     otherWrites.some((other) => areInConflict(withoutIds(write), withoutIds(other)));

@@ -10,7 +10,9 @@ import {
 } from '../../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
 
-// In each service, `pay` starts a job, and `cancel` meets it.
+// In each service, `pay` starts a job, and `cancel` meets it. A key such as `order.note` is a column of the table `order`.
+
+const tableOf = (key: string) => key.split('.')[0];
 
 const NEW = 1;
 const PACKED = 2;
@@ -34,7 +36,7 @@ function compareWithJob(
     yield* set('state', NEW);
     member.spawn(startLater(member));
   }
-  return compareFakeService({ pay, cancel }, createFakeScenario(['pay', 'cancel'], { follows }));
+  return compareFakeService({ pay, cancel, tableOf }, createFakeScenario(['pay', 'cancel'], { follows }));
 }
 
 function* pack(): FakeTask {
@@ -102,11 +104,41 @@ describe('in an ordinary race, an update that needs the other may precede its jo
   test('so a conditional write passes', () => expect(compareWithJob(claim, cancel, false).verdict).toBe('pass'));
   test('but a stale one fails', () => expect(compareWithJob(checkAndClaim, cancel, false).verdict).toBe('fail'));
 
-  test('also if the update gets "not found" when it comes first', () => {
-    function* cancelIfFound(): FakeTask<number> {
-      if (!(yield* get('state'))) return 404;
-      return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+  function* cancelIfFound(): FakeTask<number> {
+    if (!(yield* get('state'))) return 404;
+    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+  }
+
+  test('so does a job that trusts its check, and ignores that its claim has failed', () => {
+    function* checkAndIgnoreClaim(): FakeTask {
+      if (yield* get('fate')) return;
+      yield* setIfAbsent('fate', PACKED);
+      yield* add('parcels', 1);
     }
+    expect(compareWithJob(checkAndIgnoreClaim, cancelIfFound, false).verdict).toBe('fail');
+  });
+
+  // A job that ships without a claim has the same traffic and data, and therefore passes too.
+  test('a job may record its run after it has lost its claim', () => {
+    function* claimAndCount(): FakeTask {
+      yield* setIfAbsent('fate', PACKED);
+      yield* add('runs', 1);
+    }
+    expect(compareWithJob(claimAndCount, cancelIfFound, false).verdict).toBe('pass');
+  });
+
+  test('a job may write another column of the row instead', () => {
+    function* cancelOrder(): FakeTask<number> {
+      if (!(yield* get('state'))) return 404;
+      return (yield* setIfAbsent('order.fate', CANCELLED)) ? 200 : 409;
+    }
+    function* claimOrNote(): FakeTask {
+      if (!(yield* setIfAbsent('order.fate', PACKED))) yield* setIfAbsent('order.skipped', 1);
+    }
+    expect(compareWithJob(claimOrNote, cancelOrder, false).verdict).toBe('pass');
+  });
+
+  test('also if the update gets "not found" when it comes first', () => {
     const listRule = (job: () => FakeTask) => compareWithJob(job, cancelIfFound, false).rule;
     expect([listRule(claim), listRule(checkAndClaim)]).toEqual([undefined, 'both-succeeded']);
   });
@@ -164,10 +196,15 @@ describe('two withdrawals must not both succeed because a job has yet to debit t
     return 200;
   }
 
-  test.each([0, 1])('even if that job then omits %d reward points', (points) => {
+  test.each([
+    ['does nothing else', undefined, undefined],
+    ['then omits the reward', 'reward.points', undefined],
+    ['then replaces the reward', 'reward.points', 'reward.denials'],
+  ])('even if that job %s', (_, usually, ifOverdrawn) => {
     function* debit(): FakeTask {
       yield* sleep(5);
-      if ((yield* add('balance', -60)) > 0 && points > 0) yield* add('points', points);
+      const counter = (yield* add('balance', -60)) > 0 ? usually : ifOverdrawn;
+      if (counter) yield* add(counter, 1);
     }
     function* pay({ spawn }: FakeMember): FakeTask {
       yield* set('balance', 100);
@@ -175,7 +212,7 @@ describe('two withdrawals must not both succeed because a job has yet to debit t
       spawn(debit());
     }
     const scenario = createFakeScenario(['pay', 'cancel']);
-    expect(compareFakeService({ pay, cancel: withdraw }, scenario).verdict).toBe('fail');
+    expect(compareFakeService({ pay, cancel: withdraw, tableOf }, scenario).verdict).toBe('fail');
   });
 });
 
