@@ -111,7 +111,7 @@ function requireEffects(history: History): Obligation[] {
     return obligation.open(`"${name}" ${describeTrialReply(request)}, ${adviseOn(request)}`, { cause: 'chance' });
   });
   const why =
-    'all that the requests changed is ignored or varies by itself, so nothing was compared. Remove entries from compare.ignore';
+    "all that the requests changed is ignored, varies by itself or is a job queue's own record, so nothing was compared. Remove entries from compare.ignore, or let the jobs write to a store";
   const isCompared = tests.some((result) =>
     result.observations[0].requests.some((one) => serial.find([one]).some((run) => serial.stateOf(run).size > 0)),
   );

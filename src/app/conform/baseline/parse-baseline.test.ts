@@ -78,3 +78,29 @@ test('a baseline of version 2 excuses its problems in the pairs beyond its limit
   expect(listExcused('# derived suite 2')).toEqual([names[0], names[1], names[3]]);
   expect(listExcused(DERIVED_FORMAT_LINE)).toEqual([names[0]]);
 });
+
+describe('a finding in a baseline of version 4', () => {
+  const derived = [
+    { name: 'derived-compare-rate-fault', sharedCrash: ['quote + fault', 'rate + fault'] },
+    { name: 'derived-compare-pay-fault' },
+  ];
+  const lineOf = (update: string, table: string) =>
+    `derived-compare-${update}-fault: compare/not-atomic "${update} + fault" in ${table}`;
+  const excuses = (line: string, gap: string, firstLine = '# derived suite 4') =>
+    !isNewGap(gap, parseBaseline(`${firstLine}\n${line}\n`, 'shop', [derived[0].name, derived[1].name], derived));
+
+  test('excuses the same data in the scenario that has the shared crash', () => {
+    const moved = lineOf('rate', 'quotes');
+    expect(excuses(lineOf('quote', 'quotes'), moved)).toBe(true);
+    expect(excuses(lineOf('quote', 'rates'), moved)).toBe(false);
+    expect(excuses(lineOf('pay', 'quotes'), moved)).toBe(false);
+    expect(excuses(lineOf('quote', 'quotes'), moved, DERIVED_FORMAT_LINE)).toBe(false);
+  });
+
+  test('excuses that its scenario is now undecided, as when a queue still holds the job', () => {
+    const undecided = 'derived-compare-pay-fault: unknown';
+    expect(excuses(lineOf('pay', 'pgboss.job.state'), undecided)).toBe(true);
+    expect(excuses(lineOf('rate', 'rates'), undecided)).toBe(false);
+    expect(excuses(lineOf('pay', 'pgboss.job.state'), undecided, DERIVED_FORMAT_LINE)).toBe(false);
+  });
+});

@@ -7,6 +7,7 @@
  */
 
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
+import { INTRODUCED_IN } from '../../../engine/service/model/suite-versions.js';
 import type { DerivedScenario } from '../../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../../report/conformance/conformance-run.js';
 
@@ -68,6 +69,8 @@ export function parseBaseline(
       for (const scenario of heirs) baseline.inherited.add(`${scenario}${problem}`);
       // A known bug may also show as nothing but a wrong result of a step.
       for (const scenario of unseen) baseline.inherited.add(`${scenario}: missed`);
+      if (version < INTRODUCED_IN.sharedCrashesAndQueues)
+        for (const gap of listNewerFormsOfFinding(line, derived)) baseline.listed.add(gap);
     }
     if (translated !== undefined)
       for (const scenario of newerThanTitles) baseline.inherited.add(`${scenario}${line.slice(titleEnd)}`);
@@ -75,9 +78,26 @@ export function parseBaseline(
   return baseline;
 }
 
+const COMPARISON_LINE = /^(?<scenario>\S+): (?<rule>compare\/\S+) (?<subject>"(?:[^"\\]|\\.)*")(?<data>.*)$/;
+
 /** Both take the name of a scenario, or a line that begins with it. */
 const isDerived = (name: string) => name.startsWith(DERIVED_PREFIX);
 const isComparison = (name: string) => name.startsWith(`${DERIVED_PREFIX}compare-`);
+
+/**
+ * Returns the gaps as which a finding of the comparison may show now. It is undecided if a known job queue still holds the job. And if
+ * its update shares a crash, a start that loses data is reported for the last update of those.
+ */
+function listNewerFormsOfFinding(line: string, derived: readonly DerivedName[]): string[] {
+  const { scenario, rule, subject, data } = COMPARISON_LINE.exec(line)?.groups ?? {};
+  if (scenario === undefined) return [];
+  const moved = derived.flatMap(({ name, sharedCrash = [] }) =>
+    sharedCrash.some((one) => JSON.stringify(one) === subject)
+      ? `${name}: ${rule} ${JSON.stringify(sharedCrash.at(-1))}${data}`
+      : [],
+  );
+  return [`${scenario}: unknown`, ...moved];
+}
 
 /** Returns the derived scenarios that inherit the problem of this line. */
 function listDerivedHeirs(

@@ -17,4 +17,6 @@ export const INTRODUCED_IN = {
   specialRaces: 4,
   /** Races with the background work of the request that supplies an argument, and races between two users. */
   furtherRaces: 5,
+  /** These add no scenario, but change how a finding is reported. */
+  sharedCrashesAndQueues: 5,
 };

@@ -149,6 +149,7 @@ interface ScenarioPlan {
   readsAfter?: object[] | undefined;
   /** For an update that no crash can tear: the keys of the scenario's `trials` that limit its crashes. */
   fewerCrashes?: { crashes: 'none' | 'one'; keeps?: string[] };
+  sharedCrash?: DerivedScenario['sharedCrash'];
 }
 
 /**
@@ -257,7 +258,12 @@ function planFaultScenarios(
     if (i > 0 || name !== updates.at(-1))
       return faultModelOf(inputs.pilot).loss ? { ...plan, rank: LOSS_RANK, fewerCrashes: { crashes: 'none' } } : [];
     const trialScripts = plan.trialScripts.map((script) => ({ ...script, preparing }));
-    return { ...plan, trialScripts, fewerCrashes: { crashes: 'one', ...(keeps.length > 0 && { keeps }) } };
+    return {
+      ...plan,
+      trialScripts,
+      fewerCrashes: { crashes: 'one', ...(keeps.length > 0 && { keeps }) },
+      sharedCrash: updates.map((one) => nameTrialSubject([one])),
+    };
   });
 }
 
@@ -289,7 +295,7 @@ function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
 function writeScenario(
   suite: SuiteInputs,
   model: ServiceModel,
-  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter, fewerCrashes }: ScenarioPlan,
+  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter, fewerCrashes, sharedCrash }: ScenarioPlan,
   prioritize: ReturnType<typeof createPriorities>,
 ): DerivedScenario {
   // A trial waits for the longest delay that the traces show, plus a margin. Without a store, no traffic shows the work, so that is longer.
@@ -317,6 +323,7 @@ function writeScenario(
   return {
     ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
     since,
+    sharedCrash,
     priority: prioritize(rank, steps),
     contested: subjects.length > 1 ? listCommonWrites(caused, subjects) : undefined,
     size: { ...size, ...(fewerCrashes && { starts: Number(fewerCrashes.crashes === 'one') }) },

@@ -61,6 +61,8 @@ export interface DerivedScenario {
   priority?: number;
   /** For a race: the tables and keys that both of its operations write. */
   contested?: string[] | undefined;
+  /** The subjects that share its crash, such as `rename + fault`. Its own is the last. */
+  sharedCrash?: string[] | undefined;
   /** For an estimate of its time: about how many trials and serial runs it has, and how many of those start a member. */
   size?: { trials: number; starts: number };
 }
