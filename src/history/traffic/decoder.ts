@@ -30,7 +30,7 @@ export interface ConnectionSide extends ByteStream {
 
 export type RequestFields = Pick<
   TrafficExchange,
-  'message' | 'label' | 'topic' | 'resources' | 'transaction' | 'content' | 'deliveries'
+  'message' | 'label' | 'topic' | 'resources' | 'transaction' | 'content' | 'deliveries' | 'isCounter'
 >;
 
 export interface DecodedMessage {

@@ -48,6 +48,8 @@ export interface TrafficExchange {
   reply?: string;
   /** How many rows a lone INSERT, UPDATE, DELETE or MERGE has changed. */
   changedRows?: number;
+  /** Set if it adds to a number and gets the sum as its reply, as Redis' INCR does. A reply of 0 then does not mean that it did nothing. */
+  isCounter?: true;
   /**
    * `error` is a reply that reports a failure, `reply-lost` one that was sent but never arrived, and `unanswered` a request
    * whose connection or run ended without a reply. `sent` is a message that expects none.

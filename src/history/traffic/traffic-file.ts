@@ -34,6 +34,7 @@ const FIELDS: Readonly<Record<keyof TrafficExchange, (value: unknown) => boolean
   deliveries: optional(isCount),
   reply: optional(isText),
   changedRows: optional(isCount),
+  isCounter: optional((value) => value === true),
   outcome: oneOf('ok error reply-lost unanswered sent'),
   role: optional(oneOf('read write transaction housekeeping')),
   details: optional(isText),

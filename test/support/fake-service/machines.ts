@@ -187,5 +187,6 @@ function describeCommand(
     resources: [tableOf(name)],
     message: `${command} ${name}`,
     label: `${command} ${tableOf(name)}`,
+    ...(command === 'INCRBY' && { isCounter: true }),
   };
 }

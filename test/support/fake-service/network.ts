@@ -23,7 +23,7 @@ export type OnReply<Reply> = (reply: Reply | undefined) => void;
 /** Its text is the same as its `message`, unless it has a `request`. */
 export type FakeRequest = Pick<
   TrafficExchange,
-  'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources' | 'transaction' | 'label'
+  'protocol' | 'connection' | 'from' | 'to' | 'role' | 'resources' | 'transaction' | 'label' | 'isCounter'
 > & {
   message: string;
   request?: string;

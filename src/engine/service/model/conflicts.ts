@@ -1,5 +1,6 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { mayWrite } from './wire-steps.js';
 
@@ -20,6 +21,12 @@ export function areInConflict(a: TrafficExchange, b: TrafficExchange): boolean {
   if (a.protocol !== b.protocol || !(mayWrite(a) || mayWrite(b))) return false;
   if ([a, b].some(({ protocol, role }) => serverKindOf(protocol) === 'database' && role === undefined)) return true;
   return a.resources && b.resources ? a.resources.some((name) => b.resources!.includes(name)) : true;
+}
+
+/** A key such as `cart:17` has another ID in each run, so the exchanges of different runs are compared without those IDs. */
+export function withoutResourceIds(exchange: TrafficExchange): TrafficExchange {
+  const { resources } = exchange;
+  return resources ? { ...exchange, resources: resources.map((name) => generalizeIds(name)) } : exchange;
 }
 
 /** Returns whether the adapter has sent the exchange, and it is more than a handshake or a ping. */

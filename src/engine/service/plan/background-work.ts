@@ -1,6 +1,5 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { generalizeIds } from '../../../history/traffic/message-pattern.js';
-import { areInConflict } from '../model/conflicts.js';
+import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { hasWritten, mayWrite, type WireStep } from '../model/wire-steps.js';
 
 /**
@@ -11,25 +10,26 @@ import { hasWritten, mayWrite, type WireStep } from '../model/wire-steps.js';
  * The work may consist of several jobs, and a request may just as well come between two of them. The traffic does not label jobs, so
  * `listLaterStages` looks for the steps at which the work no longer relies on anything that it has read.
  *
- * Only the steps are used, so it does not matter whether a timer, a broker or a polled table starts the work. Each run creates a new order,
- * so keys such as `order:17` are compared without their IDs.
+ * Only the steps are used, so it does not matter whether a timer, a broker or a polled table starts the work.
  */
 
-const withoutIds = (one: TrafficExchange): TrafficExchange =>
-  one.resources ? { ...one, resources: one.resources.map((name) => generalizeIds(name)) } : one;
-
-const listAccesses = (steps: readonly WireStep[]) => steps.flatMap(({ accesses }) => accesses.map(withoutIds));
+const listAccesses = (steps: readonly WireStep[]) => steps.flatMap(({ accesses }) => accesses.map(withoutResourceIds));
 
 const asWrite = (one: TrafficExchange): TrafficExchange => (mayWrite(one) ? one : { ...one, role: 'write' });
 
-/** Returns whether the exchange reads or writes any table or key that one of these steps uses. */
-export function usesDataOf(exchange: TrafficExchange, steps: readonly WireStep[]): boolean {
-  return listAccesses(steps).some((one) => areInConflict(withoutIds(exchange), asWrite(one)));
+/** Returns a test for the exchanges that read or write any table or key that one of these steps uses. */
+export function createSameDataTest(steps: readonly WireStep[]): (exchange: TrafficExchange) => boolean {
+  const writes = listAccesses(steps).map(asWrite);
+  return (exchange) => {
+    const access = withoutResourceIds(exchange);
+    return writes.some((write) => areInConflict(access, write));
+  };
 }
 
 /** Returns the steps of `work` that use any data of `others`. Two reads count, because a request that was refused shows only its reads. */
 export function listStepsOnSameData(work: readonly WireStep[], others: readonly WireStep[]): WireStep[] {
-  return work.filter(({ accesses }) => accesses.some((one) => usesDataOf(one, others)));
+  const usesSameData = createSameDataTest(others);
+  return work.filter(({ accesses }) => accesses.some(usesSameData));
 }
 
 /** Returns the steps of `work` that use data of `others`, where at least one of the two writes it. */
@@ -55,12 +55,9 @@ export function listWorkSteps(steps: readonly WireStep[], isWorker: (member: str
   );
 }
 
-/** The reply to a counter's command is its new value, which says nothing about whether it has changed. */
-const COUNTER_COMMAND = /^[HZ]?(?:INCR|DECR)/;
-
 /** Returns whether only the reply can show that a write has done nothing, as with `SETNX`, which counts no rows. */
-export function mayDecline({ changedRows, label = '' }: TrafficExchange): boolean {
-  return changedRows === undefined && !COUNTER_COMMAND.test(label);
+export function mayDecline({ changedRows, isCounter }: TrafficExchange): boolean {
+  return changedRows === undefined && !isCounter;
 }
 
 const hasEmptyReply = (write: TrafficExchange) => mayDecline(write) && /^(?:0|nil)\b/.test(write.reply ?? '');
@@ -92,7 +89,7 @@ export function hasGivenUp(
     if (index >= 0 && (!hasEmptyReply(write) || hasEmptyReply(omitted[index]))) omitted.splice(index, 1);
   }
   const isContested = (write: TrafficExchange) =>
-    otherWrites.some((other) => areInConflict(withoutIds(write), withoutIds(other)));
+    otherWrites.some((other) => areInConflict(withoutResourceIds(write), withoutResourceIds(other)));
   return omitted.some(isContested) || (omitted.length > 0 && !usual.some(isContested));
 }
 

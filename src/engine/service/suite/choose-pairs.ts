@@ -1,8 +1,7 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { areInConflict } from '../model/conflicts.js';
+import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { mayWrite } from '../model/wire-steps.js';
 import { isObserved, listScriptedOperations } from '../observe/operation-scripts.js';
 import { listOperationPairs, type PairScript, scriptPairOf } from '../observe/pair-scripts.js';
@@ -112,12 +111,11 @@ function createPairClassifier(
   const isUniversal = ({ message }: TrafficExchange) =>
     message !== undefined && reads.length > 0 && everyOperation.every((messages) => messages.has(message));
   const data = new Map<string, TrafficExchange[]>();
-  // A key such as `cart:17` has another ID in each trace, so the IDs are removed.
   const dataOf = (name: string) =>
     getOrCreate(data, name, () =>
       accessesOf(name)
         .filter((one) => !(one.role === 'write' && isUniversal(one)))
-        .map((one) => (one.resources ? { ...one, resources: one.resources.map((key) => generalizeIds(key)) } : one)),
+        .map(withoutResourceIds),
     );
   const anyConflict = (some: TrafficExchange[], others: TrafficExchange[]) =>
     some.some((one) => others.some((other) => areInConflict(one, other)));

@@ -1,12 +1,12 @@
 import { BASIC_CHECKS } from '../../../../checkers/registry.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
-import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { nameTrialSubject } from '../../../history/trials.js';
 import { hasSavedStore } from '../../../runtime/members/api/members.js';
 import { groupByKey } from '../../../support/collections.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { withoutResourceIds } from '../model/conflicts.js';
 import { estimateLagMs } from '../model/lag.js';
 import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { countLastingEffects } from '../model/tearing.js';
@@ -30,7 +30,7 @@ import {
   describeUnseen,
   describeUnshared,
 } from './comparison-omissions.js';
-import { describeSharedCrashes, type SharedCrash, shareCrashes } from './shared-crashes.js';
+import { describeSharedCrashes, type FaultedUpdate, type SharedCrash, shareCrashes } from './shared-crashes.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';
 import {
   type ComparisonUse,
@@ -175,13 +175,14 @@ export async function scriptComparison(
   const racedPairs = pairs.filter((pair) => sharesData(pair) || sharesMemory(pair));
   const faultedUpdates = listFaultedUpdates(inputs);
   const onlyObserved = (names: readonly string[]) => names.filter((name) => isObserved(inputs, name));
+  const scripted = onlyObserved(faultedUpdates).map((name) => ({ name, scripts: scriptSingleRequests(inputs, name) }));
   const sharedCrashes: SharedCrash[] = [];
-  for (const updates of groupUpdatesForCrashes(onlyObserved(faultedUpdates), suite.isWanted))
+  for (const updates of groupUpdatesForCrashes(scripted, suite.isWanted))
     sharedCrashes.push(...(await shareCrashes(inputs, model, special, updates)));
   const plans = [
     ...racedPairs.flatMap((pair) => planPair(inputs, pair, model, special)),
     ...onlyObserved(special.writers).map((name) => planWritingRead(inputs, name)),
-    ...onlyObserved(faultedUpdates).flatMap((name) => planFaultScenarios(inputs, name, model, sharedCrashes)),
+    ...scripted.flatMap((update) => planFaultScenarios(inputs, update, model, sharedCrashes)),
   ];
   const prioritize = createPriorities();
 
@@ -233,11 +234,11 @@ function planPair(
 }
 
 /** If the user asks for the faults of some updates by name, each of them gets a crash of its own. */
-function groupUpdatesForCrashes(updates: string[], isWanted: SuiteInputs['isWanted']): string[][] {
+function groupUpdatesForCrashes(updates: FaultedUpdate[], isWanted: SuiteInputs['isWanted']): FaultedUpdate[][] {
   // A filter that matches a title without an operation, as `--only fault` does, matches the faults of every update.
   const wantsAll = isWanted === undefined || isWanted(titleOf(['']));
   if (wantsAll) return [updates];
-  return updates.flatMap((name) => (isWanted(titleOf([name])) ? [[name]] : []));
+  return updates.filter(({ name }) => isWanted(titleOf([name]))).map((update) => [update]);
 }
 
 /**
@@ -246,11 +247,11 @@ function groupUpdatesForCrashes(updates: string[], isWanted: SuiteInputs['isWant
  */
 function planFaultScenarios(
   inputs: ScriptInputs,
-  name: string,
+  { name, scripts }: FaultedUpdate,
   model: ServiceModel,
   sharedCrashes: readonly SharedCrash[],
 ): ScenarioPlan[] {
-  const plans = planEachState([name], scriptSingleRequests(inputs, name), rankFaults(model, name));
+  const plans = planEachState([name], scripts, rankFaults(model, name));
   const shared = sharedCrashes.find(({ updates }) => updates.includes(name));
   if (shared === undefined) return plans;
   const { updates, preparing, keeps } = shared;
@@ -334,7 +335,7 @@ function listCommonWrites(caused: ServiceModel['found'], subjects: readonly stri
   const [first, second] = subjects.map((name) =>
     caused
       .flatMap(({ operation, accesses }) => (operation === name ? accesses.filter(mayWrite) : []))
-      .flatMap(({ resources = [] }) => resources.map((key) => generalizeIds(key))),
+      .flatMap((write) => withoutResourceIds(write).resources ?? []),
   );
   return [...new Set(first.filter((name) => second.includes(name)))];
 }

@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../../support/format-text.js';
 import { faultModelOf } from '../../scenario/conditions.js';
 import { canTear, countLastingEffects } from '../model/tearing.js';
 import { groupByRequest } from '../model/wire-steps.js';
-import { listSentOperations, scriptSingleRequests } from '../observe/operation-scripts.js';
+import { listSentOperations, type TrialScript } from '../observe/operation-scripts.js';
 import type { ScriptInputs } from '../observe/script-inputs.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { SpecialStates } from './special-races.js';
@@ -18,6 +18,12 @@ import type { SpecialStates } from './special-races.js';
  * That is a trial in the scenario of the last update, `rate + fault`, whose steps send the others. The script is traced first. If an update
  * does nothing in it, as after a `sign-out`, it begins another script, which gets another crash.
  */
+
+/** An update that gets faults, with the scripts of its trials. A shared crash uses the first. */
+export interface FaultedUpdate {
+  name: string;
+  scripts: readonly TrialScript[];
+}
 
 export interface SharedCrash {
   /** The last of them gets the crash. */
@@ -33,11 +39,11 @@ export async function shareCrashes(
   inputs: ScriptInputs,
   model: ServiceModel,
   special: SpecialStates,
-  updates: readonly string[],
+  updates: readonly FaultedUpdate[],
 ): Promise<SharedCrash[]> {
   // Only the traces on shared members show which tables have changed.
   if (!faultModelOf(inputs.pilot).crashes || !inputs.sharesMembers) return [];
-  let waiting = updates.filter((name) => needsNoOwnCrash(inputs, model, special, name));
+  let waiting = updates.filter((update) => needsNoOwnCrash(inputs, model, special, update));
   const crashes: SharedCrash[] = [];
   while (waiting.length > 0) {
     const crash = await traceSharedCrash(inputs, model, waiting);
@@ -47,14 +53,19 @@ export async function shareCrashes(
   return crashes;
 }
 
-function needsNoOwnCrash(inputs: ScriptInputs, model: ServiceModel, special: SpecialStates, name: string): boolean {
+function needsNoOwnCrash(
+  inputs: ScriptInputs,
+  model: ServiceModel,
+  special: SpecialStates,
+  { name, scripts }: FaultedUpdate,
+): boolean {
   const { cluster, finalRead, spec } = inputs.pilot.definition;
   // A retry after a crash meets a member that has forgotten the first attempt. The user's own adapter may retry too.
   const isSentOnce = cluster!.requests?.[name]?.retries === 0;
   const hasOtherState =
     finalRead !== undefined || cluster!.members.state !== undefined || Boolean(special.remembered.get(name)?.length);
   // A waiver must neither accept the loss of the other updates' data, nor be bypassed by their crash.
-  const sent = [...listSentOperations(scriptSingleRequests(inputs, name)[0].preparing), name];
+  const sent = [...listSentOperations(scripts[0].preparing), name];
   const isWaived = sent.some((one) => findWaiver(spec.compare || {}, nameTrialSubject([one])) !== undefined);
   const requests = groupByRequest(model.found.filter(({ operation }) => operation === name));
   return isSentOnce && !hasOtherState && !isWaived && !requests.some(canTear);
@@ -64,13 +75,11 @@ function needsNoOwnCrash(inputs: ScriptInputs, model: ServiceModel, special: Spe
 async function traceSharedCrash(
   inputs: ScriptInputs,
   model: ServiceModel,
-  updates: string[],
+  candidates: readonly FaultedUpdate[],
 ): Promise<SharedCrash | undefined> {
   const wait = { wait: inputs.waits.between };
-  const parts = updates.map((name) => {
-    const [{ preparing, together }] = scriptSingleRequests(inputs, name);
-    return [...preparing, ...together, wait];
-  });
+  const updates = candidates.map(({ name }) => name);
+  const parts = candidates.map(({ scripts: [{ preparing, together }] }) => [...preparing, ...together, wait]);
   const traced = await model.trace({ title: 'the updates with one write', subjects: updates, entries: parts.flat() });
   if (typeof traced === 'string' || traced.changed === undefined) return undefined;
   // The trace has a window for each request of these operations, including those that only prepare another.
@@ -87,7 +96,7 @@ async function traceSharedCrash(
   if (count === 0) return undefined;
   return {
     updates: updates.slice(0, count),
-    preparing: parts.slice(0, count).flat().slice(0, -2),
+    preparing: [...parts.slice(0, count - 1).flat(), ...candidates[count - 1].scripts[0].preparing],
     keeps: count === 1 ? [] : [...new Set(traced.changed.map(nameKeyTable))],
   };
 }

@@ -45,6 +45,7 @@ export const REDIS_ROLES = new Map(
 const HAS_PAIRS =
   /^(?:H?M?SET(?:NX)?|GETSET|CONFIG|SENTINEL|XADD|HGETALL|HSCAN|X(?:REV)?RANGE|XREAD(?:GROUP)?|X(?:AUTO)?CLAIM)$/;
 const READS_BY_NAME = /^(?:H?M?GET|GET(?:EX|DEL|SET))$/;
+const COUNTER = /^[HZ]?(?:INCR|DECR)/;
 const SUBSCRIPTION = /^[ps]?(?:un)?subscribe$/;
 const NAMEABLE_KEY = /^\S{1,100}$/;
 const MAX_VALUE_LENGTH = 120;
@@ -144,7 +145,8 @@ export function describeRedisCommand(name: string, words: readonly string[]): Re
       ? `${words[1]} *`
       : '*';
   const resources = [...new Set([key, ...listRedisKeys(name, words)])];
-  return { message: position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`, label, resources };
+  const message = position === 1 ? label : `${name} ${skipped} ${generalizeIds(key)}`;
+  return { message, label, resources, ...(COUNTER.test(name) && { isCounter: true }) };
 }
 
 /** Names a message of a subscription by its channel, which follows the pattern in a `pmessage`. */

@@ -21,3 +21,8 @@ test.each([
 test.each(['SET a x', 'EVAL script -1 a x y'])('%s has no further key', (command) =>
   expect(keysOf(command.split(' '))).toEqual(['a']),
 );
+
+test('a command that returns a sum is a counter, and a conditional write is none', () => {
+  const isCounter = (name: string) => describeRedisCommand(name, [name, 'stock', '1']).isCounter;
+  expect(['DECRBY', 'HINCRBY', 'ZINCRBY', 'SETNX', 'SADD'].filter(isCounter)).toEqual(['DECRBY', 'HINCRBY', 'ZINCRBY']);
+});

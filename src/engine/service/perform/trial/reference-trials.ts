@@ -4,7 +4,7 @@ import type { TrialRequest } from '../../../../history/trials.js';
 import { listTrialRequests, type OperationStep } from '../../../scenario/scenario.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
 import { hasWritten } from '../../model/wire-steps.js';
-import { hasGivenUp, mayDecline, usesDataOf } from '../../plan/background-work.js';
+import { createSameDataTest, hasGivenUp, mayDecline } from '../../plan/background-work.js';
 import { sendDuringWork } from './planned-trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { planCrashOf, planFaultAt } from './trial-faults.js';
@@ -133,7 +133,7 @@ export function* attemptEarlyRun(
   const { requests, held } = sent;
   const latencyMs = (sent.end - sent.start) / 1e6;
   const later = runner.crossTrial.traffic.sent.filter((one) => one === held?.exchange || one.start > sent.end);
-  const laterOnData = later.filter((one) => one.from !== ADAPTER_NAME && usesDataOf(one, [step]));
+  const laterOnData = later.filter(({ from }) => from !== ADAPTER_NAME).filter(createSameDataTest([step]));
   const isInTime = hold ? sent.end < (held?.until ?? 0) : latencyMs < step.afterReplyMs && laterOnData.length > 0;
   // A conditional command of Redis counts no rows, but it gets another reply if it has done nothing.
   const wasDeclined = (one: TrafficExchange) =>
