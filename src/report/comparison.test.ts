@@ -147,6 +147,19 @@ describe('the summary of the comparison', () => {
     expect(listWaivers('a', 'b')[0].text).toContain('matched nothing');
   });
 
+  test('names the scenario of a finding if its title has a suffix', () => {
+    const describeIn = (scenario: string) => {
+      const run = loseUpdate(['pay', 'tip'], settings);
+      const runs = [{ ...run, report: { ...run.report, scenario } }];
+      const summary = summarizeComparison({ settings, scenarios, isWholeSuite: true }, runs, []);
+      return listComparisonSections(summary)[0].items[0].text;
+    };
+    expect(describeIn('compare pay + tip')).toMatch(/"pay \+ tip" \(at once\)$/);
+    expect(describeIn('compare pay + tip, near a limit')).toMatch(
+      /\(at once, in "compare pay \+ tip, near a limit"\)$/,
+    );
+  });
+
   test('groups findings by what differs, and adds them to the existing waivers', () => {
     const [group, waivers] = listComparisonSections(
       summarize(

@@ -134,7 +134,8 @@ export async function confirmFinding(
     const why = newFinding
       ? `${nameTrial(finding!)} is not in the baseline`
       : splitMessageLines(screened.verdict.because)[0];
-    if (isFirstRerun) options.onNotice?.(`Unconfirmed: ${scenario.name}: ${why}`);
+    const notice = `Unconfirmed: ${scenario.name}: ${why.replace(/\.$/, '')}. It counts if it repeats on new members.`;
+    if (isFirstRerun) options.onNotice?.(notice);
     isFirstRerun = false;
     const saved = saveRerunScenario(scenario, screened, options.out);
     await makeRoomFor(saved, sessions, options);

@@ -34,7 +34,9 @@ export interface SuiteFinding extends Symptom {
   /** Numbers the causes from 1. Within a cause, the confirmed findings come first. */
   cause: number;
   trial: string;
-  /** The scenario that shows it. */
+  /** The title of the scenario that shows it. */
+  scenario?: string;
+  /** The file of the scenario that shows it. */
   file: string;
 }
 
@@ -102,10 +104,10 @@ export function summarizeComparison(
 /** Lists the findings by cause. Several seeds, or several starting states, may show one finding, which is listed once. */
 function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
   const confirmedFirst = runs.toSorted((a, b) => Number(!a.report.findingFile) - Number(!b.report.findingFile));
-  const all = confirmedFirst.flatMap(({ report: { checks, file, findingFile = file! }, interrupted }) => {
+  const all = confirmedFirst.flatMap(({ report: { checks, scenario, file, findingFile = file! }, interrupted }) => {
     const found = findComparisonFinding(checks);
     if (found === undefined || interrupted) return [];
-    return { ...toSymptom(found), trial: found.details.test.name, file: findingFile };
+    return { ...toSymptom(found), trial: found.details.test.name, ...(scenario && { scenario }), file: findingFile };
   });
   return groupFindingsByCause(all).flatMap((own, i) =>
     Array.from(groupByKey(own, ({ name }) => name).values(), ([first]) => ({ ...first, cause: i + 1 })),
@@ -119,15 +121,20 @@ export function countCauses({ findings }: ComparisonSummary): string {
   return `Found ${pluralize(count, 'cause')}${findings.length > count ? ` of ${findings.length} findings` : ''}. `;
 }
 
+/** The scenario is named only if its title adds something to the subject, as `compare book + book, near a limit` does. */
+function describeFinding({ name, subject, trial, scenario = subject }: SuiteFinding): string {
+  return `${name} (${trial}${scenario.endsWith(subject) ? '' : `, in "${scenario}"`})`;
+}
+
 /** The first finding is shown with its file, and the others with any further data in which they differ. */
 function describeCause([first, ...others]: readonly SuiteFinding[]): SummarySection {
-  const describeOther = ({ name, trial, paths }: SuiteFinding) => {
-    const further = paths.filter((path) => !first.paths.includes(path));
-    return { text: `${name} (${trial})${further.length > 0 ? `, also in ${abridgePaths(further)}` : ''}` };
+  const describeOther = (finding: SuiteFinding) => {
+    const further = finding.paths.filter((path) => !first.paths.includes(path));
+    return { text: `${describeFinding(finding)}${further.length > 0 ? `, also in ${abridgePaths(further)}` : ''}` };
   };
   return {
     heading: `Cause ${first.cause}, ${pluralize(others.length + 1, 'finding')} in ${abridgePaths(first.paths) || 'the replies'}`,
-    items: [{ text: `${first.name} (${first.trial})`, code: first.file }, ...others.map(describeOther)],
+    items: [{ text: describeFinding(first), code: first.file }, ...others.map(describeOther)],
   };
 }
 
@@ -199,18 +206,18 @@ export function listUncompared({ bookkeeping, varying, omissions, findings }: Co
     !differing.some((one) => one === path || (one.includes('*') && matchesIgnored(one, path)));
   function describe(what: string, all: string[]): string[] {
     const paths = all.filter(isUncompared);
-    return paths.length > 0 ? [`${what}: ${abridgePaths(paths)}.`] : [];
+    return paths.length > 0 ? [`${what} (${abridgePaths(paths)})`] : [];
   }
+  const data = [
+    ...describe('generated values, apart from which rows share an ID', varying),
+    ...describe('data that changes without any update', bookkeeping),
+    'memory that no read shows',
+  ];
   return [
-    'A bug that serial runs share: the comparison takes them to be right, so it does not find one.',
-    ...describe('The comparison of data that changes without any update', bookkeeping),
-    ...describe(
-      'The comparison of generated values, such as IDs and times, apart from which rows share an ID',
-      varying,
-    ),
-    ...omissions.map((text) => `Left out of the comparison: ${text}.`),
-    "The comparison of the members' own files, and of memory that no read shows.",
-    "A crash between writes to the members' own files: no traffic shows those writes.",
+    'A bug that serial runs share: they are taken to be right.',
+    `Not compared: ${data.join('; ')}.`,
+    "The members' own files, and a crash between writes to them, which no traffic shows.",
+    ...(omissions.length > 0 ? [`Left out: ${omissions.join('; ')}.`] : []),
   ];
 }
 

@@ -22,7 +22,7 @@ testWith(pathOf('with-redis'))('a visible write does not hide the unseen ones, a
   expect([code, text]).toEqual([0, expect.stringMatching(UNSEEN)]);
   expect(text).toContain('visit + fault');
   expect(text).not.toContain('with which visit');
-  expect(text).toContain("A crash between writes to the members' own files");
+  expect(text).toContain("The members' own files, and a crash between writes to them");
 });
 
 testWith(pathOf('with-rules'))('a suite with rules names the operation too', async () => {

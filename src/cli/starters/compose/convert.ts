@@ -95,7 +95,13 @@ export function convertCompose(
       comments: ['With "strict: errors", a server error that only a race causes is a finding.'],
       strict: 'errors',
     },
-    tolerates: { crashes: true, loss: true },
+    tolerates: {
+      comments: [
+        'The faults to inject: the service crashes after a write, and the network loses a write or its reply.',
+      ],
+      crashes: true,
+      loss: true,
+    },
     members,
   };
   return { text: `${formatSystemSection(document).join('\n')}\n`, preparations };

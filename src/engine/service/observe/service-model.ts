@@ -84,8 +84,7 @@ function measureLag({ found, idle }: TracedSteps, { pilot }: ScriptInputs): numb
 }
 
 function describeLongLeases(worker: string, waitMs: number, { isComparedOnly }: ScriptInputs): string {
-  if (isComparedOnly)
-    return `A job that ${worker} repeats long after it has done its work. Trials wait for that only in a known job queue.`;
+  if (isComparedOnly) return `A job that ${worker} repeats long after its work, unless its job queue is a known one.`;
   return `A job that ${worker} takes from a queue, and that comes back only after more than ${Math.floor(waitMs / 1000)} s. If the queue has leases, limits.patience must outlast them.`;
 }
 

@@ -106,6 +106,6 @@ export function describeSharedCrashes(crashes: readonly SharedCrash[]): string[]
   return crashes.flatMap(({ updates }) =>
     updates.length === 1
       ? []
-      : `A crash in each of ${joinWithAnd(updates)}: each makes one atomic write. One crash after all of them, in "${nameTrialSubject(updates.slice(-1))}", tests that a restart keeps their data.`,
+      : `A crash in each of ${joinWithAnd(updates)}: each makes one atomic write, so they share the crash of "${nameTrialSubject(updates.slice(-1))}".`,
   );
 }

@@ -43,6 +43,7 @@ type FoundStep = TracedSteps['found'][number];
 /** Keeps the faults that the system tolerates and the host can inject. For the others, it returns sentences for the report. */
 export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTime } }: ServiceModel) {
   const omissions: string[] = [];
+  const untolerated = new Set<keyof typeof UNTOLERATED>();
   // The profile lists the kinds of fault that a random search may use. In real time it lacks lost replies, because those need a known
   // step. Here the step is known, so they are added.
   const faultKinds = [...(inputs.profile.faultKinds ?? []), 'lose-reply'];
@@ -52,9 +53,8 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTim
     if (kind === 'restart') return isToleratedAt(inputs, 'crash', member) && isToleratedAt(inputs, kind, member);
     if (isToleratedAt(withLostReplies, kind, member)) return true;
     const isSpared = listSparedMembers(inputs.pilot.definition, kind).includes(member);
-    omissions.push(
-      isSpared ? `The fault ${kind} at the steps of ${member}: its group has "withoutFaults".` : UNTOLERATED[kind],
-    );
+    if (isSpared) omissions.push(`The fault ${kind} at the steps of ${member}: its group has "withoutFaults".`);
+    else untolerated.add(kind);
     return false;
   };
   const isRecognizable = ({ exchange, route }: FoundStep): boolean => {
@@ -65,7 +65,7 @@ export function selectStepFaults(inputs: SuiteInputs, { found, idle: { isRealTim
     return false;
   };
   const allowed = found.map((step) => ({ ...step, faults: isRecognizable(step) ? step.faults.filter(isAllowed) : [] }));
-  return { allowed, omissions: [...new Set(omissions)] };
+  return { allowed, omissions: [...new Set(omissions), ...describeUntolerated(untolerated)] };
 }
 
 /** Names the updates that have no step at which a crash could divide their work. The comparison knows more, and says so itself. */
@@ -157,6 +157,13 @@ function createTitleNumbering(): (title: string) => string {
 }
 
 const UNTOLERATED = {
-  crash: 'A crash at each step: that needs "tolerates: {crashes: true}".',
-  'lose-reply': 'A lost reply at each step: that needs "tolerates: {loss: true}".',
+  crash: { fault: 'crash', setting: 'crashes: true' },
+  'lose-reply': { fault: 'lost reply', setting: 'loss: true' },
 };
+
+function describeUntolerated(kinds: ReadonlySet<keyof typeof UNTOLERATED>): string[] {
+  const rows = [...kinds].sort().map((kind) => UNTOLERATED[kind]);
+  const faults = rows.map(({ fault }) => fault).join(' or ');
+  const settings = rows.map(({ setting }) => setting).join(', ');
+  return rows.length === 0 ? [] : [`A ${faults} at each step: that needs "tolerates: {${settings}}".`];
+}

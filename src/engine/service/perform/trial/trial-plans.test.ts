@@ -189,7 +189,7 @@ test('on MySQL, a crash before the commit shows a table that ignores the transac
 });
 
 describe('a lock', () => {
-  const UNTESTED = [expect.stringMatching(/^the expiry of any lock that lasts longer than 1.2 s/)];
+  const UNTESTED = [expect.stringMatching(/^the expiry of a lock after more than 1.2 s/)];
 
   /** With a fence, only one request may write the successor of each total. */
   const lockingFor = (ttlMs: number, hasFence = false): FakeService => ({

@@ -233,7 +233,7 @@ function planHoldsOf(
   if (locked) {
     const offset = Math.round(PATIENT_HOLD * scenario.limits.timeout);
     tests.push(toTest(planHoldsAt([locked])[0], `${labelOf(locked)} until a lock may have expired`, { offset }));
-    omit(`the expiry of any lock that lasts longer than ${offset / 1e9} s, a limit that grows with limits.timeout`);
+    omit(`the expiry of a lock after more than ${offset / 1e9} s (raise limits.timeout)`);
   }
   return tests;
 }
