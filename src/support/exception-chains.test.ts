@@ -28,6 +28,13 @@ test("reaches the application's frame below hundreds of a framework's", () => {
   expect(describeChains(lines)).toEqual(['Orders.java:5 java.sql.SQLException: x']);
 });
 
+test.each(['internal/orders', 'database'])("a Go application's src/%s is not the standard library", (folder) => {
+  const frames = ['/usr/local/go/src/database/sql/sql.go:2510', `/shop/src/${folder}/save.go:7`, '/shop/main.go:20'];
+  expect(describeChains(['panic: nil map', ...frames.map((frame) => `\t${frame}`)])).toEqual([
+    'save.go:7 panic: nil map',
+  ]);
+});
+
 test('an error without frames is no exception', () => {
   expect(describeChains(['Error: not found', 'GET /orders 404'])).toEqual([]);
 });

@@ -3,8 +3,8 @@
  * *chain* of traces. The root cause has the best message, but often only frames of the library. The place is therefore the innermost
  * frame of the application in the root cause, or else in the nearest exception that wraps it.
  *
- * The formats extend those of stack-traces.ts by what frameworks print for an exception that they have handled. They only decide what
- * a report quotes.
+ * The formats extend those of stack-traces.ts by what frameworks print for an exception that they have handled. They decide only what
+ * a report quotes and which place a history records, and never a verdict.
  */
 import { basename } from 'node:path';
 import { TRACE_FORMATS, type TraceFormat } from './stack-traces.js';
@@ -21,13 +21,13 @@ export interface ChainedException {
 interface LoggedFormat extends TraceFormat {
   /** Matches the first line, with the few lines before it, of a trace that is the cause of the previous one. */
   cause?: RegExp;
-  /** The same for a trace that wraps the previous one. */
+  /** Like `cause`, for a trace that wraps the previous one. */
   wrapper?: RegExp;
   /** Matches frames that are certainly the application's. If a trace has any, its other frames are not. */
   own?: RegExp;
-  /** The frames up to the last such one belong to the code that has caught the exception. */
+  /** The frames up to its last match belong to the code that has caught the exception. */
   unwinding?: RegExp;
-  /** What follows is about other threads. */
+  /** Matches the line from which the trace is about other threads. */
   end?: RegExp;
 }
 
@@ -39,8 +39,9 @@ const JAVA_LIBRARIES = [
   'io\\.(?:netty|lettuce|undertow|vertx|quarkus|smallrye|micronaut|micrometer|javalin|ktor|grpc|r2dbc|nats)',
   'org\\.(?:springframework|hibernate|apache|postgresql|mariadb|eclipse|jboss|glassfish|mybatis|jooq|jdbi|redisson|aspectj)',
 ];
+/** Go's standard library. Applications have folders such as `src/database` and `src/internal` too. */
 const GO_PACKAGES =
-  'runtime|net|sync|database|reflect|encoding|internal|strconv|strings|slices|context|io|os|time|math';
+  'runtime|net|sync|database/sql|reflect|encoding|internal/(?:runtime|sync|poll)|strconv|strings|slices|context|io|os|time|math';
 
 const GO_LOGGED: LoggedFormat = {
   ...GO,
@@ -119,7 +120,8 @@ const MAX_TRACE_LINES = 600;
 /** A message may have several lines. An error that no frame follows by then is an ordinary line of the log. */
 const MAX_LINES_BEFORE_FRAME = 25;
 const MAX_LINES_BETWEEN_FRAMES = 8;
-const LINK_LINES = 4;
+/** So many lines, ending with a trace's first, may say how it relates to the previous trace. */
+const HEADING_LINES = 4;
 
 /** Returns the chains in the order of the log. Each begins with its root cause. */
 export function readExceptionChains(log: readonly string[]): ChainedException[][] {
@@ -129,7 +131,7 @@ export function readExceptionChains(log: readonly string[]): ChainedException[][
     for (const format of LOGGED_FORMATS) {
       const exception = format.start.test(lines[i]) ? readException(format, lines, i) : undefined;
       if (exception === undefined) continue;
-      const heading = lines.slice(Math.max(0, i + 1 - LINK_LINES), i + 1).join('\n');
+      const heading = lines.slice(Math.max(0, i + 1 - HEADING_LINES), i + 1).join('\n');
       const chain = chains.at(-1);
       if (chain && format.cause?.test(heading)) chain.unshift(exception);
       else if (chain && format.wrapper?.test(heading)) chain.push(exception);
