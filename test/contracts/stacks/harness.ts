@@ -10,7 +10,7 @@ import { probeProgram, testUnlessMissing } from '../../support/external-programs
 import { probeNativeLink } from '../../support/native-link.js';
 
 /**
- * Each folder of testdata/ has the same shop in another stack, with that stack's default settings and no waiver. An order takes an
+ * The folders of testdata/ have the same shop in several stacks, each with its default settings and no waiver. An order takes an
  * item from the stock, and a background job awards its points. The shop is correct, unless SHOP_BUG selects a bug.
  */
 export interface Stack {
@@ -88,7 +88,7 @@ export function testStack(
       expect(await conform({}, flags)).toEqual({ code: 0, report });
     });
 
-    if (smallService !== undefined && !isConcurrent)
+    if (smallService !== undefined && host === 'in simulation')
       testShop(`${smallService} passes ${host}`, async () => {
         const report = expect.stringContaining('All scenarios passed');
         expect(await conform({}, flags, smallService)).toEqual({ code: 0, report });

@@ -70,7 +70,7 @@ export function noteRequest({ byOperation, suspects }: Witnesses, witness: Witne
   if (isSuspect && (isAcknowledged(request) || !suspects.has(operation))) suspects.set(operation, request);
 }
 
-/** Returns whether a suspect has no witness that could show whether what it needs from `given`, such as a token or a cart, has expired. */
+/** Returns whether a suspect has no witness. Nothing can then show that a token or a cart from `given` has expired. */
 export function hasUntestableSuspect({ byOperation, suspects }: Witnesses): boolean {
   return [...suspects.keys()].some((operation) => !byOperation.has(operation));
 }

@@ -1,4 +1,4 @@
-# Sidekiq loses a job if its worker crashes, and so does a crash between an order's commit and its job. This sweep queues those again.
+# A job is lost if its worker crashes, or if the server crashes before it has queued the job. This sweep queues it again.
 Sidekiq.configure_server do |config|
   next if ENV["SHOP_BUG"] == "job"
 
