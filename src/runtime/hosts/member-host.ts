@@ -58,6 +58,8 @@ export interface MemberHost {
   exchanges?: Pick<PacketExchanges, 'restart' | 'startOf'>;
   /** Returns the members that listen on one of their TCP ports, as far as that can be seen without connecting. */
   listListening(): string[];
+  /** Returns for how many ns each of the members' threads has waited for a CPU. It is costly, and only real members have it. */
+  readCpuWaits?(): ReadonlyMap<number, number>;
   /** Returns the stores that may still turn out to be foreign servers. The simulator lets no member reach one. */
   listUnproven?(): string[];
   /** Returns undefined if the host cannot see that. */

@@ -9,6 +9,7 @@ import type { LeaderWatch, LeaderWatchPorts } from './leader-watch.js';
 import type { MemberStates } from './member-states.js';
 import type { StartWatch } from './start-watch.js';
 import { chooseProbeRequest, listObservableMembers } from './startup-plan.js';
+import { createWaitingClock } from './waiting-clock.js';
 
 /** Waits until the members serve requests, at the start and after a fault. */
 export interface MemberReadiness {
@@ -69,7 +70,7 @@ export const pauseAfter = (waited: number) => Math.max(RETRY_INTERVAL, Math.floo
 export function createMemberReadiness(run: RunContext, host: MemberHost, ports: MemberReadinessPorts): MemberReadiness {
   const { states, leaders, hooks, hasStarted, hasActiveFault, isOver, after, whenApplied } = ports;
   const plan = run.scenario.members!;
-  const { now, lagTime = () => 0 } = run.host;
+  const { now } = run.host;
   const timeout = memberTimeoutOf(plan.members);
   const isRealTime = run.host.kind !== 'sim';
   const leastWait = isRealTime ? LISTEN_TIMEOUT : SIMULATED_SUBSCRIBE_TIME;
@@ -203,13 +204,14 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
     limit = timeout,
   ): void {
     if (condition === undefined) return then();
-    let deadline = now() - lagTime() + limit;
+    const clock = createWaitingClock(run.host, host);
+    let deadline = clock() + limit;
     const latest = deadline + MAX_EXTENSIONS * limit;
     const errors: string[] = [];
     const attempt = (): void => {
       if (isPointless()) return then();
-      if (hasStarted() && hasActiveFault()) deadline = Math.min(latest, now() - lagTime() + limit);
-      const remaining = deadline - (now() - lagTime());
+      if (hasStarted() && hasActiveFault()) deadline = Math.min(latest, clock() + limit);
+      const remaining = deadline - clock();
       condition(remaining, ({ error, observed, member }) => {
         if (isOver()) return;
         if (error !== undefined && !hasActiveFault()) errors.push(error);

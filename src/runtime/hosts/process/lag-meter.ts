@@ -19,7 +19,7 @@ export interface LagSample {
 const SAMPLE_INTERVAL = 50e6;
 
 /** Waiting for a CPU stretches a timeout at most tenfold, so that nodes cannot prolong a run forever by using it up. */
-const MAX_WAIT_SHARE = 0.9;
+export const MAX_WAIT_SHARE = 0.9;
 
 /** `pids` returns the processes of the nodes that are running. */
 export function startLagMeter(now: () => number, pids: () => number[]): LagMeter {
@@ -29,7 +29,7 @@ export function startLagMeter(now: () => number, pids: () => number[]): LagMeter
 
   function takeSample(): LagSample {
     const { user, system } = process.cpuUsage();
-    const waits = new Map([process.pid, ...pids()].map((pid) => [pid, readRunQueueWait(pid)]));
+    const waits = new Map([process.pid, ...pids()].map((pid) => [pid, readRunQueueWait(pid, pid)]));
     return { time: now(), cpu: (user + system) * 1e3, waits };
   }
 
@@ -63,11 +63,11 @@ export function lagBetween(before: LagSample, after: LagSample): number {
 /** readFileSync would allocate 64 KiB for each process and sample, because these files report no size. */
 const statBuffer = Buffer.alloc(128);
 
-/** Returns how long a process's main thread has been runnable but not running, in ns. Only Linux reports that. */
-function readRunQueueWait(pid: number): number {
+/** Returns how long a thread has been runnable but not running, in ns. Only Linux reports that. */
+export function readRunQueueWait(pid: number, thread: number): number {
   if (process.platform !== 'linux') return 0;
   try {
-    const file = openSync(`/proc/${pid}/schedstat`, 'r');
+    const file = openSync(`/proc/${pid}/task/${thread}/schedstat`, 'r');
     try {
       return Number(statBuffer.toString('latin1', 0, readSync(file, statBuffer)).split(' ')[1]) || 0;
     } finally {

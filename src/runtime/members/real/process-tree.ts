@@ -3,6 +3,7 @@ import { readdir, readlink } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readUtilityOutput } from '../../../support/child-processes.js';
 import { groupByKey } from '../../../support/collections.js';
+import { readRunQueueWait } from '../../hosts/process/lag-meter.js';
 
 interface ProcessEntry {
   pid: number;
@@ -39,20 +40,37 @@ async function scanAfterPause(): Promise<ReadonlyMap<number, ProcessEntry[]>> {
   return children;
 }
 
-/** Returns the files that the descendants of these processes have open. Only Linux shows them. */
-export function listOpenFiles(roots: readonly number[]): string[] {
+function listLinuxDescendants(roots: readonly number[]): number[] {
   if (process.platform !== 'linux') return [];
   const children = groupByKey(listProcesses(), ({ parent }) => parent);
-  const orNone = (read: () => string[]) => {
-    try {
-      return read();
-    } catch {
-      // The process has exited, or has closed the file.
-      return [];
-    }
-  };
-  return roots
-    .flatMap((root) => collectDescendants(root, children))
+  return roots.flatMap((root) => collectDescendants(root, children));
+}
+
+function orNone(read: () => string[]): string[] {
+  try {
+    return read();
+  } catch {
+    // The process has exited, or has closed the file.
+    return [];
+  }
+}
+
+/**
+ * Returns for how many ns each thread of the descendants has waited for a CPU, by its ID. The main threads would not do, because that
+ * of a JVM only waits for another. Only Linux shows them.
+ */
+export function readCpuWaits(roots: readonly number[]): Map<number, number> {
+  const listThreads = (pid: number) => orNone(() => readdirSync(`/proc/${pid}/task`)).map(Number);
+  return new Map(
+    listLinuxDescendants(roots).flatMap((pid) =>
+      listThreads(pid).map((id) => [id, readRunQueueWait(pid, id)] as const),
+    ),
+  );
+}
+
+/** Returns the files that the descendants of these processes have open. Only Linux shows them. */
+export function listOpenFiles(roots: readonly number[]): string[] {
+  return listLinuxDescendants(roots)
     .flatMap((pid) => orNone(() => readdirSync(`/proc/${pid}/fd`).map((fd) => `/proc/${pid}/fd/${fd}`)))
     .flatMap((link) => orNone(() => [readlinkSync(link)]));
 }

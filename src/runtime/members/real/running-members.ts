@@ -19,7 +19,7 @@ import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
 import { adviseOnEarlyExit, explainSilentServers } from './member-server.js';
 import { runRealMigration } from './migration.js';
-import { listOpenFiles } from './process-tree.js';
+import { listOpenFiles, readCpuWaits } from './process-tree.js';
 import type { WireObserver } from './proxied-connection.js';
 import { type ConnectionWatch, watchConnections } from './stray-connections.js';
 
@@ -232,6 +232,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         };
       },
       listListening: () => machines.servers.filter((server) => server.isListening()).map(({ name }) => name),
+      readCpuWaits: () => readCpuWaits(machines.servers.flatMap((server) => server.listRoots())),
       listUnproven: () => machines.servers.map(({ name }) => name).filter(machines.storeGuard.isUnproven),
       findNetworkUse: (member) =>
         machines.proxies
