@@ -25,6 +25,7 @@ import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import { hasSavedStore } from '../../runtime/members/api/members.js';
 import { addIfAbsent } from '../../support/collections.js';
 import { slugify } from '../../support/slug.js';
+import { publishWork } from '../../support/work-channel.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { isSingleMachine, restrictSetups } from '../explore/explore-system.js';
@@ -170,6 +171,7 @@ export async function saveDerivedSuite(
     return derive(traceInOwnRuns({ host, out: request.out, signal }, onInterrupted), inputs);
   }
 
+  publishWork({ stage: 'tracing' });
   const suite = await deriveOnFewestStarts().finally(progress.clear);
   return { ...writeScenarioFiles(suite, chooseSuiteFolder(system, request)), traceSeconds };
 }

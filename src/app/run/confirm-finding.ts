@@ -47,6 +47,7 @@ import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { listDataFindings, listFailingTrials, nameDataFindings } from '../../report/conformance/data-findings.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { maskSecrets } from '../../support/redact.js';
+import { publishWork } from '../../support/work-channel.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
 import type { RepetitionPolicy } from './confirm-run.js';
@@ -137,6 +138,7 @@ export async function confirmFinding(
     const notice = `Unconfirmed: ${scenario.name}: ${why.replace(/\.$/, '')}. It counts if it repeats on new members.`;
     if (isFirstRerun) options.onNotice?.(notice);
     isFirstRerun = false;
+    publishWork({ stage: 'findings' });
     const saved = saveRerunScenario(scenario, screened, options.out);
     await makeRoomFor(saved, sessions, options);
     const onProgress = (text: string) => options.onProgress?.(`confirming a finding in a run of its own: ${text}`);

@@ -21,6 +21,7 @@ import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findSecretsInFile } from '../../support/redact-bytes.js';
+import { publishWork } from '../../support/work-channel.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
 import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
@@ -92,6 +93,7 @@ export async function runAndReport(
         pcap: request.pcap,
       };
       if (hostChoice.kind === 'sim') onProgress('starting');
+      publishWork({ stage: scenario.trials ? (scenario.trials.races.length > 0 ? 'races' : 'faults') : 'other' });
       const snapshots =
         hooks.sharesStartups && hostChoice.kind === 'sim' ? allowSnapshots(scenario, 'dated') : undefined;
       const shared = await recordOnSharedMembers(scenario, hooks.sessions, options);

@@ -1,5 +1,6 @@
 import type { NodeAction } from '../../../runtime/faults/fault.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
+import { publishWork } from '../../../support/work-channel.js';
 
 /** Starts, kills and pauses the members. When faults overlap, a member recovers only when the last one ends. */
 export interface MemberStates {
@@ -42,6 +43,7 @@ export function createMemberStates(
     const launch = () => {
       member.state = 'running';
       member.starts++;
+      publishWork({ started: name });
       host.start(name);
       onStart(name);
       if (member.pauses > 0) host.pause(name, true);

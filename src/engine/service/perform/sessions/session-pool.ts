@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import { discardPooledProcesses } from '../../../../runtime/hosts/sim/lockstep/pool.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
+import { publishWork } from '../../../../support/work-channel.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
@@ -202,6 +203,7 @@ async function repeatTraces(
   { scripts, history }: FirstTraces,
   options: MemberSessionOptions,
 ): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
+  publishWork({ stage: 'repetition' });
   // With new processes, the repetition also shows a dependence on what an earlier run has left in the adapter's process.
   discardPooledProcesses();
   const session = openSession(scripts[0].scenario, options.host);
