@@ -8,7 +8,7 @@ import { groupByRequest, mayWrite, type WireStep, type WireTrace } from './wire-
 
 type IdleTraffic = TracedTraffic & Pick<WireTrace, 'startup'>;
 
-/** In real time, a step that comes this many ms after its reply may stem from a slow timer. */
+/** A step that comes this many ms after its reply may stem from a slow timer. */
 const LATE_MS = 2000;
 /** A poll comes this early in its period once in ten times. */
 const EARLY_SHARE = 0.1;
@@ -31,12 +31,24 @@ function omitLateUpkeep(steps: readonly WireStep[], idle: IdleTraffic): WireStep
 }
 
 /**
+ * Drops the late steps that use only keys which idle members use too, as when a worker takes a periodic job from its queue. The simulator
+ * can afford to wait for all others.
+ */
+function omitLateQueueWork(steps: readonly WireStep[], idle: IdleTraffic): WireStep[] {
+  const isOfKeys = ({ protocol }: TrafficExchange) => serverKindOf(protocol) === 'key-value';
+  const idleKeys = new Set(idle.exchanges.filter(isOfKeys).flatMap(({ resources = [] }) => resources));
+  const usesIdleKeys = ({ exchange }: WireStep) =>
+    isOfKeys(exchange) && exchange.resources?.length && exchange.resources.every((key) => idleKeys.has(key));
+  return steps.filter((step) => step.afterReplyMs < LATE_MS || !usesIdleKeys(step));
+}
+
+/**
  * Returns how long to wait for these steps after a request: twice the longest lag that was seen. If a step is a poll,
  * it may by chance have found its work at once in every trace. So the poll's period is added instead, if that is
  * longer.
  */
 export function estimateLagMs(all: readonly WireStep[], idle: IdleTraffic): number {
-  const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : all;
+  const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : omitLateQueueWork(all, idle);
   const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
   const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
   const mayPoll = steps.filter(({ exchange, wasWoken }) => !wasWoken && exchange.role !== 'transaction');
