@@ -14,6 +14,11 @@ test('pairs that differ in the same data, or in a part of it, have one cause', (
   ).toEqual([['add + add', 'drop + drop', 'add + ship']]);
 });
 
+test('wrong replies belong to the cause for which the same pair leaves wrong data', () => {
+  const replies = { ...found('add + add'), name: 'both-succeeded' };
+  expect(group(found('add + add', 'carts.total'), replies, found('add + drop', 'carts.total'))).toHaveLength(1);
+});
+
 test.each<[string, Symptom[]]>([
   ['another column of the table', [found('add + add', 'carts.total'), found('add + name', 'carts.name')]],
   ['a fault and a race', [found('add + add', 'carts.total'), found('add + fault', 'carts.total')]],

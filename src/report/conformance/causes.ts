@@ -50,9 +50,14 @@ export function hasKnownCause(finding: Symptom, known: readonly Symptom[]): bool
 
 function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
   const [first] = cause;
-  // Such a finding differs only in its replies.
-  if (finding.paths.length === 0) return first.paths.length === 0 && first.name === finding.name;
-  const hasCommonData = finding.paths.some((path) => cause.every(({ paths }) => paths.includes(path)));
+  // Such a finding differs only in its replies, as a race may whose other trials leave wrong data.
+  if (finding.paths.length === 0)
+    return cause.some(
+      ({ name, subject, paths }) => name === finding.name || (subject === finding.subject && paths.length > 0),
+    );
+  const withData = cause.filter(({ paths }) => paths.length > 0);
+  const hasCommonData =
+    withData.length > 0 && finding.paths.some((path) => withData.every(({ paths }) => paths.includes(path)));
   if (!hasCommonData || isFaultSymptom(finding) !== isFaultSymptom(first)) return false;
   const isPartOf = (some: Symptom, other: Symptom) => some.paths.every((path) => other.paths.includes(path));
   const operationsOf = ({ subject }: Symptom) => listWaiverParts(subject).filter((part) => part !== FAULT_PARTNER);
