@@ -37,11 +37,14 @@ export function trialEventSchemas(length: number) {
   const clock = listOf({ type: 'number' }, { minItems: 2, maxItems: 2 });
   const test = closedRecord({ list: { enum: ['races', 'breaks'] }, index: COUNT, name: TEXT });
   const holders = listOf(closedRecord({ column: TEXT, word: COUNT }));
-  const noise = closedRecord({
-    choices: listOf(closedRecord({ path: TEXT }, { word: COUNT })),
-    numbered: listOf(TEXT),
-    counters: listOf(closedRecord({ name: TEXT, row: TEXT, column: TEXT, holders })),
-  });
+  const noise = closedRecord(
+    {
+      choices: listOf(closedRecord({ path: TEXT }, { word: COUNT })),
+      numbered: listOf(TEXT),
+      counters: listOf(closedRecord({ name: TEXT, row: TEXT, column: TEXT, holders })),
+    },
+    { timed: listOf(TEXT) },
+  );
   return {
     trial: {
       // The first form is a serial run. The second, which has a `test`, is a trial with a race or a fault.
@@ -72,6 +75,7 @@ export function trialEventSchemas(length: number) {
         neededFreshMembers: { type: 'boolean' },
         restoreError: TEXT,
         borrowedRuns: COUNT,
+        withdrawn: listOf(test),
       },
     ),
   };

@@ -87,7 +87,12 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
     lastSerialNumber: events.findLast(({ test }) => test === undefined)?.number ?? 0,
     isHurried: isHurriedRun(Object(history.header.scenario), history.header.host),
   };
-  const trials = [...groupByKey(events, ({ number }) => number).values()].filter(([{ test }]) => test);
+  const withdrawn = new Set(summary.withdrawn?.map((test) => canonicalJson(test)));
+  const isWithdrawn = ({ test, problem }: TrialEvent) =>
+    problem === STEP_NOT_REACHED && withdrawn.has(canonicalJson(test));
+  const trials = [...groupByKey(events, ({ number }) => number).values()].filter(
+    ([one]) => one.test && !isWithdrawn(one),
+  );
   const tests = trials.map((observations): TrialResult => {
     const subject = nameTrialSubject(observations[0].requests.map(({ operation }) => operation));
     return { subject, observations, ...decideTrial(observations, round) };

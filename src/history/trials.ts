@@ -71,6 +71,8 @@ export interface KnownNoise {
   /** The columns in which each new row gets the next number of a counter that no restore resets. */
   numbered: string[];
   counters: IdCounter[];
+  /** The tables and columns that a timer has changed during one run, and that a patient run of the same requests has left alone. */
+  timed?: string[];
 }
 
 /** A stored number from which the service takes the IDs of new rows. */
@@ -134,6 +136,8 @@ export interface TrialsEvent {
   restoreError?: string;
   /** How many of the serial runs an earlier scenario on the same members has performed. */
   borrowedRuns?: number;
+  /** The tests that missed their step, which further serial runs have then lacked too. It was a timer's, and not the request's. */
+  withdrawn?: TrialTest[];
   /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;
   lastTest?: string | undefined;

@@ -213,6 +213,27 @@ function givingUp(fields: Partial<TrialEvent>): Check {
 const leavingJobIn = (key: string, ...done: StoreChange[]) =>
   paying(() => [credit(5)], ...done, addKey(key, { value: 'job' }));
 
+/** Writes a count that it keeps in memory. Without `isAtomic`, two requests may take the same number. */
+function counting(isAtomic: boolean): Check {
+  return fake(RACE, function* ({ memory }) {
+    const count = (memory.count ?? 1000) + 1;
+    if (isAtomic) memory.count = count;
+    yield* set('count', count);
+    if (!isAtomic) memory.count = count;
+  });
+}
+
+function redirectingAfterErrorTo(page: string): Check {
+  return fake(FAULTS, function* () {
+    try {
+      yield* add('total', 5);
+      return { status: 302, body: 'See /thanks' };
+    } catch {
+      return { status: 302, body: `See ${page}` };
+    }
+  });
+}
+
 const CASES: Record<JudgmentName, Case> = {
   compensated: {
     spared: losingCharge((id) => post('/refunds', { charge: id })),
@@ -266,6 +287,8 @@ const CASES: Record<JudgmentName, Case> = {
     spared: replyingToLoser({ status: 200, body: { errors: [{ message: 'conflict' }] } }),
     accused: replyingToLoser({ status: 200 }),
   },
+  tally: { spared: counting(true), accused: counting(false) },
+  'other-redirect': { spared: redirectingAfterErrorTo('/sorry'), accused: redirectingAfterErrorTo('/thanks') },
   'expired-lock': { spared: givingUp({ outlastsLock: true }), accused: givingUp({}) },
   'left-job': {
     spared: leavingJobIn('unacked_index', credit(5)),

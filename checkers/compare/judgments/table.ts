@@ -49,6 +49,11 @@ export const JUDGMENTS = {
     spares: 'The loser of a race uses up `INV-2`',
     hides: 'A gap in invoice numbers',
   },
+  tally: {
+    rule: 'A count in memory that rises by one and overwrites itself is not compared, unless a race advances it less than a serial run does, or an operation has `retries`',
+    spares: 'The position in a log of changes',
+    hides: 'A count that a fault raises twice',
+  },
   'correlation-id': {
     rule: 'After a fault, or after a request was sent again, rows need not share an ID that is the key of none of them',
     spares: 'Each attempt has its own request ID',
@@ -116,6 +121,11 @@ export const JUDGMENTS = {
     rule: 'A reply below 400 is a refusal if it has `errors`, `error` or `ok: false`, and the request has none of them when it runs alone',
     spares: 'GraphQL and JSON-RPC',
     hides: 'A success with a warning, whose write is lost',
+  },
+  'other-redirect': {
+    rule: 'After a fault, a redirect is a refusal if it leads elsewhere than in the serial runs',
+    spares: 'A form that redirects to an error page',
+    hides: 'A second page of success, whose write is lost',
   },
   'expired-lock': {
     rule: 'If a hold may have outlasted a lock, only the state and two successes count',

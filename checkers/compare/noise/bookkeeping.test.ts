@@ -1,5 +1,6 @@
-import { add, type FakeService, set, sleep } from '../../../test/support/fake-service/program.js';
+import { add, type FakeService, get, set, sleep } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
+import { ATOMIC, LOST_UPDATE } from '../../../test/support/fake-service/services.js';
 
 // Numbers that the members' own timers change.
 
@@ -44,4 +45,29 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])('a gauge that drifts at random is bookkeepin
     },
   };
   expect(compareFakeService(service, RACE)).toMatchObject({ verdict: 'pass', bookkeeping: ['load.value'] });
+});
+
+describe('a time of last use that is renewed only once it is old', () => {
+  const withLastSeen = (pay: FakeService['pay']): FakeService => ({
+    *pay(member) {
+      const now = member.readClock();
+      if (now - (yield* get('seen')) > 3500) yield* set('seen', now);
+      yield* pay(member);
+    },
+  });
+  const AFTER_A_PAYMENT = createFakeScenario(['pay', 'pay'], {}, ['pay']);
+
+  test('is bookkeeping', () => {
+    expect(compareFakeService(withLastSeen(ATOMIC.pay), AFTER_A_PAYMENT)).toMatchObject({
+      verdict: 'pass',
+      bookkeeping: ['seen.value'],
+    });
+  });
+
+  test('hides no bug', () => {
+    expect(compareFakeService(withLastSeen(LOST_UPDATE.pay), AFTER_A_PAYMENT)).toMatchObject({
+      verdict: 'fail',
+      paths: ['total.value'],
+    });
+  });
 });

@@ -18,6 +18,8 @@ import { isWrittenTime, readAmount } from './words.js';
  * credit and a top-up adds 100, the credits are compared. If a timer changes a number that an update changes in another way, the two
  * changes cannot be told apart. Such a column is *contested*, and leaves the result undecided.
  *
+ * A time of last use is bookkeeping too, if the service renews it only now and then, such as once a minute.
+ *
  * A path is the name of a table, or of a column as in `users.last_seen_at`. A run is a `TrialEvent` here, which is one reading of
  * the stores. It is `settled` if it was made when the background work had ended, and `late` if it was made after a long wait.
  */
@@ -69,6 +71,7 @@ export function learnBookkeeping(
     const readGroups = suspectsOfPath.map(({ runs }) => runs);
     if (!loneUpdates.some((runs) => changesDifferently(runs, readGroups, path, rowsOf))) paths.add(path);
   }
+  for (const runs of index.settled) for (const path of listThrottledTimes(runs, rowsOf)) paths.add(path);
   const runsWithoutRequests = index.settled.find(([run]) => run.requests.length === 0) ?? [];
   const timerPaths = suspects.flatMap(({ path, runs }) => (runs === runsWithoutRequests ? path : []));
   const listContested = (minRuns: number) => {
@@ -88,6 +91,7 @@ export function learnBookkeeping(
   const isAlwaysChanged = createAlwaysChangedTest(loneUpdates, rowsOf);
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
   for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
+  for (const path of index.noise.timed ?? []) if (!isAlwaysChanged(path)) paths.add(path);
   function listReads(path: string): string[] {
     const orders = suspects.filter((suspect) => suspect.path === path).map(({ runs }) => runs[0].requests);
     const changesWhileIdle = orders.some((requests) => requests.length === 0);
@@ -168,6 +172,21 @@ function changesDifferently(
     const [updateAmount, ...readAmounts] = amounts;
     return mayBeData && !amounts.includes(undefined) && !readAmounts.includes(updateAmount);
   });
+}
+
+/** Returns the columns in which some of these equal runs replace an old time by the current one, and the others change nothing. */
+function listThrottledTimes(runs: readonly TrialEvent[], rowsOf: RowsOf): string[] {
+  if (runs.length < 2) return [];
+  const pathsByRun = runs.map((run) => listPaths(rowsOf(run)));
+  const irregular = [...new Set(pathsByRun.flat())].filter((path) => !pathsByRun.every((own) => own.includes(path)));
+  function renewsTime(run: TrialEvent, path: string): boolean {
+    const cells = listChangedCells(selectColumn(rowsOf(run), path));
+    const change = measureChange(run, path, rowsOf);
+    const replacesTime =
+      sum(cells.map(({ count }) => count)) === 0 && cells.every(({ value }) => parseStoredTime(value) !== undefined);
+    return replacesTime && change?.isTime === true && change.amount === 0;
+  }
+  return irregular.filter((path) => runs.every((run, i) => !pathsByRun[i].includes(path) || renewsTime(run, path)));
 }
 
 /** If a timer adds 3 in a run of 1 s, it explains a change from 0 to 12 in a run of 2 s. */

@@ -22,3 +22,12 @@ test.each([
 test('a column that goes back and forth has no mask', () => {
   expect(learn(['pending', 'completed', 'completed'])).toMatchObject({ varying: [], unsteady: ['orders.note'] });
 });
+
+test('a new hash is masked whole, even if it has a word of a constant one', () => {
+  const hashOf = (start: string) => `$2y$10$${start}TQoa8sRLEurR0DIuaWcD0qH0zIeOAq${start.length}`;
+  const [constant, ...generated] = ['aBcZ.O/Tu', 'x7Kq9LmPz', 'Rr41bNw0ee', 'O.g73RTm1'].map(hashOf);
+  const store = (...notes: string[]) =>
+    flattenChanges([{ name: 'users', kind: 'table', added: notes.map((hash) => ({ hash })), removed: [] }]);
+  const { mask } = learnVariation([[store(constant, generated[0]), store(constant, generated[1])]]);
+  expect([mask('users.hash', constant), mask('users.hash', generated[2])]).toEqual([constant, '$2y$10$<id>']);
+});

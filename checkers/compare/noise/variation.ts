@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../src/support/collections.js';
 import { type CellValue, type ChangedRow, pathOfCell } from '../state/rows.js';
 import { type Column, HOLE, hideWords, type Masked } from './hide-words.js';
-import { areUnrelated, listWords, mayBeTimestamp, parseTimeWord } from './words.js';
+import { areUnrelated, listWords, mayBeTimestamp, mayBeToken, parseTimeWord } from './words.js';
 
 /**
  * Learns the masks. The same requests, sent again from the same state, should leave the same values, but a booking gets a new ID and a
@@ -156,13 +156,20 @@ function agree(runs: ColumnRuns, toText: (value: CellValue) => string): boolean 
   return new Set(runs.map(serialize)).size === 1;
 }
 
+/** The words of a constant hash, such as the `O` in `$2y$10$…oa.O/Tu…`, are no constants of the column. A new hash may have one by chance. */
+function isStableHash(text: string, stable: ReadonlySet<string>): boolean {
+  return stable.has(text) && /^[\w$+/=.-]{40,}$/.test(text) && /[a-z][A-Z]/.test(text) && mayBeToken(text);
+}
+
 function studyColumn(groups: readonly ColumnRuns[], now: number | undefined): Column {
   const stable = new Set<string>();
   for (const runs of groups) {
-    const [first, ...others] = runs.map(
-      (cells) => new Set(cells.flatMap(({ value }) => [String(value), ...listWords(value)])),
-    );
-    for (const text of first) if (others.every((other) => other.has(text))) stable.add(text);
+    const addCommon = (listParts: (text: string) => string[]) => {
+      const [first, ...others] = runs.map((cells) => new Set(cells.flatMap(({ value }) => listParts(String(value)))));
+      for (const text of first) if (others.every((other) => other.has(text))) stable.add(text);
+    };
+    addCommon((text) => [text]);
+    addCommon((text) => (isStableHash(text, stable) ? [] : listWords(text)));
   }
   const words = groups.flat(2).flatMap(({ value }) => listWords(value));
   // A time in ns has as many digits as a snowflake ID, so it must also be near the clock.
@@ -230,7 +237,7 @@ function areScattered(texts: readonly string[]): boolean {
 }
 
 function hide(value: CellValue, column: Column, level: Level): Masked {
-  if (level === 'words') return hideWords(value, column);
   const text = String(value);
-  return level === 'values' && column.stable.has(text) ? { text, hidden: [] } : { text: HOLE, hidden: [text] };
+  if (level === 'words' && !isStableHash(text, column.stable)) return hideWords(value, column);
+  return level !== 'all' && column.stable.has(text) ? { text, hidden: [] } : { text: HOLE, hidden: [text] };
 }

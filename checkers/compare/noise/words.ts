@@ -50,12 +50,17 @@ const MIN_UNRELATED_CHARACTERS = 8;
 
 /**
  * Returns whether two texts are as different as two hashes or UUIDs. No arithmetic turns an amount into such a text, and a status has no
- * digits, so such texts count as random at once. For any other text, the engine repeats the request to find out.
+ * digits and few capitals, so such texts count as random at once. For any other text, the engine repeats the request to find out.
  */
 export function areUnrelated(a: string, b: string): boolean {
   const differing = [...a].filter((character, i) => character !== b[i]).length;
-  const hasLettersAndDigits = (text: string) => /\d/.test(text) && /[a-z]/i.test(text);
-  return differing >= MIN_UNRELATED_CHARACTERS && hasLettersAndDigits(a) && hasLettersAndDigits(b);
+  return differing >= MIN_UNRELATED_CHARACTERS && mayBeToken(a) && mayBeToken(b);
+}
+
+/** One in six random IDs of ten characters has no digit. Most of those change their case more often than `notYetPaid` does. */
+export function mayBeToken(text: string): boolean {
+  if (/\d/.test(text)) return /[a-z]/i.test(text);
+  return /^[a-z]+$/i.test(text) && /[a-z]/.test(text) && text.replace(/[a-z]/g, '').length > text.length / 3;
 }
 
 /** Returns the number within a word such as `17` or `n17`. */

@@ -39,7 +39,8 @@ import { runScenario } from '../../engine/run/run.js';
 import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import { allowTestedSnapshots, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import { FAILED_ASSERTION } from '../../engine/service/perform/sessions/session-tasks.js';
 import type { History } from '../../history/history.js';
 import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
 import { hasKnownCause, isFaultSymptom, toSymptom } from '../../report/conformance/causes.js';
@@ -128,7 +129,7 @@ export async function confirmFinding(
   const finding = reported && chooseFindingToConfirm(screened, reported, policy);
   if (reported !== undefined && finding === undefined) return undefined;
   // A failed assertion stays in the members' output, so it would also fail every later scenario that shares them.
-  if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close();
+  if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close(FAILED_ASSERTION);
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;
@@ -150,7 +151,7 @@ export async function confirmFinding(
       (test.index === 0 || scenario.trials!.breaks.length === 1);
     return hasLongWaits && sessions && screened.isExcerpt && canOverlap(saved)
       ? confirmBesideWatch(saved, withOnlyTrial(screened.scenario, test), sessions, { ...options, onProgress })
-      : runScenario(saved, { ...options, onProgress });
+      : runScenario(saved, { ...options, onProgress, snapshots: allowTestedSnapshots(saved, options.host) });
   };
   const confirmed = await confirmByReruns(screened, rerun, options.signal, finding);
   if (confirmed?.broken !== undefined && confirmed.verdict.verdict !== 'fail')

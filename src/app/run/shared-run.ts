@@ -38,7 +38,8 @@ export async function makeRoomFor(
   sessions: SessionPool | undefined,
   { host }: Pick<ScenarioRunOptions, 'host'>,
 ): Promise<void> {
-  if (host.kind !== 'sim' && !canOverlap(scenario)) await sessions?.close();
+  if (host.kind !== 'sim' && !canOverlap(scenario))
+    await sessions?.close('a run of its own has needed their place. To avoid this, let Touchstone choose all ports');
 }
 
 /**

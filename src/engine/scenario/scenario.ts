@@ -94,6 +94,8 @@ export interface ScenarioTrials {
   wait?: number;
   crashes?: 'none' | 'one';
   keeps?: string[];
+  /** Whether a finding ends the crashes and the less promising races of its requests. */
+  brief?: boolean;
   first?: string;
   fresh?: boolean;
   /** For a run that gets its requests later. No file has this key. */

@@ -227,14 +227,17 @@ export function trialsSchema(system: System<any> | undefined): GrammarSchema {
         description:
           'For a request of breaks that makes one atomic write: no crash, or only one at its reply. Default: one at each step.',
       },
+      brief: {
+        type: 'boolean',
+        description: 'After a finding, skip the crashes and the less promising races of the same requests.',
+      },
       keeps: {
         ...listSchema({ type: 'string' }),
         description: 'The tables and keys that the steps write. What a restart does to them is compared.',
       },
       first: {
         type: 'string',
-        description:
-          'The name of the trial to run first. Each pair or update is then tried only until its first finding.',
+        description: 'The name of the trial to run first. Its pair or update is then tried only until a finding.',
       },
       fresh: {
         type: 'boolean',

@@ -6,6 +6,7 @@ import { sourceOfReference } from '../../../history/references.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
 import type { NodeOutput } from '../../../runtime/hosts/sim/simulator.js';
 import { groupByKey } from '../../../support/collections.js';
+import { isAdapterRequest } from '../model/conflicts.js';
 import type { WireStep } from '../model/wire-steps.js';
 import {
   isObserved,
@@ -106,7 +107,7 @@ export async function findPreparations(inputs: ScriptInputs, trace: Tracer): Pro
   // So such an operation gets no further state, and is never listed as ineffective. The pilot is the system's default scenario.
   const modelled = new Set(inputs.pilot.checks.flatMap((check) => [...operationsReadBy(check).keys()]));
   for (const [name, usual] of best) {
-    if (modelled.has(name) || !isObserved(inputs, name)) continue;
+    if (inputs.isBrief || modelled.has(name) || !isObserved(inputs, name)) continue;
     const furtherState = needed.has(name) ? undefined : await findFurtherState(inputs, name, usual, trace);
     if (furtherState !== undefined) further.set(name, furtherState);
     // The states in which to look for an effect that only a read shows.
@@ -295,9 +296,10 @@ async function addControl(
   };
 }
 
-/** Returns whether `other` has a lasting step, such as a commit, that `usual` lacks. */
+/** Returns whether `other` has a lasting step, such as a commit, that `usual` lacks. The client's request does not count, because its path may have another ID. */
 function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
-  return other.steps.some(({ id, effect }) => effect === 'lasting' && !usual.steps.some((step) => step.id === id));
+  const writes = other.steps.filter(({ effect, exchange }) => effect === 'lasting' && !isAdapterRequest(exchange));
+  return writes.some(({ id }) => !usual.steps.some((step) => step.id === id));
 }
 
 /**

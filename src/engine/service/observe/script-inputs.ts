@@ -47,6 +47,8 @@ export interface ScriptInputs {
   sharesMembers?: boolean | undefined;
   /** Set for `conform --dry-run`. Its scripts take turns on one start of the members, and in real time do not wait for late work. */
   isDryRun?: boolean | undefined;
+  /** Set if no optional script is traced, such as those that look for a further state or a limit. */
+  isBrief?: boolean | undefined;
   /** Gets each operation's row for the table that `conform` prints first, as soon as the row is known. */
   onOperation?: ((row: OperationRow) => void) | undefined;
   /** Absent until the scripts have been traced. */

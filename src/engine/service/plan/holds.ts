@@ -1,4 +1,5 @@
 import { serverKindOf } from '../../../history/traffic/protocols.js';
+import { groupByKey } from '../../../support/collections.js';
 import { areInConflict } from '../model/conflicts.js';
 import { mayWrite, type WireStep } from '../model/wire-steps.js';
 import type { ServiceWaits } from '../waits.js';
@@ -64,6 +65,34 @@ export function planHolds(
     const endsEarly = kind === 'delay' && limitMs < usualMs && other.steps.some(({ lagMs }) => lagMs > limitMs);
     return { step, kind, limitMs, endsEarly, isFirstConflict: step === firstConflict };
   });
+}
+
+/**
+ * Returns the reads among these steps at which a hold adds little. An ORM may read one table ten times between two writes, and only the
+ * first and the last of those reads are worth a trial. The reads after the last write can change only the reply. Unless that is compared,
+ * the first of them is enough.
+ */
+export function listRedundantReads(
+  held: LoneRequest,
+  steps: readonly WireStep[],
+  comparesReplies: boolean,
+): WireStep[] {
+  const writes = held.steps.filter(({ accesses }) => accesses.some(mayWrite));
+  const countWritesBefore = (step: WireStep) =>
+    writes.filter((write) => held.steps.indexOf(write) < held.steps.indexOf(step)).length;
+  const reads = steps.filter(({ isRead }) => isRead);
+  return [...groupByKey(reads, countWritesBefore)].flatMap(([count, stretch]) => {
+    if (count > 0 && count === writes.length && !comparesReplies) return stretch.slice(1);
+    return [...groupByKey(stretch, ({ label }) => label).values()].flatMap((same) => same.slice(1, -1));
+  });
+}
+
+/** Returns the COMMIT or ROLLBACK of the transaction that is open when a step begins, unless the step is that itself. */
+export function findTransactionEnd({ steps }: LoneRequest, step: WireStep): WireStep | undefined {
+  const isBoundary = ({ exchange }: WireStep) =>
+    exchange.connection === step.exchange.connection && exchange.transaction !== undefined;
+  const next = steps.slice(steps.indexOf(step)).find(isBoundary);
+  return next !== step && next?.exchange.transaction === 'end' ? next : undefined;
 }
 
 function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {

@@ -6,6 +6,7 @@ import type { RecordedSerialRun } from '../trial/cross-trial-state.js';
 import { runSerially, runSlowed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { checkMovedCounters } from './moved-counters.js';
+import { findRareTimers } from './rare-timers.js';
 import {
   addReference,
   findSerialRuns,
@@ -85,6 +86,7 @@ export function* addSerialRun(
   if (mayDifferInDuration(round.serial.unsteady?.rows ?? []))
     for (const request of order) yield* addSlowedRuns(round, request);
   if (round.serial.unsteady) yield* watchTimers(round, round.serial.unsteady.paths);
+  yield* findRareTimers(round, order);
   yield* controlVariation(round, order);
   if (round.serial.unsteady) throw new UnsteadyError(round.serial.unsteady);
   return haveDifferentStates(round, settled, late);
@@ -157,13 +159,15 @@ export function* addSlowedRuns(round: Round, request: OperationStep): TrialTask 
  * in that run too. Recording it makes the checker leave the table out, and `crossTrial.timers` keeps the result for later scenarios.
  *
  * A caller that suspects a timer because of the traffic passes no `paths`.
- * There is no watch with fresh members, in a dry run, or in a run that confirms a finding, whose scenario names that finding's test in `first`.
+ * There is no watch with fresh members or in a dry run. A run that confirms a finding, whose scenario names that finding's test in `first`,
+ * watches only if its serial runs differ.
  */
 export function* watchTimers(round: Round, paths?: readonly string[]): TrialTask {
   const { runner } = round;
   const { crossTrial } = runner;
   const { scenario, host } = runner.ports.run;
-  const canWatch = !round.usesFreshMembers && !runner.pace.isDryRun && scenario.trials!.first === undefined;
+  const isNeeded = scenario.trials!.first === undefined || round.serial.unsteady !== undefined;
+  const canWatch = !round.usesFreshMembers && !runner.pace.isDryRun && isNeeded;
   // Data that a request changes in every run is compared, whatever a timer does to it.
   const areChangedByRequests = paths?.every(round.serial.isAlwaysChanged);
   if (!canWatch || areChangedByRequests) return;

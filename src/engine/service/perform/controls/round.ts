@@ -9,6 +9,7 @@ import type { OperationStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
 import type { LoneTrace, SerialRequest } from '../trial/trial-plans.js';
 import type { PerformedTrial, TrialMode, TrialRunner } from '../trial/trial-runner.js';
+import { followTallies } from './tallies.js';
 
 /**
  * The state of a round, and how its observations are recorded. A round is all serial runs and trials of one attempt at a scenario. If
@@ -113,6 +114,7 @@ export function addNoise(round: Round, found: Partial<KnownNoise>): void {
   const { noise } = round.runner.crossTrial;
   noise.choices.push(...(found.choices ?? []));
   noise.numbered.push(...(found.numbered ?? []));
+  if (found.timed?.length) noise.timed = [...(noise.timed ?? []), ...found.timed];
   for (const counter of found.counters ?? []) {
     // Several operations may take their IDs from one counter.
     const known = noise.counters.find(
@@ -145,7 +147,11 @@ export function* observeTrial(
   test?: TrialTest,
 ): TrialTask<TrialEvent> {
   const observed = yield* readTrialState(round, trial, stage);
-  const requests = markRefusalsInBody(round, trial.requests);
+  const isFaultTrial = test?.list === 'breaks';
+  const requests = markRefusalsInBody(round, trial.requests).map(
+    (request): TrialRequest =>
+      isFaultTrial && isOtherRedirect(round, request) ? { ...request, outcome: 'refused' } : request,
+  );
   const { given } = round.runner.ports.context.results!;
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(given, observed.changes) : [];
@@ -154,12 +160,20 @@ export function* observeTrial(
 
 /** Reads the state after a trial, without recording it. The trial's end becomes the time of this read. */
 export function* readTrialState(
-  { runner, number }: Round,
+  { runner, number, serial }: Round,
   trial: PerformedTrial,
   stage: TrialEvent['stage'],
 ): TrialTask<TrialEvent> {
   const changes = yield* runner.state.read();
-  return { ...trial, series: number, stage, changes, clock: [trial.clock![0], runner.readClock()] };
+  const observation: TrialEvent = {
+    ...trial,
+    series: number,
+    stage,
+    changes,
+    clock: [trial.clock![0], runner.readClock()],
+  };
+  if (stage !== 'late' && stage !== 'resent') followTallies(runner.crossTrial, serial, observation);
+  return observation;
 }
 
 function record(round: Round, observation: TrialEvent): TrialEvent {
@@ -193,6 +207,14 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   const [alone] = serial.find([request]);
   const isUnusual = request.follows || (alone !== undefined && !hasError(alone.requests[0]));
   return isAcknowledged(request) && hasError(request) && isUnusual;
+}
+
+/** A form reports a failure by a redirect too, as to `/invalid-link`. So only the redirect of the serial runs acknowledges a request. */
+function isOtherRedirect({ serial }: Round, request: TrialRequest): boolean {
+  const { status } = Object(request.reply);
+  const [alone] = serial.find([request]);
+  if (!isAcknowledged(request) || !(status >= 300 && status < 400) || alone === undefined) return false;
+  return subtractStates(serial.replyOf(request), serial.replyOf(alone.requests[0])).length > 0;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { TrialEvent } from '../../../../history/trials.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { createIdempotencyKey } from '../trial/trial-runner.js';
-import { findSerialRuns, type Order, RememberedError, type Round, readTrialState, retryAfterTimeout } from './round.js';
+import { findSerialRuns, type Order, type Round, readTrialState, retryAfterTimeout, UnsteadyError } from './round.js';
 import type { Sample } from './word-series.js';
 
 /**
@@ -24,12 +24,12 @@ export function listSerialSamples(round: Round, order: Order): Sample[] {
   return runs.map((run) => toSample(round, run));
 }
 
-/** Throws RememberedError if a request no longer succeeds, as when it has used up a cached balance. */
+/** Throws UnsteadyError if a request no longer succeeds, as when it has used up a cached balance, or its token has expired. */
 export function* takeSample(round: Round, order: Order, furtherWait?: number): TrialTask<Sample> {
   const usual = findSerialRuns(round, order)[0].requests;
   const { run, sample } = yield* performSample(round, order, furtherWait);
   const failed = run.requests.findIndex((request, i) => isAcknowledged(usual[i]) && !isAcknowledged(request));
-  if (failed >= 0) throw new RememberedError({ paths: [], requests: [usual[failed], run.requests[failed]] });
+  if (failed >= 0) throw new UnsteadyError({ paths: [], requests: [usual[failed], run.requests[failed]] });
   return sample;
 }
 

@@ -56,6 +56,19 @@ describe.each<[string, Change]>([
   });
 });
 
+describe('a count in memory that each request raises by one', () => {
+  const like: Change = (count) => count + 1;
+
+  test('needs no fresh members if no race loses a number', () => {
+    const { text, varying } = compareFakeService(cachingService(like, like, true), RACE);
+    expect([text.includes('fresh members'), text.split(';')[0], varying]).toEqual([false, 'pass', ['balance.value']]);
+  });
+
+  test.each([RACE, createFakeScenario(['pay', 'pay'])])('does not hide a lost update', (scenario) => {
+    expect(compareFakeService(cachingService(like, like, false), scenario)).toMatchObject({ rule: 'no-serial-order' });
+  });
+});
+
 test.each(['$#.00', 'EUR #', '#,00 €', '# usd', 'US$#', 'KWD 2#.005'])(
   'a balance in memory is recognized in the form %s',
   (form) => {

@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import type { TrialTask } from '../trial/task.js';
 import { ruleOutMemory } from './fresh-starts.js';
-import { addNoise, NewRoundError, type Order, type Round } from './round.js';
+import { addNoise, NewRoundError, type Order, type Round, UnsteadyError } from './round.js';
 import { listSerialSamples, performSample, takeSample } from './samples.js';
 import {
   countsUp,
@@ -27,6 +27,7 @@ import {
  *   4711 0815 9001      random    The mask stays.
  *   ann bob bob ann     random    They repeat, so the checker has no mask. The history records the choice for it.
  *   INV-1 INV-2 INV-3   counter   The history records the counter, and the checker accepts gaps, but no duplicates.
+ *   7 8 9, in one row   tally     The same, and the engine checks that each race counts as far as a serial run. See tallies.ts.
  *   1010 1020 1030      unknown   Two fresh starts decide whether the mask may stay.
  *   busy done done      unknown   There is no mask, so the caller ends the round, and tries longer waits or fresh members.
  *
@@ -35,7 +36,7 @@ import {
  * `unsteady` holds what differs despite the masks.
  */
 
-type Cause = 'random' | 'counter' | 'unknown';
+type Cause = 'random' | 'counter' | 'tally' | 'unknown';
 
 /** A choice between two values needs about nine runs to look random. */
 const MAX_REPETITIONS = 14;
@@ -72,8 +73,9 @@ export function* controlVariation(round: Round, order: Order): TrialTask {
   for (const path of paths) {
     const cause = yield* findCause(round, order, samples, path, maxStep);
     if (cause === 'random') acceptRandomColumn(round, order, samples, path);
-    else if (cause === 'counter') addNoise(round, { numbered: [path] });
+    else if (cause !== 'unknown') addNoise(round, { numbered: [path] });
     else if (isMasked(round, path)) suspects.push(path);
+    if (cause === 'tally') round.runner.crossTrial.tallies.set(path, { advances: new Map() });
   }
   yield* testSuspects(round, order, suspects);
 }
@@ -92,10 +94,14 @@ function* findCause(
   path: string,
   maxStep: number,
 ): TrialTask<Cause> {
-  if (!isRandom(samples, path))
-    return (yield* isNumbered(round, order, samples, path, maxStep)) ? 'counter' : 'unknown';
-  const wasAcceptedBefore = round.runner.crossTrial.generatedColumns.has(path);
-  return wasAcceptedBefore || (yield* variesAfterLongWait(round, order, path)) ? 'random' : 'unknown';
+  if (!isRandom(samples, path)) {
+    if (!countsUpEvenly(samples, path, maxStep)) return 'unknown';
+    if (yield* numbersNewRows(round, order, samples, path)) return 'counter';
+    return mayBeTally(round, samples, path) ? 'tally' : 'unknown';
+  }
+  // Unfinished work repeats a few values, so it leaves no column with a mask.
+  const isFinal = isMasked(round, path) || round.runner.crossTrial.generatedColumns.has(path);
+  return isFinal || (yield* variesAfterLongWait(round, order, path)) ? 'random' : 'unknown';
 }
 
 /** Records the random words that the checker would not mask by itself, such as word 1 of `gate A`, `gate B`, `gate A`. */
@@ -114,6 +120,8 @@ function* testSuspects(round: Round, order: Order, suspects: readonly string[]):
   const { crossTrial, pace } = round.runner;
   const untested = suspects.filter((path) => !crossTrial.columnsDifferingBetweenStarts.has(path));
   const needsStarts = untested.length > 0 && !pace.isDryRun;
+  // A repeated `given` may itself take numbers from memory. Two starts are too costly to find that out, while other attempts are left.
+  if (needsStarts && round.runner.mode().repeatsGiven) throw new UnsteadyError({ paths: untested });
   if (needsStarts) yield* ruleOutMemory(round, order, untested);
   const handled = pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts;
   for (const path of untested) handled.add(path);
@@ -164,19 +172,23 @@ function* variesAfterLongWait(round: Round, order: Order, path: string): TrialTa
   return false;
 }
 
-/** Returns whether a counter gives each new row the next number. */
-function* isNumbered(
-  round: Round,
-  order: Order,
-  samples: readonly Sample[],
-  path: string,
-  maxStep: number,
-): TrialTask<boolean> {
+function countsUpEvenly(samples: readonly Sample[], path: string, maxStep: number): boolean {
   const series = listSeries(samples, path).filter((one) => !hasKnownSource(one));
   const steps = Array.from({ length: maxStep }, (_, i) => i + 1);
-  const rises = series.length > 0 && steps.some((step) => series.every((one) => countsUp(one, step)));
+  return series.length > 0 && steps.some((step) => series.every((one) => countsUp(one, step)));
+}
+
+/** A client's retry may count twice, and nothing follows a tally through a fault. So a service with retries gets fresh members. */
+function mayBeTally({ runner }: Round, samples: readonly Sample[], path: string): boolean {
+  const { requests } = runner.ports.run.scenario.members!;
+  const isSentOnce = requests !== undefined && Object.values(requests).every(({ retries }) => retries === 0);
+  return isSentOnce && samples.every((sample) => listValues(sample, path).every((value) => /^\d+$/.test(value)));
+}
+
+/** Returns whether a counter gives each new row the next number. */
+function* numbersNewRows(round: Round, order: Order, samples: readonly Sample[], path: string): TrialTask<boolean> {
   const replacesOldValue = listValues(samples[0], path, -1).length > 0;
-  if (!rises || replacesOldValue) return false;
+  if (replacesOldValue) return false;
   // A count of likes rises by one too. But if the requests are sent twice, the second count overwrites the first, while a row keeps its number.
   const twice = yield* performSample(round, [...order, ...order]);
   const keepsBoth = listValues(twice.sample, path).length > listValues(samples[0], path).length;

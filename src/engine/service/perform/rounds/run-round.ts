@@ -11,13 +11,14 @@ import { joinWithAnd } from '../../../../support/format-text.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { PROMPT_WORK_NS } from '../../model/timer-work.js';
+import type { WireStep } from '../../model/wire-steps.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
 import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';
 import { findSerialRuns, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import { planFaults, planRace, type StudiedRequest } from '../trial/trial-plans.js';
+import { AT_ONCE, planFaults, planRace, type StudiedRequest } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { canTestRecovery } from './follow-up.js';
 import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
@@ -124,7 +125,7 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
         round,
         `${b.operation} during the background work of ${a.operation}, because they share a connection`,
       );
-    return yield* tests.runTests({ list: 'races', index }, planned ?? []);
+    return yield* tests.runTests({ list: 'races', index }, () => planned ?? []);
   }
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
   if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
@@ -132,12 +133,12 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
     yield* ensureSerialRun(round, order, 1);
     if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
   }
-  const planned = planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
+  const plan = () => planRace(study(round, a), study(round, b), scenario, (text) => noteOmission(round, text));
   // If `cancel` is refused until there is an order, it shows none of its writes alone. `planRace` then cannot aim a hold at the order's job.
   const needy = areDifferentUpdates(round, pair) ? pair.find((request) => !hasEffect(round, request)) : undefined;
   const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
-  yield* tests.runTests({ list: 'races', index }, [...planned, ...(duringWork ?? [])]);
-  yield* tests.forceOverlap({ list: 'races', index, name: planned[0].name }, pair);
+  yield* tests.runTests({ list: 'races', index }, () => [...plan(), ...(duringWork ?? [])]);
+  yield* tests.forceOverlap({ list: 'races', index, name: AT_ONCE }, pair);
 }
 
 /**
@@ -186,14 +187,16 @@ function* testFaults(round: Round, tests: TestRunner, request: OperationStep): T
   // still needed, because the first may take the last unit of something, which would make the client's retry harmless.
   const hasFirstArguments =
     request === faulted.find((one) => one.operation === request.operation && hasEffect(round, one));
-  const steps = studied.steps.filter(({ exchange }) => hasFirstArguments || exchange.from === ADAPTER_NAME);
-  if (steps.length < studied.steps.length) omit('faults at the inner steps of an operation with further arguments');
+  const isTested = ({ exchange }: WireStep) => hasFirstArguments || exchange.from === ADAPTER_NAME;
+  if (!studied.steps.every(isTested)) omit('faults at the inner steps of an operation with further arguments');
   noteUnseenWrites(round, studied);
   const atomicLimit = crashes === 'one' && !hasFirstArguments ? 'none' : crashes;
   // The scenario's limit holds only while the request makes one atomic write, as it did when the scenario was written.
   const crashLimit = studied.canTear ? undefined : atomicLimit;
-  const planned = planFaults({ ...studied, steps }, scenario, omit, crashLimit);
-  yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, planned);
+  yield* tests.runTests({ list: 'breaks', index: faulted.indexOf(request) }, () => {
+    const latest = study(round, request);
+    return planFaults({ ...latest, steps: latest.steps.filter(isTested) }, scenario, omit, crashLimit);
+  });
 }
 
 /** Names the data that a request changes without a step at which its member could crash. */

@@ -4,12 +4,13 @@ import type { TrialsEvent } from '../../../../history/trials.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../../../support/format-text.js';
 import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
+import type { Scenario } from '../../../scenario/scenario.js';
 import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
 import { beginRound, NewRoundError, RememberedError, UnsteadyError } from '../controls/round.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
 import { awaitCallback, startTask, type TrialTask } from '../trial/task.js';
-import { RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
+import { RepeatedGivenError, RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
 import { createTrialRunner, type TrialMode, type TrialRunner } from '../trial/trial-runner.js';
 import { repeatUntilServed, undoPreparation } from '../trial/unserved-requests.js';
 import { runRound } from './run-round.js';
@@ -21,22 +22,23 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *
  * 1. `usual` restores the stores between trials, which is fastest.
  * 2. `anew` prepares the state again. On members that scenarios share, a token may have expired since an earlier scenario got it.
- * 3. `slow` waits long after each request, in case its work had not ended.
- * 4. `fresh` starts the members anew for each trial, in case one remembers earlier trials.
+ * 3. `given` prepares the state for each trial. A member may cache the session from `given`, and each trial then gets another.
+ * 4. `slow` waits long after each request, in case its work had not ended.
+ * 5. `fresh` starts the members anew for each trial, in case one remembers earlier trials.
  *
  * An attempt is skipped if it cannot help:
  *
  *   The round has ended because                                  Skipped
  *   equal runs left different data (UnsteadyError)               nothing
  *   an equal request was once refused (UnsteadyError)            slow
- *   a store could not be restored (RestoreError)                 slow
- *   a value comes from a member's memory (RememberedError)       anew and slow
- *   no request changed a store, and there is a final read        anew and slow
+ *   a store could not be restored (RestoreError)                 given and slow
+ *   a value comes from a member's memory (RememberedError)       all but fresh
+ *   no request changed a store, and there is a final read        all but fresh
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
 
-type Attempt = TrialMode & { name: 'usual' | 'anew' | 'slow' | 'fresh' };
+type Attempt = TrialMode & { name: 'usual' | 'anew' | 'given' | 'slow' | 'fresh' };
 
 interface Progress {
   /** The current attempt. */
@@ -76,7 +78,7 @@ export type PreparedTrials = ReturnType<typeof createTrials>;
 export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run } = ports;
   const pace = chooseTrialPace(run.scenario, run.host.kind);
-  const attempts = listAttempts(ports, pace);
+  const attempts = listAttempts(ports, crossTrial, pace);
   const progress: Progress = { attempt: attempts[0], roundNumber: 0 };
   const runner = createTrialRunner(ports, crossTrial, pace, () => progress.attempt);
 
@@ -94,6 +96,7 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
       omissions: [...runner.state.omissions, ...(crossTrial.unmoved ? [UNMOVED_COUNTERS] : [])],
       ...(attempt.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
       ...(borrowedRuns > 0 && { borrowedRuns }),
+      ...(runner.withdrawn.length > 0 && { withdrawn: runner.withdrawn }),
       ...(problem && { problem, lastTest }),
     };
     run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
@@ -118,11 +121,18 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
  * Lists the attempts that apply to this scenario. All use fresh members if no store can be saved, if the scenario asks for that, or if it
  * has `readsAfter`: reads that show the members' memory, which a restore does not reset.
  */
-function listAttempts({ run: { scenario }, prepareAnew }: TrialPorts, { wait, slowWait }: TrialPace): Attempt[] {
+function listAttempts(
+  { run: { scenario }, prepareAnew }: TrialPorts,
+  { givenLimits }: CrossTrialState,
+  { wait, slowWait }: TrialPace,
+): Attempt[] {
   const { fresh, readsAfter } = scenario.trials!;
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
   const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
-  if (prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
+  const canRepeatGiven = !givenLimits.isUnrepeatable && !usesFreshMembers;
+  if (canRepeatGiven && prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
+  if (canRepeatGiven && scenario.given?.length)
+    attempts.push({ name: 'given', usesFreshMembers, repeatsGiven: true, wait });
   if (slowWait > wait) attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
   if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
   return attempts;
@@ -137,21 +147,22 @@ interface Setback {
   restoreError?: string;
 }
 
+const ON_USED_MEMBERS: Attempt['name'][] = ['anew', 'given', 'slow'];
+
 /** The data may be where only the final read shows it, and that is sent only to fresh members. */
 const NO_STORED_CHANGE: Setback = {
   cause: 'No request changed a store, but the final read may show a change',
-  useless: ['anew', 'slow'],
+  useless: ON_USED_MEMBERS,
 };
 
 /** This is the table at the top of the file. Any other error is thrown again. */
 function toSetback(error: unknown, { usesFreshMembers }: Attempt): Setback {
   if (error instanceof RestoreError)
-    return { cause: `Touchstone ${error.message}`, useless: ['slow'], restoreError: error.message };
+    return { cause: `Touchstone ${error.message}`, useless: ['given', 'slow'], restoreError: error.message };
   if (!(error instanceof UnsteadyError)) throw error;
   const cause = describeUnsteadiness(error.unsteadiness);
-  if (error instanceof RememberedError && !usesFreshMembers) return { cause, useless: ['anew', 'slow'] };
-  const differsInReplies = error.unsteadiness.requests !== undefined;
-  return { cause, useless: differsInReplies ? ['slow'] : [] };
+  if (error.unsteadiness.requests !== undefined) return { cause, useless: ['slow'] };
+  return { cause, useless: error instanceof RememberedError && !usesFreshMembers ? ON_USED_MEMBERS : [] };
 }
 
 /**
@@ -176,7 +187,11 @@ function* tryAttempts(
       setback = NO_STORED_CHANGE;
     } catch (error) {
       if (error instanceof TrialError) return error.message;
-      setback = toSetback(error, attempt);
+      if (error instanceof RepeatedGivenError) {
+        crossTrial.givenLimits.isUnrepeatable = true;
+        // The state is only half prepared, so nothing but fresh members can follow.
+        setback = { ...setback!, useless: ON_USED_MEMBERS };
+      } else setback = toSetback(error, attempt);
       // No later scenario may reuse the serial runs of an unusable round.
       crossTrial.saved?.serialRuns.clear();
     }
@@ -192,13 +207,21 @@ function* prepareAttempt(
   cause: string | undefined,
 ): TrialTask {
   const { run, prepareAnew } = runner.ports;
-  if (name === 'fresh') run.notify(`Note: each trial gets fresh members, which is slow. ${cause}.`);
+  const why = name === 'usual' ? explainOwnMembers(run.scenario) : name === 'fresh' ? cause : undefined;
+  if (why !== undefined) run.notify(`Note: each trial gets fresh members, which is slow. ${why}.`);
   // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
   if (name === 'slow' && !usesFreshMembers) yield* runner.settle();
   if (name === 'anew') {
     yield* prepareAnew!();
     runner.state.forget();
   }
+}
+
+/** Returns why a scenario needs fresh members from its first trial on, unless it asks for them itself. */
+function explainOwnMembers(scenario: Scenario): string | undefined {
+  if (!hasSavedStore(scenario))
+    return 'No store can be restored. To avoid this, start the database with "use", or add the key "state"';
+  return scenario.trials!.readsAfter && "A read answers from a member's memory. To avoid this, turn off that cache";
 }
 
 /**

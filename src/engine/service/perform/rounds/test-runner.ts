@@ -15,10 +15,13 @@ import {
 import { addIfAbsent } from '../../../../support/collections.js';
 import { maskSecrets } from '../../../../support/redact.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
+import type { WireStep } from '../../model/wire-steps.js';
+import { DEFAULT_MAX_STEPS } from '../../plan/choose-steps.js';
 import { mayBeRateLimited, ruleOutRateLimit } from '../controls/rate-limits.js';
-import { observeTrial, type Round } from '../controls/round.js';
+import { observeTrial, RememberedError, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun } from '../controls/round-serial-runs.js';
-import { runPlan } from '../trial/planned-trials.js';
+import { listShortTallies } from '../controls/tallies.js';
+import { runPlan, wasSecondBlocked } from '../trial/planned-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import type { PlannedTest, TrialPlan } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
@@ -39,6 +42,9 @@ import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './fo
  * A scenario that only confirms an earlier finding names that test as `first`. The test then runs before the others, several times.
  */
 
+const AFTER_FINDING = 'some trials of requests that already have a finding (--baseline tries them)';
+const REPEATED_HOLDS = `holds that would nearly repeat another (--max-steps ${DEFAULT_MAX_STEPS} tries them)`;
+
 export type TestRunner = ReturnType<typeof createTestRunner>;
 
 export function subjectOf(steps: readonly OperationStep[]): string {
@@ -51,7 +57,7 @@ export function hasWaiver({ runner }: Round, subject: string): boolean {
 
 export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const { runner } = round;
-  const { first } = runner.ports.run.scenario.trials!;
+  const { first, brief } = runner.ports.run.scenario.trials!;
   /** The symptoms of the findings so far, by subject. */
   const knownSymptoms = new Map<string, Set<string>>();
   /** The subjects whose two requests have overlapped in some trial. */
@@ -61,18 +67,37 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   /** The requests that fail whenever they are repeated. Repeating one therefore cannot show whether the service has recovered. */
   const unrepeatable = new Set<OperationStep>();
 
+  /** The subjects with a finding in the stored data, and not only in the replies. */
+  const withWrongData = new Set<string>();
+
   /** One finding is enough if the run only confirms a finding, or if a waiver accepts all of them anyway. */
   const isFinished = (subject: string) =>
     knownSymptoms.has(subject) && (first !== undefined || hasWaiver(round, subject));
+
+  /** The transactions whose locks have blocked the other request, by their last steps. Of their further holds, only the last differs. */
+  const blocking = new Set<WireStep | undefined>();
+
+  function isNeeded(name: string, { requests, isMinor, isRedundant, transactionEnd }: TrialPlan): boolean {
+    const subject = subjectOf(requests);
+    // The report should show the worse harm, so the test to confirm is repeated while only its replies have been wrong.
+    if (isNamed(name, first)) return !withWrongData.has(subject);
+    if (isFinished(subject)) return false;
+    const isRepetition = isRedundant || blocking.has(transactionEnd);
+    const isAfterFinding = brief && isMinor && knownSymptoms.has(subject);
+    if (isRepetition || isAfterFinding) runner.state.omissions.add(isRepetition ? REPEATED_HOLDS : AFTER_FINDING);
+    return !isRepetition && !isAfterFinding;
+  }
 
   /** Runs one trial. Returns false if it has a `problem`: its fault has missed the step, or the service has not settled. */
   function* runTrial(test: TrialTest, plan: TrialPlan): TrialTask<boolean> {
     onTest(test.name);
     const trial = yield* runPlan(runner, plan);
+    if (plan.transactionEnd && wasSecondBlocked(runner, plan)) blocking.add(plan.transactionEnd);
     const observations = [yield* observeTrial(round, trial, 'settled', test)];
     const subject = subjectOf(plan.requests);
     if (plan.requests.length > 1) {
       if (hasOverlap(trial)) overlapped.add(subject);
+      yield* ruleOutShortTallies(round, observations[0], plan);
       yield* learnGeneratedReplies(round, observations, plan);
     }
     const known = knownSymptoms.get(subject);
@@ -85,8 +110,10 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       // If a job still awaits redelivery after all of the patience, the trial has no verdict. Its symptoms are then not remembered,
       // because they would hide a later finding in the same data.
       const isUndecided = !runner.pace.isHurried && findHeldJob(observations, round.serial) !== undefined;
-      if (isFailingTrial(round, observations) && !isUndecided)
+      if (isFailingTrial(round, observations) && !isUndecided) {
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
+        if (findAnomaly(observations, round.serial) !== 'both-succeeded') withWrongData.add(subject);
+      }
     }
     if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
       yield* ruleOutRateLimit(round, plan.requests);
@@ -94,18 +121,24 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     return trial.problem === undefined;
   }
 
-  /** `place` says which entry of the scenario's `races` or `breaks` the tests belong to. */
-  function* runTests(place: Omit<TrialTest, 'name'>, tests: readonly PlannedTest[]): TrialTask {
+  /** `place` says which entry of the scenario's `races` or `breaks` the tests belong to. `planTests` reads the serial runs so far. */
+  function* runTests(place: Omit<TrialTest, 'name'>, planTests: () => readonly PlannedTest[]): TrialTask {
     // How often the test `first` runs. A race may need luck to repeat a finding. A fault does not, and may take a minute in real time.
     const repetitions = runner.pace.isRealTime && place.list === 'breaks' ? 1 : TRIAL_ATTEMPTS;
-    for (const { name, plans } of moveToFront(tests, first, repetitions))
-      for (const plan of plans)
-        for (let attempt = 0; attempt < TRIAL_ATTEMPTS && !isFinished(subjectOf(plan.requests)); attempt++) {
-          const isComplete = yield* runTrial({ ...place, name }, plan);
-          if (isComplete) break;
-          // The step may be missing because the previous fault left a dead connection or an empty cache, which a serial run repairs.
-          yield* addSerialRun(round, plan.requests.slice(0, 1));
-        }
+    for (const { name, plans } of moveToFront(planTests(), first, repetitions))
+      for (const plan of plans) yield* runUntilComplete({ ...place, name }, plan, planTests);
+  }
+
+  function* runUntilComplete(test: TrialTest, plan: TrialPlan, planTests: () => readonly PlannedTest[]): TrialTask {
+    for (let attempt = 1; attempt <= TRIAL_ATTEMPTS && isNeeded(test.name, plan); attempt++) {
+      if (yield* runTrial(test, plan)) return;
+      // The step may be missing because the previous fault left a dead connection or an empty cache, which a serial run repairs.
+      yield* addSerialRun(round, plan.requests.slice(0, 1));
+      // Or a timer has sent the step in the first serial runs, by chance.
+      if (attempt < TRIAL_ATTEMPTS || planTests().some(({ name }) => name === test.name)) continue;
+      runner.withdrawn.push(test);
+      runner.state.omissions.add(`the trial "${test.name}", because not every serial run had its step`);
+    }
   }
 
   /**
@@ -125,9 +158,12 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   return { runTests, forceOverlap, isFinished, skipRecoveryOf };
 }
 
-/** Puts the test that a scenario names as `first` before the others, and repeats it. A saved name has its secrets masked. */
+/** A saved name has its secrets masked. */
+const isNamed = (name: string, saved: string | undefined) => name === saved || maskSecrets(name) === saved;
+
+/** Puts the test that a scenario names as `first` before the others, and repeats it. */
 function moveToFront(tests: readonly PlannedTest[], first: string | undefined, repetitions: number): PlannedTest[] {
-  const isFirst = ({ name }: PlannedTest) => name === first || maskSecrets(name) === first;
+  const isFirst = ({ name }: PlannedTest) => isNamed(name, first);
   const repeated = tests.filter(isFirst).flatMap((test) => Array<PlannedTest>(repetitions).fill(test));
   return [...repeated, ...tests.filter((test) => !isFirst(test))];
 }
@@ -152,6 +188,15 @@ function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requ
   // The serial runs of a request that follows another are all repeated anyway.
   if (requests[1].follows) return;
   for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
+}
+
+/** Throws RememberedError if a race may have lost an update of a number in a member's memory. */
+function* ruleOutShortTallies(round: Round, race: TrialEvent, { requests }: TrialPlan): TrialTask {
+  const listShort = () => listShortTallies(round.runner.crossTrial, round.serial, race);
+  if (round.usesFreshMembers || listShort().length === 0) return;
+  // The earlier serial runs may have come before the tally was known, or after an advance that nobody has seen.
+  for (const order of [requests, requests.toReversed()]) if (!order[0].follows) yield* addSerialRun(round, order);
+  if (listShort().length > 0) throw new RememberedError({ paths: listShort() });
 }
 
 /** Ends the trials with a TrialError if the request keeps failing after its fault, unless a waiver accepts the subject's findings. */

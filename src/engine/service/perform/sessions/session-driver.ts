@@ -1,5 +1,6 @@
 import { createDeferred, type Deferred } from '../../../../support/deferred.js';
 import type { RunControl } from '../../../run/run-options.js';
+import type { GivenLimits } from '../trial/cross-trial-state.js';
 import { startTask, type TrialTask } from '../trial/task.js';
 import type { TrialPorts } from '../trial/trial-ports.js';
 import { type SharedMembers, shareMembers } from './shared-members.js';
@@ -14,7 +15,7 @@ export type SessionTask<Result> = (shared: SharedMembers) => TrialTask<Result>;
  *
  * The run gets `runDriver` and `whilePaused`. The other functions are for session.ts, which calls `scheduleTask` and then `resume`.
  */
-export function createSessionDriver() {
+export function createSessionDriver(givenLimits: GivenLimits) {
   const ready = createDeferred();
   /** Set once the members have started. */
   let running: { ports: TrialPorts; shared: SharedMembers; finish(): void } | undefined;
@@ -26,7 +27,7 @@ export function createSessionDriver() {
     start() {},
     // The run calls this once the members have started, instead of sending its own requests. Calling `finish` ends the run.
     takeOver(ports, finish) {
-      running = { ports, shared: shareMembers(ports), finish };
+      running = { ports, shared: shareMembers(ports, givenLimits), finish };
       pause = createDeferred();
       ready.resolve();
     },

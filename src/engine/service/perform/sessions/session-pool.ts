@@ -1,11 +1,15 @@
 import { canonicalJson } from '../../../../history/json/exact-json.js';
 import { discardPooledProcesses } from '../../../../runtime/hosts/sim/lockstep/pool.js';
+import type { SnapshotUse } from '../../../../runtime/hosts/sim/native/snapshots.js';
 import { hasSavedStore } from '../../../../runtime/members/api/members.js';
 import { publishWork } from '../../../../support/work-channel.js';
+import { firstDivergence } from '../../../explore/determinism.js';
+import { allowSnapshots, isDueToSnapshots, isRestored, reviewSnapshots } from '../../../explore/snapshot-runs.js';
 import type { RecordedSimulation } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
 import type { ComparisonPreview } from '../rounds/preview.js';
+import type { GivenLimits } from '../trial/cross-trial-state.js';
 import { type MemberSessionOptions, openSession, type Session } from './session.js';
 import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
 import { UnusableMembersError } from './store-marks.js';
@@ -34,6 +38,8 @@ interface FirstTraces {
   scripts: ({ scenario: Scenario } & TraceSettings)[];
   /** The whole history of the session after the last script. */
   history: Uint8Array;
+  /** Set once trials have run, which a later trace would have in its history. */
+  isComplete?: boolean;
 }
 
 /** How many traces are repeated: an idle one, and those of the first operations. */
@@ -57,6 +63,15 @@ function isUneditedDerivedFile({ source }: Scenario): boolean {
   return generated === true && mismatchedDigest === undefined;
 }
 
+export function describeUnshareable({ message }: UnusableMembersError): string {
+  return `Note: each scenario starts the members again, which is slow, because ${message}.`;
+}
+
+/** The repetition of the first traces tests the snapshots of the members' start-ups. From then on, they make each start cheaper. */
+export function allowTestedSnapshots(scenario: Scenario, host: MemberSessionOptions['host']) {
+  return host.kind === 'sim' ? allowSnapshots(scenario, 'dated', { onlyTested: true }) : undefined;
+}
+
 export function createSessionPool() {
   const free: Session[] = [];
   /** The sessions that have served a scenario, each with the key of its members. */
@@ -64,9 +79,20 @@ export function createSessionPool() {
   /** False after `stopSharing`. No session is kept from then on, and `compare` leaves each scenario to a run of its own. */
   let isSharing = true;
   let firstTraces: FirstTraces | undefined;
+  let repetition: ReturnType<typeof repeatTraces> | undefined;
+  const givenLimits: GivenLimits = {};
+  /** Why the latest members have stopped. The user gets it only if others start in their place. */
+  let whyStopped: string | undefined;
 
-  async function close(): Promise<void> {
+  async function close(why?: string): Promise<void> {
+    if (free.length > 0) whyStopped = why;
     await Promise.all(free.splice(0).map((session) => session.close()));
+  }
+
+  function start(scenario: Scenario, { host, onNotice }: MemberSessionOptions): Session {
+    if (whyStopped !== undefined) onNotice?.(`Note: the members start again, because ${whyStopped}.`);
+    whyStopped = undefined;
+    return openSession(scenario, { host, snapshots: allowTestedSnapshots(scenario, host) }, givenLimits);
   }
 
   /** Calls `use` with a session, and repeats that with new members if they were unusable. Throws UnusableMembersError if even new ones are. */
@@ -78,12 +104,15 @@ export function createSessionPool() {
     const key = keyOfMembers(scenario);
     // The idle members were started for another system or configuration, so they cannot serve this scenario.
     if (free.some((session) => used.get(session) !== key)) await close();
-    const session = free.pop() ?? openSession(scenario, options.host);
+    const session = free.pop() ?? start(scenario, options);
     try {
       const result = await use(session);
       used.set(session, key);
       if (session.isOpen() && isSharing) free.push(session);
-      else await session.close();
+      else {
+        whyStopped = session.whyClosed();
+        await session.close();
+      }
       return result;
     } catch (error) {
       await session.close();
@@ -91,7 +120,7 @@ export function createSessionPool() {
       if (firstTraces?.session === session && !(error instanceof UnusableMembersError)) firstTraces = undefined;
       // Starting again helps only if an earlier scenario may have spoiled the members.
       if (!(error instanceof UnusableMembersError) || !used.has(session)) throw error;
-      options.onNotice?.(`Note: the members start again, because ${error.message}.`);
+      whyStopped = error.message;
       return withSession(scenario, options, use);
     }
   }
@@ -120,12 +149,14 @@ export function createSessionPool() {
     /** Runs the trials of a scenario. Returns undefined if it needs a run of its own, which shows best why members do not start. */
     async compare(scenario: Scenario, options: MemberSessionOptions): Promise<RecordedSimulation | undefined> {
       if (!isSharing) return undefined;
+      if (firstTraces !== undefined) firstTraces.isComplete = true;
       try {
         return await withSession(scenario, options, (session) => compareOnSession(session, scenario, options));
       } catch (error) {
         await stopSharing();
-        if (error instanceof UnusableMembersError) return undefined;
-        throw error;
+        if (!(error instanceof UnusableMembersError)) throw error;
+        options.onNotice?.(describeUnshareable(error));
+        return undefined;
       }
     },
 
@@ -157,11 +188,10 @@ export function createSessionPool() {
       }
     },
 
-    /** Repeats the first traces on new members, once. Returns both histories, or undefined if there were no traces. */
+    /** Repeats the first traces on new members, only at the first call. Returns both histories, or undefined if there were no traces. */
     async repeatFirstTraces(options: MemberSessionOptions) {
-      const traces = firstTraces;
-      firstTraces = undefined;
-      return traces && repeatTraces(traces, options);
+      repetition ??= firstTraces && repeatTraces(firstTraces, options);
+      return repetition;
     },
   };
 }
@@ -189,7 +219,7 @@ function extendFirstTraces(
   session: Session,
   script: FirstTraces['scripts'][number],
 ): FirstTraces {
-  if (earlier !== undefined && (earlier.session !== session || earlier.scripts.length >= REPEATED_TRACES))
+  if (earlier && (earlier.session !== session || earlier.isComplete || earlier.scripts.length >= REPEATED_TRACES))
     return earlier;
   return {
     session,
@@ -204,14 +234,31 @@ async function repeatTraces(
   options: MemberSessionOptions,
 ): Promise<{ scenario: Scenario; histories: [Uint8Array, Uint8Array] } | undefined> {
   publishWork({ stage: 'repetition' });
+  const [{ scenario }] = scripts;
+  const snapshots = allowSnapshots(scenario, 'dated');
+  let repeated = await traceOnNewMembers(scripts, options, snapshots).catch((error) => {
+    if (!isDueToSnapshots(error, snapshots)) throw error;
+    return undefined;
+  });
+  const isEqual = repeated !== undefined && firstDivergence(history, repeated) === undefined;
+  reviewSnapshots(snapshots, isEqual);
+  // Only a start without a snapshot shows that a difference is due to the members.
+  if (!isEqual && isRestored(snapshots)) repeated = await traceOnNewMembers(scripts, options);
+  return options.signal?.aborted ? undefined : { scenario, histories: [history, repeated!] };
+}
+
+async function traceOnNewMembers(
+  scripts: FirstTraces['scripts'],
+  options: MemberSessionOptions,
+  snapshots?: SnapshotUse,
+): Promise<Uint8Array> {
   // With new processes, the repetition also shows a dependence on what an earlier run has left in the adapter's process.
   discardPooledProcesses();
-  const session = openSession(scripts[0].scenario, options.host);
+  const session = openSession(scripts[0].scenario, { host: options.host, snapshots });
   try {
     for (const { scenario, changesFrom } of scripts)
       await runSessionTask(session, options, (shared) => shared.trace(scenario, changesFrom));
-    const repeated = readWholeHistory(session, scripts.at(-1)!.scenario);
-    return options.signal?.aborted ? undefined : { scenario: scripts[0].scenario, histories: [history, repeated] };
+    return readWholeHistory(session, scripts.at(-1)!.scenario);
   } finally {
     await session.close();
   }

@@ -32,16 +32,18 @@ export interface SharedTraceOptions extends MemberSessionOptions, Pick<TraceSett
   onPreparation?(run: Partial<TracedRun>): void;
 }
 
+export const FAILED_ASSERTION = 'a member has failed an assertion, or has exited';
+
 /** Runs a task, and stops the members if they cannot serve another. `ranges` are the events of the task's scenario. */
 export async function runSessionTask(
   session: Session,
   options: MemberSessionOptions,
   task: SessionTask<SharedOutcome>,
 ) {
-  const { ranges, ...outcome } = (await session.perform(task, options)) ?? {};
+  const { ranges, ...outcome }: SharedOutcome = (await session.perform(task, options)) ?? {};
   // A task returns no ranges if its scenario must be the last. They are then listed after closing, to include the end of the run.
   if (ranges !== undefined && session.isOpen()) return { ...outcome, ranges };
-  await session.close();
+  await session.close(outcome.whySpent);
   return { ...outcome, ranges: session.listEventRanges() };
 }
 
@@ -71,7 +73,7 @@ export async function traceOnSession(
   // A member may report a failed assertion of its own only once. A trace gives no verdict, so the failure would be lost. The members
   // are therefore stopped, and a later scenario can hit the assertion again on new ones.
   const hasFailedAssertion = runCheckers(log, withInvariantsCheck([], log)).some(({ verdict }) => verdict === 'fail');
-  if (hasFailedAssertion) await session.close();
+  if (hasFailedAssertion) await session.close(FAILED_ASSERTION);
   const traffic = selectScriptTraffic(scenario, { exchanges, omitted }, window);
   const startup = listBeforeRequests(before);
   return { log, traffic, startup, connections: session.listConnections(), window, changed, output };

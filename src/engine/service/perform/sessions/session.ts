@@ -3,6 +3,7 @@ import { createDeferred } from '../../../../support/deferred.js';
 import { createRunHeader } from '../../../run/header.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
+import type { GivenLimits } from '../trial/cross-trial-state.js';
 import { type EventRange, writeExcerpt } from '../trial/excerpt.js';
 import { createSessionDriver, type SessionTask } from './session-driver.js';
 import { startSessionRun } from './session-run.js';
@@ -21,13 +22,19 @@ export type MemberSessionOptions = Pick<ScenarioRunOptions, 'host' | 'signal' | 
 export type Session = ReturnType<typeof openSession>;
 
 /** Starts the members of `first`, the first scenario that needs them. Its steps and trials do not run until a task asks for that. */
-export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
-  const driver = createSessionDriver();
+export function openSession(
+  first: Scenario,
+  { host, snapshots }: Pick<ScenarioRunOptions, 'host' | 'snapshots'>,
+  givenLimits: GivenLimits = {},
+) {
+  const driver = createSessionDriver(givenLimits);
+  let whyClosed: string | undefined;
   const stop = new AbortController();
   /** The options of the latest task, whose callbacks get the progress and the notices of the run. */
   let taskOptions: MemberSessionOptions = { host };
-  const runOptions: MemberSessionOptions = {
+  const runOptions: Omit<ScenarioRunOptions, 'out'> = {
     host,
+    snapshots,
     signal: stop.signal,
     onProgress(text, progress) {
       if (driver.isPaused()) return;
@@ -77,8 +84,9 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     return writeExcerpt(header, run.events, ranges, run.outcome() === undefined);
   }
 
-  /** Stops the members. A run that is still starting, or is in the middle of a task, is aborted. */
-  async function close(): Promise<void> {
+  /** Stops the members. A run that is still starting, or is in the middle of a task, is aborted. `why` is a clause for the user. */
+  async function close(why?: string): Promise<void> {
+    whyClosed ??= why;
     if (driver.isPaused()) driver.scheduleFinish();
     else stop.abort();
     driver.resume();
@@ -90,6 +98,7 @@ export function openSession(first: Scenario, host: ScenarioRunOptions['host']) {
     excerpt,
     close,
     isOpen,
+    whyClosed: () => whyClosed ?? run.outcome()?.broken ?? run.outcome()?.silent,
     hasStarted: driver.hasStarted,
     /** Returns the ranges of events that make up the latest scenario's history. A row is the index of an event. */
     listEventRanges: driver.listEventRanges,

@@ -110,7 +110,7 @@ describe('members that refuse a request', () => {
     const { compare } = shareFakeService(limitedTo(1), PAY_TWICE);
     compare(PAY_TWICE);
     expect(() => compare(CANCEL_TWICE)).toThrow(
-      new UnusableMembersError('"pay" worked at first, but not after the stores were restored'),
+      /^"pay" worked at first, but not after the stores were restored\. To avoid/,
     );
   });
 

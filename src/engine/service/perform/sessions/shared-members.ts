@@ -8,7 +8,7 @@ import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/sc
 import { serviceWaitsOf } from '../../waits.js';
 import { previewComparison } from '../rounds/preview.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
-import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
+import { type CrossTrialState, createCrossTrialState, type GivenLimits } from '../trial/cross-trial-state.js';
 import type { EventRange } from '../trial/excerpt.js';
 import { awaitCallback, type TrialTask } from '../trial/task.js';
 import { readStoreChanges, TrialError, type TrialPorts, toTrialRequest } from '../trial/trial-ports.js';
@@ -42,7 +42,7 @@ import {
  * So a scenario ends in one of three ways:
  *
  *   returns its `ranges`          Its result stands, and the members go on.
- *   returns `isLast`              Its result stands, but the members are spent, as after an exit or after trials with fresh members.
+ *   returns `whySpent`            Its result stands, but the members are spent, as after an exit or after trials with fresh members.
  *   throws UnusableMembersError   An earlier scenario may have spoiled its result, so the caller repeats it on new members.
  *
  * An excerpt consists of the members' start, the preparation that `marks` remembers, the serial runs in `usedSerialRuns`, and all events
@@ -55,11 +55,17 @@ export interface SharedOutcome {
   window?: { start: number; end: number };
   /** The tables and keys that its script has changed. */
   changed?: string[];
-  /** The ranges of events for its excerpt. Absent with `isLast`, because the events with which the run ends will belong to it too. */
+  /** The ranges of events for its excerpt. Absent with `whySpent`, because the events with which the run ends will belong to it too. */
   ranges?: EventRange[];
-  /** Set if the members must not serve another scenario. */
-  isLast?: boolean;
+  /** Set if the members must not serve another scenario. It is a clause for the user, with the remedy. */
+  whySpent?: string | undefined;
 }
+
+const SPENT = {
+  given: 'a request of "given" has failed on them. Correct it with --dry-run',
+  exit: 'a member has exited. If a supervisor restarts it in production, set "supervised: true"',
+  freshMembers: 'a scenario has needed fresh members for each trial, as noted above',
+};
 
 /** What lasts from one scenario to the next. */
 interface SharedState {
@@ -85,8 +91,8 @@ interface SharedState {
 export type SharedMembers = ReturnType<typeof shareMembers>;
 
 /** Call this when the members have started, and before `given`. */
-export function shareMembers(ports: TrialPorts) {
-  const crossTrial = createCrossTrialState(ports);
+export function shareMembers(ports: TrialPorts, givenLimits?: GivenLimits) {
+  const crossTrial = createCrossTrialState(ports, givenLimits);
   const startEnd = ports.context.eventCount();
   const shared: SharedState = {
     ports,
@@ -127,31 +133,34 @@ function* serve(
   task: () => TrialTask<SharedOutcome>,
   { mayRepeat = true } = {},
 ): TrialTask<SharedOutcome> {
-  const { ports, marks, witnesses } = shared;
+  const { ports, crossTrial, marks, witnesses } = shared;
   const wereUsed = marks.areUsed();
   witnesses.suspects.clear();
   const outcome = yield* task();
   // This aborts the run if the requests have shown a mistake in the user's adapter.
   ports.members.reviewAdapter(true);
-  if (outcome.isLast) return outcome;
+  if (outcome.whySpent !== undefined) return outcome;
   // The excerpt is fixed here, so that it does not include the witnesses that are sent below.
   const ranges = listExcerptRanges(shared);
   const ageOfGiven = marks.ageOfGiven();
 
   // On new members, no earlier scenario can be the cause of a refusal, so nothing is checked.
   const operations = wereUsed ? listOperationsToCheck(witnesses) : [];
-  const mayRenewGiven = mayRepeat && ports.run.scenario.given !== undefined;
+  const mayRenewGiven = mayRepeat && ports.run.scenario.given !== undefined && !crossTrial.givenLimits.isUnrepeatable;
   const check = yield* checkWitnesses(shared, operations, mayRenewGiven);
   beginNextExcerpt(shared);
-  if (ports.members.hasExit()) throw new UnusableMembersError('a member has exited between two scenarios');
+  if (ports.members.hasExit()) throw new UnusableMembersError(SPENT.exit);
   if (check.result === 'working') {
-    if (!mayRenewGiven || !marks.mayHaveExpired() || !hasUntestableSuspect(witnesses)) return { ...outcome, ranges };
+    const mayHaveExpired = wereUsed && marks.mayHaveExpired() && hasUntestableSuspect(witnesses);
+    if (!mayRenewGiven || !mayHaveExpired) return { ...outcome, ranges };
     yield* marks.rewind('renew');
     beginNextExcerpt(shared);
     return yield* serve(shared, task, { mayRepeat: false });
   }
   if (check.result === 'unusable')
-    throw new UnusableMembersError(`"${check.operation}" worked at first, but not after the stores were restored`);
+    throw new UnusableMembersError(
+      `"${check.operation}" worked at first, but not after the stores were restored. To avoid this, let the tokens of "given" last longer, or turn off a cache or a rate limit in the members' memory`,
+    );
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
   marks.renewGivenSooner(ageOfGiven);
   return yield* serve(shared, task, { mayRepeat: false });
@@ -190,11 +199,11 @@ function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFr
   const { ports, witnesses } = shared;
   const hasPreparation = changesFrom > 0;
   const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script, 'renew-if-old');
-  if (sent === undefined) return { isLast: true };
+  if (sent === undefined) return { whySpent: SPENT.given };
   const before = hasPreparation ? yield* readStoreChanges(ports, UnusableMembersError) : [];
   const requests = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.requests;
   const window = { start: sent.start, end: ports.context.now() };
-  if (ports.members.hasExit()) return { window, isLast: true };
+  if (ports.members.hasExit()) return { window, whySpent: SPENT.exit };
   const after = yield* readStoreChanges(ports, UnusableMembersError);
   for (const request of requests.values())
     noteRequest(witnesses, { script, request, hasChangedState: after.length > 0 });
@@ -217,7 +226,7 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
   const { ports, marks, witnesses } = shared;
   const wereUsed = marks.areUsed();
   const trials = yield* prepareTrials(shared, scenario);
-  if (trials === undefined) return { isLast: true };
+  if (trials === undefined) return { whySpent: SPENT.given };
   shared.describeStage = trials.describeStage;
   const { problem, neededFreshMembers } = yield* trials.perform();
 
@@ -226,13 +235,14 @@ function* compare(shared: SharedState, scenario: Scenario): TrialTask<SharedOutc
   const finalWait = { wait: wait ?? serviceWaitsOf(ports.context.isRealTime).shortest };
   for (const request of [...races.flat(), ...breaks])
     noteWitnessOrSuspect(shared, request, [...(scenario.steps ?? []), request, finalWait]);
-  if (neededFreshMembers || ports.members.hasExit()) return { isLast: true };
+  if (ports.members.hasExit()) return { whySpent: SPENT.exit };
+  if (neededFreshMembers) return { whySpent: SPENT.freshMembers };
   if (wereUsed && problem !== undefined) throw new UnusableMembersError(`an earlier scenario may be why ${problem}`);
   // If no request has ever worked, the members may have reported the cause, such as a wrong password, only at their very first request.
   // New members report that cause again.
   const hasNothingWorked = witnesses.byOperation.size === 0 && witnesses.suspects.size > 0;
   if (wereUsed && hasNothingWorked) throw new UnusableMembersError('no request has worked on them');
-  return { isLast: problem !== undefined };
+  return { whySpent: problem && `in the last scenario, ${problem}` };
 }
 
 /**

@@ -45,15 +45,15 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   /** Later requests can refer to the results of earlier ones. `save` returns a function that takes those back to this moment. */
   const forgetAllResults = context.results!.save();
   /** The latest requests of `given`, and when they ended, in ns. Undefined until they have succeeded once. */
-  let given: (Preparation & { time: number; freshStarts: number }) | undefined;
+  let given: (Preparation & { time: number; preparations: number }) | undefined;
   /** The scenario steps that have prepared the state from which trials start (`crossTrial.saved`). Equal steps have the same `key`. */
   let steps: (Preparation & { key: string }) | undefined;
-  let maxAgeOfGiven = Infinity;
+  const { givenLimits } = crossTrial;
 
   const ageOfGiven = () => context.now() - given!.time;
-  /** A trial may start the members afresh. That sets the first mark again, but not the second. */
-  const isMarkLost = () => given!.freshStarts !== crossTrial.freshStarts;
-  const isGivenOld = () => isMarkLost() || ageOfGiven() > maxAgeOfGiven;
+  /** A trial may prepare its state from the beginning. That leaves the first mark, but not the second. */
+  const isMarkLost = () => given!.preparations !== crossTrial.preparations;
+  const isGivenOld = () => isMarkLost() || ageOfGiven() > (givenLimits.maxAge ?? Infinity);
 
   function endPreparation(firstEvent: number): Preparation {
     return { range: [firstEvent, context.eventCount()], forgetLaterResults: context.results!.save() };
@@ -79,12 +79,15 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
 
     const firstEvent = context.eventCount();
     const failure = yield* sendGiven(ports);
-    if (failure !== undefined && !isFirst) throw new UnusableMembersError(describeFailedRenewal(failure));
+    if (failure !== undefined && !isFirst) {
+      givenLimits.isUnrepeatable = true;
+      throw new UnusableMembersError(describeFailedRenewal(failure));
+    }
     if (run.scenario.given !== undefined)
       run.record({ v: 'run', k: 'given', why: failure && describeGivenFailure(failure) });
     if (failure !== undefined) return false;
     yield* callStateHook(ports, { hook: 'mark-state', idOffset: idOffsetOf(crossTrial) }, UnusableMembersError);
-    given = { ...endPreparation(firstEvent), time: context.now(), freshStarts: crossTrial.freshStarts };
+    given = { ...endPreparation(firstEvent), time: context.now(), preparations: crossTrial.preparations };
     return true;
   }
 
@@ -96,7 +99,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     areUsed: () => given !== undefined,
     /** Call when the tokens of `given` have turned out to expire within `age` ns. It is then renewed at half that age or sooner. */
     renewGivenSooner(age: number): void {
-      maxAgeOfGiven = Math.min(maxAgeOfGiven, age) / 2;
+      givenLimits.maxAge = Math.min(givenLimits.maxAge ?? Infinity, age) / 2;
     },
     /** Call when a scenario's steps have prepared its state. Their events begin at `firstEvent`. */
     rememberScript(key: string, firstEvent: number): void {

@@ -38,18 +38,38 @@ export interface CrossTrialState {
    * was tested. For example, `bookings.code` has `{book}`. variation-controls.ts adds to this and to the next field, so that it tests each once.
    */
   generatedColumns: Map<string, Set<string>>;
+  /** By the path of their column. */
+  tallies: Map<string, Tally>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
   /** The places and states (`keyOfJobs`) in which a job has outlasted a whole watch. */
   stuckJobs: Set<string>;
-  /** How often the trials have started all members anew. */
-  freshStarts: number;
-  /** When the latest of those starts had ended, in ns. */
+  /** How often the trials have prepared their state again from before `given`, on the same members or on fresh ones. */
+  preparations: number;
+  /** When the latest start of fresh members had ended, in ns. */
   freshStartTime?: number;
   /** Where each table or key that has changed so far was read, by its name. */
   sources: Map<string, DataSource>;
+  /** What earlier members of the command have shown too. */
+  givenLimits: GivenLimits;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
   usedSerialRuns: RecordedSerialRun[];
+}
+
+/** A number that a member counts up in memory. See tallies.ts. */
+export interface Tally {
+  /** The highest number that the latest run with one has stored. */
+  latest?: number;
+  /** How far each run has advanced it, by the run's number. That is too high if a request has used a number without storing it. */
+  advances: Map<number, number>;
+}
+
+/** What is known about `given`, the requests that set up the service. It also holds for the members that start later. */
+export interface GivenLimits {
+  /** Set if its tokens have expired. It is sent again once it is this many ns old. */
+  maxAge?: number;
+  /** Set if it has failed on members that had served it before. */
+  isUnrepeatable?: boolean;
 }
 
 /** What is known about the saved copy of the stores, to which each trial resets them. The copy itself is not held here. */
@@ -73,14 +93,17 @@ export interface RecordedSerialRun {
 }
 
 /**
- * Returns the number that is added to the databases' sequences when the stores are saved: 0, 1000, 2000 and so on for successive starts, and
+ * Returns the number that is added to the databases' sequences when the stores are saved: 0, 1000, 2000 and so on for successive preparations, and
  * then 0 again, to stay within their ranges. IDs that are equal after two starts would look like something that a member computes.
  */
-export function idOffsetOf({ freshStarts }: CrossTrialState): number {
-  return (1000 * freshStarts) % 100_000;
+export function idOffsetOf({ preparations }: CrossTrialState): number {
+  return (1000 * preparations) % 100_000;
 }
 
-export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTrialState {
+export function createCrossTrialState(
+  { run, members }: MemberRunPorts,
+  givenLimits: GivenLimits = {},
+): CrossTrialState {
   const ids = new Map<string, number>();
   return {
     trialCount: 0,
@@ -91,9 +114,11 @@ export function createCrossTrialState({ run, members }: MemberRunPorts): CrossTr
     noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),
     columnsDifferingBetweenStarts: new Set(),
+    tallies: new Map(),
     stuckJobs: new Set(),
-    freshStarts: 0,
+    preparations: 0,
     sources: new Map(),
+    givenLimits,
     usedSerialRuns: [],
   };
 }

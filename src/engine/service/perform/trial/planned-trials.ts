@@ -51,6 +51,12 @@ export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<Perfor
   return { ...trial, ...(wasSentInTurn && { wasSentInTurn }), ...(skipsLocked.length > 0 && { skipsLocked }) };
 }
 
+/** Call after a race. Returns whether the second request has waited until the hold of the first ended. A real one may just have been slow. */
+export function wasSecondBlocked({ crossTrial, pace }: TrialRunner, { fault }: TrialPlan): boolean {
+  const [, second] = crossTrial.traffic.sent.filter(isAdapterRequest);
+  return !pace.isRealTime && fault?.kind === 'hold' && (second?.replied ?? 0) - second?.start >= fault.limit!;
+}
+
 function* runAtOnce(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTrial> {
   const { offset = 0 } = plan;
   const trial = yield* runner.begin();

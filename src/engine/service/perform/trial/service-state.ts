@@ -10,6 +10,7 @@ import { listStubCalls } from './stub-calls.js';
 import { awaitCallback, sleep, type TrialTask } from './task.js';
 import {
   callStateHook,
+  RepeatedGivenError,
   RestoreError,
   readStoreChanges,
   sendGiven,
@@ -21,14 +22,14 @@ import { markBeforePreparation } from './unserved-requests.js';
 /**
  * The state that all trials of a scenario start from, and how a trial has changed it. The first reset saves the state that the
  * scenario has prepared, such as an account with a balance of 100. Each later reset either restores the stores to that copy, or
- * starts fresh members and prepares the state again. After a transfer of 5, `read` returns that 95 has replaced 100.
+ * prepares the state again, on the same members or on fresh ones. After a transfer of 5, `read` returns that 95 has replaced 100.
  *
  * Two kinds of reads show data that no store has. The final reads (`finalRead` in the system file) are sent only to fresh members, before
  * and after each trial. A scenario's `readsAfter` take their place, and are sent only after a trial, to show a stale cache.
  */
 export interface ServiceState {
   /** With `usesFreshMembers`, all members start anew with empty disks, and the final read is part of the state. */
-  reset(usesFreshMembers: boolean): TrialTask;
+  reset(mode: { usesFreshMembers: boolean; repeatsGiven?: boolean }): TrialTask;
   /** Starts all members anew, and saves the state for the resets that follow. */
   startAfresh(): TrialTask;
   /** Call after the state has been prepared again on shared members (`prepareAnew`). The next reset then saves the state as it is. */
@@ -67,7 +68,13 @@ export function createServiceState(
     for (const text of saved.omissions) omissions.add(text);
   }
 
-  function* reset(usesFreshMembers: boolean): TrialTask {
+  function* reset({ usesFreshMembers, repeatsGiven }: Parameters<ServiceState['reset']>[0]): TrialTask {
+    if (repeatsGiven) {
+      yield* callStateHook(ports, { hook: 'rewind-state', mark: 0 }, RestoreError);
+      crossTrial.preparations++;
+      yield* sendPreparation(ports, RepeatedGivenError);
+      return yield* save(false);
+    }
     if (crossTrial.saved !== undefined && !usesFreshMembers) {
       adopt(crossTrial.saved);
       yield* callStateHook(ports, { hook: 'restore-state', unmoved: crossTrial.unmoved }, RestoreError);
@@ -119,12 +126,16 @@ export function createServiceState(
 /** Restarts all members with empty disks, and sends the setup requests (`given`) and the scenario's steps again. */
 function* prepareFreshMembers(ports: TrialPorts, crossTrial: CrossTrialState): TrialTask {
   yield* awaitCallback(ports.members.restartAll);
-  crossTrial.freshStarts++;
+  crossTrial.preparations++;
   crossTrial.freshStartTime = ports.context.now();
   if (crossTrial.warmUpTime !== undefined) yield* sleep(ports, crossTrial.warmUpTime);
   yield* awaitCallback((then) => markBeforePreparation(ports, then, true));
+  yield* sendPreparation(ports, TrialError);
+}
+
+function* sendPreparation(ports: TrialPorts, Failure: new (message: string) => Error): TrialTask {
   const failure = yield* sendGiven(ports);
-  if (failure !== undefined) throw new TrialError(describeGivenFailure(failure));
+  if (failure !== undefined) throw new Failure(describeGivenFailure(failure));
   yield* awaitCallback((then) => createScenarioDriver(ports.run.scenario).start(ports.context, then));
 }
 

@@ -1,3 +1,4 @@
+import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
 import {
   add,
   addInTransaction,
@@ -9,7 +10,11 @@ import {
   setIfAbsent,
   sleep,
 } from '../../../../../test/support/fake-service/program.js';
-import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
+import {
+  compareFakeService,
+  createFakeScenario,
+  runFakeService,
+} from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 
 // Bugs that need a particular state, hold or fault. Each test also has the corrected version.
@@ -257,4 +262,34 @@ test('a server that drops abandoned requests passes, although its background wor
   }
   const race = createFakeScenario(['pay', 'pay'], { wait: '3s' });
   for (const lagMs of [1000, 1500]) expect(compareFakeService(cancelling(lagMs), race).verdict).toBe('pass');
+});
+
+describe('holds that would nearly repeat another', () => {
+  function listHolds(service: FakeService, settings = {}): string[] {
+    const { log } = runFakeService(service, createFakeScenario(['pay', 'pay'], settings));
+    const names = trialResultsOf(log!).tests.map(({ observations }) => observations[0].test!.name);
+    return [...new Set(names.flatMap((name) => /^pay held at (?!the reply)(.*)/.exec(name)?.[1] ?? []))];
+  }
+  const rereading = (write: (total: number) => FakeTask<unknown>): FakeService => ({
+    *pay() {
+      let total = 0;
+      for (let count = 0; count < 4; count++) total = yield* get('total');
+      yield* write(total);
+      for (let count = 0; count < 2; count++) yield* get('total');
+    },
+  });
+  const atomic = rereading(() => add('total', 5));
+
+  test('are those in the middle of several reads, and at all but the first read after the last write', () => {
+    expect(listHolds(atomic)).toEqual(['GET total', 'GET total #2', 'GET total #4', 'INCRBY total', 'GET total #5']);
+  });
+
+  test('are tried with a limit of the user', () => {
+    expect(listHolds(atomic, { maxSteps: 150 })).toHaveLength(7);
+  });
+
+  test('include all reads once a brief scenario has a finding', () => {
+    const racy = rereading((total) => set('total', total + 5));
+    expect([listHolds(racy, { brief: true }), listHolds(racy).length]).toEqual([['SET total'], 5]);
+  });
 });

@@ -15,7 +15,15 @@ import {
   type WireTrace,
 } from '../../model/wire-steps.js';
 import { chooseSteps } from '../../plan/choose-steps.js';
-import { findHeldReply, findWriteUnderLock, type LoneRequest, type PlannedHold, planHolds } from '../../plan/holds.js';
+import {
+  findHeldReply,
+  findTransactionEnd,
+  findWriteUnderLock,
+  type LoneRequest,
+  listRedundantReads,
+  type PlannedHold,
+  planHolds,
+} from '../../plan/holds.js';
 import { serviceWaitsOf } from '../../waits.js';
 import type { AimedFault } from './trial-faults.js';
 
@@ -57,6 +65,12 @@ export interface TrialPlan {
   crashesSender?: boolean;
   /** Whether the hold is so long that the clients may give up. */
   outlastsClients?: boolean;
+  /** Set if a `brief` scenario skips it after a finding, because it is costly or unlikely to show a second bug. */
+  isMinor?: boolean;
+  /** Set if it runs only to confirm a finding, because other plans give nearly the same interleaving. */
+  isRedundant?: boolean;
+  /** For a hold within a transaction: the step that ends it. */
+  transactionEnd?: WireStep | undefined;
 }
 
 /** Stops the background work of a request at a step, for `limit` ns. */
@@ -146,23 +160,25 @@ export function studyRequest(
 
 const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
+export const AT_ONCE = 'at once';
+
 /** Returns the tests of a pair: "at once", which sends both requests without a hold, and then the holds of each request. */
 export function planRace(a: StudiedRequest, b: StudiedRequest, scenario: Scenario, omit: (text: string) => void) {
   const slow = a.latencyMs >= b.latencyMs ? a : b;
   const fast = slow === a ? b : a;
   const requests = [slow.request, fast.request];
-  const leadNs = (slow.latencyMs - fast.latencyMs) * 1e6;
-  // The first and the third plan are equal, but each trial gets other delays from the network. The last two plans delay the fast request,
-  // so that the middles or the ends of both requests coincide.
-  const plans = [
-    ...[requests, requests.toReversed(), requests].map((order) => ({ requests: order })),
-    ...[leadNs / 2, leadNs].map((offset) => ({ requests, offset: Math.round(offset) })),
-  ];
-  // A scenario with `readsAfter` (reads that follow each trial) needs fresh members for each trial. That is slow, so it gets one plan.
-  const atOnce = { name: 'at once', plans: scenario.trials!.readsAfter ? plans.slice(0, 1) : plans };
   const holdsOfA = planHoldsOf(a, b, scenario, omit);
   const holdsOfB = a.request.operation === b.request.operation ? [] : planHoldsOf(b, a, scenario, omit);
-  return [atOnce, ...holdsOfA, ...holdsOfB];
+  const holds = [...holdsOfA, ...holdsOfB];
+  const leadNs = (slow.latencyMs - fast.latencyMs) * 1e6;
+  // These delay the fast request, so that the middles or the ends of both requests coincide.
+  const delayed = [leadNs / 2, leadNs].map((offset) => ({ requests, offset: Math.round(offset) }));
+  // Without holds, only chance varies the interleaving, so a plan is repeated. Each trial gets other delays from the network.
+  const further = holds.length === 0 ? [{ requests }, ...delayed] : slow.latencyMs > 2 * fast.latencyMs ? delayed : [];
+  const minor = [{ requests: requests.toReversed() }, ...further].map((plan) => ({ ...plan, isMinor: true }));
+  // A scenario with `readsAfter` (reads that follow each trial) needs fresh members for each trial. That is slow, so it gets one plan.
+  const plans: TrialPlan[] = [{ requests }, ...(scenario.trials!.readsAfter ? [] : minor)];
+  return [{ name: AT_ONCE, plans }, ...holds];
 }
 
 /**
@@ -221,11 +237,25 @@ function planHoldsOf(
     omit(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
     );
-  const tests = holds.map((hold) => toPatientTest(hold, labelOf(hold.step)));
-  if (scenario.trials!.maxSteps === 0) return tests;
+  const { maxSteps, readsAfter } = scenario.trials!;
+  const { strict } = scenario.definition.spec.compare || {};
+  const comparesReplies = readsAfter !== undefined || strict === true;
+  const interrupting = holds.flatMap(({ step, isFirstConflict }) => (isFirstConflict ? [] : step));
+  const redundant = listRedundantReads(held, interrupting, comparesReplies);
+  const tests = holds.map((hold): PlannedTest => {
+    const { name, plans } = toPatientTest(hold, labelOf(hold.step));
+    // A user who sets a limit gets every hold within it.
+    const savings = maxSteps === undefined && {
+      isMinor: hold.step.isRead,
+      isRedundant: redundant.includes(hold.step),
+      transactionEnd: findTransactionEnd(held, hold.step),
+    };
+    return { name, plans: plans.map((plan) => ({ ...plan, ...savings })) };
+  });
+  if (maxSteps === 0) return tests;
 
   // Holding a store's reply stops the request just before work that no other hold can stop, such as filling a cache in memory.
-  const replied = findHeldReply(held, other, scenario.trials!.readsAfter !== undefined);
+  const replied = findHeldReply(held, other, readsAfter !== undefined);
   if (replied)
     tests.push(toPatientTest(planHoldsAt([replied])[0], `the reply to ${labelOf(replied)}`, { atReply: true }));
   // If the request takes and releases a lock, this is its first write in between. The other request is sent `offset` ns into the hold.
@@ -282,7 +312,7 @@ export function planFaults(
     // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
     const name = `crash before ${labelOf(unawaited)}`;
     for (const { plans } of planAt('lose-request', unawaited))
-      tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true })) });
+      tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true, isMinor: true })) });
   }
   if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
   if (loss) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
@@ -305,7 +335,9 @@ function planTestsAt(kind: StepTestKind, step: WireStep, studied: StudiedRequest
     const fault: AimedFault = { kind, victim: crashesReceiver ? 'to' : 'from', matches };
     return {
       name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
-      plans: [{ requests: [studied.request], fault, isInBackground, isLeased: step.isLeased }],
+      plans: [
+        { requests: [studied.request], fault, isInBackground, isLeased: step.isLeased, isMinor: kind === 'crash' },
+      ],
     };
   });
 }

@@ -28,6 +28,9 @@ export class TrialError extends Error {}
 /** A store cannot undo a trial, so only fresh members can give the same state again. */
 export class RestoreError extends Error {}
 
+/** `given` has failed on members that have served it before, because they remember it. */
+export class RepeatedGivenError extends Error {}
+
 /** Asks the adapter to save, read or restore the stores. Throws a `Failure` with the adapter's message if it cannot. */
 export function* callStateHook(
   { run, members }: TrialPorts,

@@ -1,5 +1,5 @@
 import type { PendingWorkReport } from '../../../../history/pending-work.js';
-import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
+import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
 import type { PlannedFault } from '../../../../runtime/faults/fault.js';
 import { EPOCH_SECONDS } from '../../../../runtime/hosts/sim/clock.js';
 import { epochOfDate } from '../../../../support/member-date.js';
@@ -20,6 +20,8 @@ import { TrialError, type TrialPorts, toTrialRequest } from './trial-ports.js';
 export interface TrialMode {
   /** Whether each trial starts the members anew, instead of restoring their stores. */
   usesFreshMembers: boolean;
+  /** Whether each trial goes back to the state before `given`, and sends that again. */
+  repeatsGiven?: boolean;
   /** How many ns `settle` waits by default. It covers work that the traffic does not show as pending, such as a job on a timer. */
   wait: number;
 }
@@ -47,6 +49,8 @@ export interface TrialRunner {
   pace: TrialPace;
   /** Resets and reads the service's data. */
   state: ServiceState;
+  /** See TrialsEvent. */
+  withdrawn: TrialTest[];
   /** The member at which the latest fault was aimed. */
   lastVictim?: string;
   /** The mode changes if serial runs do not repeat, and when the work of the requests has been measured. */
@@ -76,7 +80,7 @@ export function createTrialRunner(
   const state = createServiceState(ports, crossTrial, settle);
 
   function* begin(): ReturnType<TrialRunner['begin']> {
-    yield* state.reset(mode().usesFreshMembers);
+    yield* state.reset(mode());
     // A member that watches a store may react to the restore. This wait keeps that reaction out of the trial's traffic.
     yield* sleep(ports, pace.afterRestore);
     crossTrial.traffic.beginTrial();
@@ -123,7 +127,7 @@ export function createTrialRunner(
     return Math.round(1000 * startSeconds + context.now() / 1e6);
   }
 
-  return { ports, crossTrial, pace, state, mode, begin, send, settle, addFault, readClock };
+  return { ports, crossTrial, pace, state, withdrawn: [], mode, begin, send, settle, addFault, readClock };
 }
 
 /**
