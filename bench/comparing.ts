@@ -4,7 +4,8 @@ import type { SuiteFinding } from '../src/report/conformance/comparison.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { pluralize } from '../src/support/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
-import { measureFirstVerdict, measureSuite, type Project } from './comparing/commands.js';
+import { APPLICATIONS, type Application } from './comparing/applications.js';
+import { measureFirstVerdict, measureStages, measureSuite, type Project } from './comparing/commands.js';
 import { type KindsOptions, measureKinds } from './comparing/kinds.js';
 import { BETTER_AUTH, SPRING_SHOP } from './comparing/releases.js';
 import { folderOf, installRelease } from './real-bugs/releases.js';
@@ -26,13 +27,24 @@ const ROWS: Readonly<Record<string, (options: ComparingOptions) => Promise<void>
   bikes: measureBikes,
   only: measureSelections,
   spring: measureSpring,
-  'spring-suite': measureSpringSuite,
+  ...Object.fromEntries(
+    Object.entries(APPLICATIONS).map(([name, one]) => [
+      name,
+      (options: ComparingOptions) => measureApplication(one, options),
+    ]),
+  ),
   kinds: measureKinds,
 };
 
 export const COMPARING_ROWS = Object.keys(ROWS);
 
-const TARGETS = { percentOfBeside: 125, thirtySeconds: 600, timesOwnFile: 1.5, springStarts: 3 };
+const TARGETS = {
+  percentOfBeside: 125,
+  percentForApplication: 50,
+  thirtySeconds: 600,
+  timesOwnFile: 1.5,
+  springStarts: 3,
+};
 /** The pairs of updates in thirty/ that share a table. */
 const THIRTY_PAIRS = 80;
 const BIKES = join(PACKAGE_ROOT, 'test/contracts/native-simulator/testdata/compare/bikes/system.yaml');
@@ -147,17 +159,42 @@ function measureSpring() {
   });
 }
 
-function measureSpringSuite() {
-  return withSpringShop((build, project) => {
-    const start = measureSpringStart(build, project);
-    const suite = measureSuite([join(build, 'system.yaml'), '--config', 'bug=lost-restock'], project);
-    print(formatSuite(suite));
-    print(`${(suite.seconds / start).toFixed(1)} starts (no target)`);
+/** Measures the whole suite of an application, in the folder where it was built. Another checkout runs after this one. */
+function measureApplication({ release, flags = [], causes }: Application, { beside }: ComparingOptions) {
+  installRelease(release);
+  const args = [join(folderOf(release), 'system.yaml'), ...flags];
+  return inTempDir((folder) => {
+    const project = { folder, env: process.env };
+    const suite = measureStages(args, project);
+    print(`${formatSuite(suite)} with ${pluralize(suite.findings.at(-1)?.cause ?? 0, 'cause')}`);
+    for (const line of suite.stages) print(line);
+    for (const title of suite.undecided) print(`undecided: ${title}`);
+    const other = beside === undefined ? undefined : measureSuite([...args, ...ONE_JOB], project, beside);
+    if (other !== undefined) {
+      print(`beside: ${formatSuite(other)}`);
+      print(formatTarget((100 * suite.seconds) / other.seconds, TARGETS.percentForApplication, '% of the time beside'));
+    }
     ensureExitCode(suite, 1);
-    ensureFinding(suite.findings, 'restock + restock');
-    const wrong = suite.findings.filter(({ subject }) => !subject.split(' + ').includes('restock'));
-    if (wrong.length > 0) throw new Error(`correct updates have findings: ${wrong.map(formatFinding).join('; ')}`);
+    ensureCauses(suite.findings, causes, other?.findings);
   });
+}
+
+/** Every finding must have a known cause, and every cause a finding. So must each real finding of the other checkout. */
+function ensureCauses(
+  findings: readonly SuiteFinding[],
+  causes: Application['causes'],
+  others: readonly SuiteFinding[] = [],
+): void {
+  const isReal = ({ subject }: SuiteFinding) => Object.values(causes).flat().includes(subject);
+  const isFound = (subject: string) => findings.some((finding) => finding.subject === subject);
+  const problems = [
+    ...findings.filter((one) => !isReal(one)).map((one) => `${formatFinding(one)} has no known cause`),
+    ...Object.keys(causes).flatMap((cause) => (causes[cause].some(isFound) ? [] : `nothing shows that ${cause}`)),
+    ...others
+      .filter((one) => isReal(one) && !isFound(one.subject))
+      .map((one) => `only the other checkout finds ${formatFinding(one)}`),
+  ];
+  if (problems.length > 0) throw new Error(problems.join('; '));
 }
 
 /** Returns the CPU seconds of a run with one request, after a first run has filled the caches. */

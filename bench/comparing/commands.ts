@@ -7,25 +7,40 @@ import type { ComparisonSummary } from '../../src/report/conformance/comparison.
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { measureNode, type Program } from '../searching/program.js';
 import { treeCpuSeconds } from '../tree-cpu.js';
+import { describeStages } from './stages.js';
 
 export type Project = Pick<Program, 'folder' | 'env'>;
 
 interface ConformOutput {
-  runs: { scenario: string }[];
+  runs: { scenario: string; verdict: string }[];
   conformance: { comparison?: ComparisonSummary };
 }
 
 const CLI = 'dist/src/cli/main.js';
 
 /** Measures `conform --sim` with these arguments. Unlike `runTouchstone`, it leaves `--jobs` to the caller. */
-export function measureSuite(args: string[], project: Project, checkout = PACKAGE_ROOT) {
-  const command = [join(checkout, CLI), 'conform', ...args, '--sim', '--json'];
+export function measureSuite(args: string[], project: Project, checkout = PACKAGE_ROOT, nodeFlags: string[] = []) {
+  const command = [...nodeFlags, join(checkout, CLI), 'conform', ...args, '--sim', '--json'];
   const { seconds, status, output } = measureNode<ConformOutput>(command, project);
   // A pair has one scenario for each starting state, and only the titles name the pair.
   const subjects = output.runs.flatMap(({ scenario }) => /^compare (\S+ \+ [^\s,]+)/.exec(scenario)?.[1] ?? []);
   const pairs = new Set(subjects.filter((subject) => !subject.endsWith(' + fault')));
   const findings = output.conformance.comparison?.findings ?? [];
-  return { seconds, status, scenarios: output.runs.length, pairs: pairs.size, findings };
+  const undecided = output.runs.flatMap(({ scenario, verdict }) => (verdict === 'unknown' ? scenario : []));
+  return { seconds, status, scenarios: output.runs.length, pairs: pairs.size, findings, undecided };
+}
+
+/** Measures a suite of this checkout with one job, so that all of its stages run in one process. */
+export function measureStages(args: string[], { folder, env }: Project) {
+  const file = join(folder, 'stages.jsonl');
+  const probe = ['--import', join(PACKAGE_ROOT, 'dist/bench/comparing/stage-probe.js')];
+  const suite = measureSuite(
+    [...args, '--jobs', '1'],
+    { folder, env: { ...env, BENCH_STAGES: file } },
+    PACKAGE_ROOT,
+    probe,
+  );
+  return { ...suite, stages: describeStages(file) };
 }
 
 /** Interrupts `conform --sim` at its first verdict. Returns the CPU seconds until then, and the exit code. */

@@ -46,7 +46,7 @@ export const BETTER_AUTH: Release = {
 };
 
 export const SPRING_SHOP: Release = {
-  registry: 'maven',
+  registry: 'any',
   name: 'spring-shop',
   version: '1',
   project: 'bench/comparing/spring',

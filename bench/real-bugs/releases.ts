@@ -25,8 +25,8 @@ export type Release = { name: string; version: string } & (
   | { registry: 'npm'; dependencies?: string[] }
   /** One jar without dependencies. */
   | { registry: 'maven'; group: string }
-  /** The Maven project in the folder `project` pins its dependencies. Its build.sh runs in a copy of that folder. */
-  | { registry: 'maven'; project: string }
+  /** The script build.sh runs in a copy of the folder `project`, and installs pinned packages from any registry. */
+  | { registry: 'any'; project: string }
   /** The crate in the folder `server` builds `program`. It pins the release, and selects it with the feature `name`. */
   | { registry: 'crates.io'; server: string; program: string }
 );
@@ -84,7 +84,7 @@ export function installRelease(release: Release): Record<string, string> {
 }
 
 type From<Registry> = Extract<Release, { registry: Registry }>;
-type MavenProject = Extract<Release, { project: string }>;
+type ScriptedProject = Extract<Release, { project: string }>;
 type GoProgram = Extract<Release, { module: string }>;
 
 /** Returns a folder that has only the program `NAME-next`. */
@@ -106,7 +106,7 @@ function installPackage({ name, version, dependencies = [], python }: From<'pypi
 }
 
 /** The hash includes the folder of the build, because a class data archive has the absolute paths of its jars. */
-function hashProject({ project }: MavenProject, folder: string): string {
+function hashProject({ project }: ScriptedProject, folder: string): string {
   const source = join(PACKAGE_ROOT, project);
   const hash = createHash('sha256').update(folder);
   for (const name of readdirSync(source, { recursive: true, encoding: 'utf8' }).sort())
@@ -114,7 +114,7 @@ function hashProject({ project }: MavenProject, folder: string): string {
   return hash.digest('hex');
 }
 
-function buildProject({ project }: MavenProject, folder: string): void {
+function buildProject({ project }: ScriptedProject, folder: string): void {
   cpSync(join(PACKAGE_ROOT, project), folder, { recursive: true });
   execute(folder, 'sh', 'build.sh');
 }

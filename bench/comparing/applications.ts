@@ -1,0 +1,51 @@
+import type { Release } from '../real-bugs/releases.js';
+import { SPRING_SHOP } from './releases.js';
+
+/** An application that runs unmodified, with the system file in the folder of its release. */
+export interface Application {
+  release: Release;
+  flags?: string[];
+  /** What is wrong in its source, with the pairs and updates that may show it. Any other finding is a false alarm. */
+  causes: Record<string, string[]>;
+}
+
+const releaseOf = (name: string, version: string): Release => ({
+  registry: 'any',
+  name,
+  version,
+  project: `bench/comparing/applications/${name}`,
+});
+
+export const APPLICATIONS: Readonly<Record<string, Application>> = {
+  'spring-suite': {
+    release: SPRING_SHOP,
+    flags: ['--config', 'bug=lost-restock'],
+    causes: {
+      'a restock saves the stock that it has read without a lock': [
+        'restock + restock',
+        'order + restock',
+        'cancel + restock',
+      ],
+    },
+  },
+  parse: {
+    release: releaseOf('parse', '8.6.23'),
+    causes: {
+      'a new password revokes only the sessions that exist by then': [
+        'changePassword + changePassword',
+        'changePassword + login',
+        'login + resetPassword',
+      ],
+      'a token is checked in one statement, and used up in a later one': [
+        'resetPassword + resetPassword',
+        'changePassword + resetPassword',
+        'requestReset + resetPassword',
+      ],
+      'a new password and the revocation of the sessions are no transaction': [
+        'changePassword + fault',
+        'resetPassword + fault',
+      ],
+      'a mail is sent after the reply, and never again': ['signUp + fault', 'requestReset + fault'],
+    },
+  },
+};
