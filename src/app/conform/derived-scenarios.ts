@@ -14,11 +14,11 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { OperationRow } from '../../engine/service/model/operation-row.js';
 import type { TracedRun } from '../../engine/service/model/traced-run.js';
 import { listGivenRows } from '../../engine/service/observe/operation-rows.js';
-import type { SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import { describeUnshareable, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { UnusableMembersError } from '../../engine/service/perform/sessions/store-marks.js';
 import { chooseComparisonUse } from '../../engine/service/suite/comparison.js';
-import { deriveSuite } from '../../engine/service/suite/derive-suite.js';
-import type { DerivedSuite, SuiteInputs } from '../../engine/service/suite/suite.js';
+import { deriveInStages } from '../../engine/service/suite/derive-in-stages.js';
+import type { DerivedSuite, ScriptTracer, SuiteInputs } from '../../engine/service/suite/suite.js';
 import { DERIVED_PREFIX } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
@@ -49,6 +49,10 @@ export interface DerivationOptions {
   signal: AbortSignal;
   sessions: SessionPool;
   observer: DerivationObserver;
+  /** The value of `performance.now()` from which no further script should be traced. */
+  tracingDeadline?: number;
+  /** Runs the races that can begin before all scripts have been traced. Returns false if no further scenario will run. */
+  runFirstRaces?: ((scenarios: Scenario[]) => Promise<boolean>) | undefined;
 }
 
 export interface DerivationObserver {
@@ -90,7 +94,7 @@ export async function saveDerivedSuite(
   system: System,
   request: RunRequest,
   context: AppContext,
-  { signal, sessions, observer }: DerivationOptions,
+  { signal, sessions, observer, tracingDeadline, runFirstRaces }: DerivationOptions,
 ): Promise<DerivedSuite & { traceSeconds: number[] }> {
   const [setup] = restrictSetups(system, request);
   // The pilot is a scenario without faults, of which every trace is a variant.
@@ -120,11 +124,20 @@ export async function saveDerivedSuite(
     hasAddedCheckers,
     isWanted,
     isDryRun,
+    needsAllFindings: request.baseline !== undefined,
     onOperation: rows?.add,
   };
   const progress = context.openProgress();
   const traceSeconds: number[] = [];
   const onNotice = (text: string) => context.onNotice(escapeTerminal(text));
+  const folder = chooseSuiteFolder(system, request);
+
+  async function raceAtOnce(brief: DerivedSuite): Promise<boolean> {
+    progress.clear();
+    const wantsMore = await runFirstRaces!(writeScenarioFiles(brief, folder).scenarios.map(({ scenario }) => scenario));
+    publishWork({ stage: 'tracing' });
+    return wantsMore;
+  }
 
   async function derive(attempt: TraceAttempt, suiteInputs: SuiteInputs): Promise<DerivedSuite> {
     const observed = observeTraces(attempt, context, progress, (run, seconds) => {
@@ -132,14 +145,17 @@ export async function saveDerivedSuite(
       if (typeof run === 'string') observer.onFailedTrace?.(run);
       else rows?.addGiven(run);
     });
-    if (host.kind === 'sim')
-      return deriveSuite(suiteInputs, (scenario, settings) =>
-        observed(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run)),
-      );
+    const deadline = isDryRun ? undefined : tracingDeadline;
+    if (host.kind === 'sim') {
+      const trace: ScriptTracer = (scenario, settings) =>
+        observed(scenario, settings).then((run) => (typeof run === 'string' ? undefined : run));
+      const onBrief = runFirstRaces && suiteInputs.sharesMembers ? raceAtOnce : undefined;
+      return deriveInStages(suiteInputs, trace, { deadline, onBrief });
+    }
     const jobs = isDryRun ? 1 : (request.jobs ?? countRealTimeJobs(pilot));
     // A dry run reports a failed trace itself.
     const tracer = createRealTimeTracer(observed, jobs, signal, isDryRun ? () => {} : onNotice);
-    return tracer.explain(await deriveSuite(suiteInputs, tracer.trace));
+    return tracer.explain(await deriveInStages(suiteInputs, tracer.trace, { deadline }));
   }
 
   const traceOnSharedMembers: TraceAttempt = (scenario, settings) =>
@@ -164,7 +180,7 @@ export async function saveDerivedSuite(
         return await derive(traceOnSharedMembers, { ...inputs, sharesMembers: true });
       } catch (error) {
         if (!(error instanceof UnusableMembersError)) throw error;
-        onNotice(`Note: each scenario starts the members again, which is slow, because ${error.message}.`);
+        onNotice(describeUnshareable(error));
         await sessions.stopSharing();
       }
     }
@@ -173,7 +189,7 @@ export async function saveDerivedSuite(
 
   publishWork({ stage: 'tracing' });
   const suite = await deriveOnFewestStarts().finally(progress.clear);
-  return { ...writeScenarioFiles(suite, chooseSuiteFolder(system, request)), traceSeconds };
+  return { ...writeScenarioFiles(suite, folder), traceSeconds };
 }
 
 /** Wraps `attempt`, so that each trace shows on the progress line, and `onEnd` gets its result and its duration. */

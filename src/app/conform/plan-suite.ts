@@ -7,7 +7,7 @@ import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { DerivedSuite } from '../../engine/service/suite/suite.js';
 import { nameTrialSubject } from '../../history/trials.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
-import type { ConformancePlan } from '../../report/conformance/summary.js';
+import type { ConformancePlan, SkipReason } from '../../report/conformance/summary.js';
 import { withAllCores } from '../../runtime/hosts/sim/native/shared-core.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { System } from '../../systems/api/system.js';
@@ -32,8 +32,8 @@ export interface PlannedSuite {
   plan: SuitePlan;
   /** The scenarios that will run, in order. `seeds` is the number of runs of one that is derived or tests details. */
   selected: (PlannedRun & { isDerived: boolean; seeds: number | undefined })[];
-  /** The titles of the scenarios that `--only` leaves out. */
-  unselected: string[];
+  /** The titles of the scenarios that `--only` leaves out, or whose operations were not traced. */
+  unselected: { name: string; reason: SkipReason }[];
   baseline: Baseline | undefined;
   defaultJobs: number;
   /** How long each trace for the derived scenarios took. */
@@ -63,7 +63,14 @@ export async function planSuite(
       (nameOf) =>
         `${nameOf('--config')} applies only to derived scenarios, but ${system.name} has scenario files. Set "config" in a system file instead.`,
     );
-  const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, derivation) : undefined;
+  // These need the whole suite before any scenario runs.
+  const needsWholePlan =
+    written.length > 0 ||
+    isOnWorkers ||
+    (request.seeds ?? 1) > 1 ||
+    [request.baseline, request.first, request.only?.[0]].some((one) => one !== undefined);
+  const options = needsWholePlan ? { ...derivation, runFirstRaces: undefined } : derivation;
+  const suite = hasDerivedSuite(system) ? await saveDerivedSuite(system, request, context, options) : undefined;
   const derived = suite?.scenarios.map(({ scenario }) => scenario) ?? [];
   const seeds = written.length > 0 ? usualSeeds : (request.seeds ?? 1);
   // Derived scenarios and those for details vary the inputs, so further schedules add little to them.
@@ -85,7 +92,8 @@ export async function planSuite(
   const userNodes = findUserNodes(system, request);
   const spec = written.length > 0 ? system.spec : selectClaims(derived[0]);
   const { unobserved = [] } = suite ?? {};
-  const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: 'only' as const }))];
+  const whyUnobserved: SkipReason = suite?.isOutOfTime ? 'for' : 'only';
+  const listed = [...scenarios, ...unobserved.map(({ name }) => ({ name, skipped: whyUnobserved }))];
   const plan: SuitePlan = { system: system.name, spec, userNodes, host, seeds, scenarios: listed };
   const runs = planRuns(selected, request, context, { isRemote: isOnWorkers });
   const transport = runs[0].scenario.nodes.some(({ run }) => usesStdio(run)) ? 'stdio' : 'nats';
@@ -97,7 +105,10 @@ export async function planSuite(
   return {
     plan,
     traceSeconds: suite?.traceSeconds ?? [],
-    unselected: [...unselected, ...unobserved.map(({ title }) => title)],
+    unselected: [
+      ...unselected.map((name) => ({ name, reason: 'only' as const })),
+      ...unobserved.map(({ title }) => ({ name: title, reason: whyUnobserved })),
+    ],
     defaultJobs: countDefaultJobs(host, selected, suite, request),
     baseline: readBaseline(request.baseline, system, plan, suite),
     selected: runs.map((run, i) => ({

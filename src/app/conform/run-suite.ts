@@ -13,7 +13,7 @@ import { type Obligation, obligate } from '../../../checkers/core/obligations/ob
 import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { isPeer } from '../../engine/scenario/scenario.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import { canShareMembers } from '../../engine/service/perform/sessions/session-pool.js';
 import type { DerivedScenario } from '../../engine/service/suite/suite.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
@@ -33,20 +33,16 @@ import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
 import { listKnownFindings } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
+import { type FirstRaces, repeatFirstRequests, type SuiteSurroundings } from './first-races.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
 
-export interface SuiteRunOptions {
+export interface SuiteRunOptions extends SuiteSurroundings {
   request: RunRequest;
-  context: AppContext;
-  hooks: ConformHooks;
-  sessions: SessionPool;
-  signal: AbortSignal;
-  /** The value of `performance.now()` after which no further scenario starts. */
-  deadline: number;
+  firstRaces: FirstRaces;
 }
 
 export interface FinishedSuite {
@@ -66,7 +62,7 @@ type SuiteRun = PlannedRun & Pick<ConformanceRun, 'number' | 'seeds'> & Pick<Der
 const SIMULATION_REPEATS = obligate('completion', 'a simulation repeats exactly', '--sim');
 
 export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): Promise<FinishedSuite> {
-  const { request, context, hooks, sessions, signal, deadline } = options;
+  const { request, context, hooks, sessions, signal, deadline, firstRaces } = options;
   const { plan, selected, baseline } = suite;
   // A check that the user adds must run somewhere.
   const hasGeneralScenario = !selected.every(({ scenario }) => testsDetails(scenario));
@@ -87,7 +83,10 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const toRun = (finished: FinishedRun) => toConformanceRun(finished, planned[finished.index]);
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
-  const collector = createRunCollector(suite, toRun, isUnordered, context, hooks);
+  const onVerdict: ConformHooks['onVerdict'] = (run, errorText) => {
+    if (!firstRaces.wasReported(selected[run.number - 1].scenario)) hooks.onVerdict?.(run, errorText);
+  };
+  const collector = createRunCollector(suite, toRun, isUnordered, context, { ...hooks, onVerdict });
   const seedMerger = createSeedMerger(groupOf, collector.add);
   const costs = estimateScenarioSeconds(suite);
   const estimate = createTimeEstimate(
@@ -99,9 +98,13 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   let cannotStart = false;
   let hasFailedFast = false;
   let hasFlooded = false;
+  let hasTestedDeterminism = false;
 
   async function testDeterminism(): Promise<void> {
-    const difference = await repeatFirstRequests(options, guard);
+    if (hasTestedDeterminism) return;
+    hasTestedDeterminism = true;
+    const repeated = await repeatFirstRequests(options);
+    const difference = repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
     if (difference !== undefined) obligations.push(SIMULATION_REPEATS.open(difference));
   }
 
@@ -111,6 +114,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     // The test of determinism must start the members again, so it waits until the user has seen the first verdict.
     ...(sharesMembers && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
+    findEarlier: (index) => firstRaces.find(planned[index].scenario),
     // A flood is a violation whether or not its seed reproduces it, and each repetition would take seconds.
     review: (finished) => (hasEndedInFlood(finished) ? finished : guard.review(finished)),
     repetitionOf: (index) => ({
@@ -184,19 +188,6 @@ function toConformanceRun({ report, code }: FinishedRun, { number, seeds, scenar
   return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }) };
 }
 
-/** Simulates the first requests of the shared members a second time. Returns a clause if the two histories differ. */
-async function repeatFirstRequests(
-  { context, sessions, signal }: SuiteRunOptions,
-  guard: SimulationGuard,
-): Promise<string | undefined> {
-  const progress = context.openProgress();
-  const onProgress = () => progress.show('repeating', 'the first requests, to test that the members are deterministic');
-  const repeated = await sessions
-    .repeatFirstTraces({ host: { kind: 'sim' }, signal, onProgress })
-    .finally(progress.clear);
-  return repeated && guard.reviewRepetition(repeated.scenario, repeated.histories);
-}
-
 /** Returns the summary, and the scenarios that did not run with the reason for each. */
 function summarizeRuns(
   suite: PlannedSuite,
@@ -215,7 +206,7 @@ function summarizeRuns(
   const wasReached = (number: number) => unsupported.has(number) || runs.some((run) => run.number === number);
   const unreached = listsUnreached ? selected.filter((_, i) => !wasReached(i + 1)) : [];
   const unselected = [
-    ...suite.unselected.map((name) => ({ name, why: SKIP_REASONS.only })),
+    ...suite.unselected.map(({ name, reason }) => ({ name, why: SKIP_REASONS[reason] })),
     ...unreached.map(({ scenario }) => ({ name: scenario.name, why: SKIP_REASONS[stoppedBy] })),
   ];
   return { summary, skipped, unselected, interrupted };

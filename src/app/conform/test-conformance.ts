@@ -22,6 +22,7 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { concludeAfterShrinking, concludeSuite, type TestedSuite } from './conclude-suite.js';
 import { formatConformanceConclusion } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
+import { createFirstRaces } from './first-races.js';
 import { completedSearchOf, formatLongerSearch, searchAfterScenarios } from './generated-search.js';
 import { chooseFailureToShrink, keepComparisonFindings, keepFailedSteps } from './keep-findings.js';
 import { planSuite } from './plan-suite.js';
@@ -67,7 +68,9 @@ export async function testConformance(
   const conclusion = verdict.baselineNotes + advice;
   hooks.onConclusion?.(conclusion);
 
-  const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
+  const shrinking = { ...request, deadline: ran.deadline };
+  const shrunk =
+    target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, shrinking, context, hooks)];
   const notice = keepFailedSteps(tested, shrunk, verdict.code === EXIT.notAsExpected);
   if (notice !== undefined) context.onNotice(notice);
 
@@ -92,7 +95,7 @@ async function planAndRunSuite(
   system: System,
   given: RunRequest,
   { context, quietContext, hooks }: { context: AppContext; quietContext: AppContext; hooks: ConformHooks },
-): Promise<TestedSuite> {
+): Promise<TestedSuite & { deadline: number }> {
   // An inherited scenario names the built-in system, so the command that repeats it must name the file.
   const named =
     system.inheritsScenariosOf === undefined ? given : { ...given, flags: { ...given.flags, system: nameOrPath } };
@@ -101,10 +104,15 @@ async function planAndRunSuite(
   // Deriving a suite takes runs too, so planning and running share one signal.
   return context
     .interruptible(async (signal) => {
+      const options = { context: withSignal(quietContext, signal), hooks, sessions, signal, deadline };
+      const firstRaces = createFirstRaces(options);
       const { request, suite } = await withNativeFallback(named, context, async (request) => {
         const suite = await planSuite(system, request, quietContext, {
           signal,
           sessions,
+          // The scenarios get the other half of the time.
+          tracingDeadline: deadline - (given.for ?? 0) / 2,
+          runFirstRaces: (scenarios) => firstRaces.run(scenarios, request),
           observer: { onOperation: hooks.onOperation },
           isOnWorkers: hooks.distribute !== undefined,
         });
@@ -112,8 +120,14 @@ async function planAndRunSuite(
         return { request, suite };
       });
       hooks.onPlanned?.();
-      const options = { request, context: withSignal(quietContext, signal), hooks, sessions, signal, deadline };
-      return { nameOrPath, system, request, suite, ...(await runSuite(suite, options)) };
+      return {
+        nameOrPath,
+        system,
+        request,
+        suite,
+        deadline,
+        ...(await runSuite(suite, { ...options, request, firstRaces })),
+      };
     })
     .finally(sessions.close);
 }

@@ -22,17 +22,26 @@ export function chooseRuleToShrink({ checks, program }: Scenario, violated: read
   return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }
 
+/** Even a short attempt removes most of a scenario. */
+const MIN_SHRINK_SECONDS = 10;
+
+/** Returns the timeout, or else the shorter time until a deadline, which is a value of `performance.now()`. */
+function limitTimeout(timeout: string, deadline = Infinity): string {
+  const seconds = Math.max(MIN_SHRINK_SECONDS, Math.ceil((deadline - performance.now()) / 1000));
+  return 1000 * seconds < parseTimeoutFlag('--shrink-timeout', timeout) ? `${seconds}s` : timeout;
+}
+
 /** Shrinks one of `failures`, which all violate `rule`, and writes the result to the output directory. Keeps it on request. */
 export async function shrinkFailure(
   failures: readonly Scenario[],
   rule: string,
-  request: RunRequest,
+  request: RunRequest & { deadline?: number },
   context: AppContext,
   observer: ShrinkObserver,
   recordings?: ShrinkOptions['recordings'],
 ): Promise<ShrunkFile> {
   const hasCostlyRuns = failures.some(({ definition }) => searchHostOf(definition, true).hasCostlyRuns);
-  const defaultTimeout = DEFAULT_SHRINK_TIMEOUTS[hasCostlyRuns ? 'members' : 'nodes'];
+  const defaultTimeout = limitTimeout(DEFAULT_SHRINK_TIMEOUTS[hasCostlyRuns ? 'members' : 'nodes'], request.deadline);
   const { out, shrinkTimeout = parseTimeoutFlag('--shrink-timeout', defaultTimeout) } = request;
   const progress = context.openProgress();
   observer.onShrinkStart?.(rule, String(request.flags.shrinkTimeout ?? defaultTimeout));

@@ -46,6 +46,8 @@ export interface RunObserver {
   /** Receives the runs in the planned order, unless `isUnordered`. A run that ends early waits until all earlier ones have ended. */
   onRun(run: FinishedRun): void;
   isUnordered?: boolean;
+  /** Returns the result of a run that has been executed already. */
+  findEarlier?(index: number): FinishedRun | undefined;
   /** Asked before each run. A postponed run starts only when no other is left. */
   isPostponed?(index: number): boolean;
   /** Asked before each run but the first. If it returns true, no more runs start. */
@@ -88,7 +90,10 @@ export function executeRuns(
   );
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
-  const waiting = [...tasks];
+  const earlier = tasks.flatMap(({ index }) =>
+    [observer.findEarlier?.(index) ?? []].flat().map((run) => ({ ...run, index })),
+  );
+  const waiting = tasks.filter((task) => !earlier.some(({ index }) => index === task.index));
   let finishedCount = 0;
   let hasStopped = false;
   const hasBegun = () => waiting.length < tasks.length || finishedCount > 0;
@@ -100,7 +105,10 @@ export function executeRuns(
   }
 
   function finish(result: RunTaskResult, history?: History): void {
-    const finished = toFinishedRun(tasks[result.index]!, result, history, context);
+    collect(toFinishedRun(tasks[result.index]!, result, history, context));
+  }
+
+  function collect(finished: FinishedRun): void {
     const run = observer.review?.(finished) ?? finished;
     if (observer.shouldStop?.(run) === true) hasStopped = true;
     finishedCount++;
@@ -121,6 +129,7 @@ export function executeRuns(
 
   return context.interruptible(async (signal) => {
     const { sessions } = observer;
+    earlier.forEach(collect);
     const sink: RunSink = {
       tasks,
       signal,

@@ -1,8 +1,10 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { readHistoryFile } from '../../../src/history/io/read.js';
 import type { ComparisonSummary } from '../../../src/report/conformance/comparison.js';
+import { WORK_CHANNEL, type WorkEvent } from '../../../src/support/work-channel.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { LAUNDRY, QUOTES, useServices } from '../../support/examples/compared-services.js';
 
@@ -15,9 +17,21 @@ interface Output {
   conformance: { comparison: ComparisonSummary };
 }
 
-async function conform(mode: string, ...only: string[]) {
-  const flags = ['--config', `mode=${mode}`, ...only.flatMap((text) => ['--only', text])];
-  const result = await runCli(['conform', QUOTES, '--sim', '--jobs', '1', '--json', '--out', out, ...flags]);
+function conform(mode: string, ...only: string[]) {
+  return conformWith(QUOTES, '--config', `mode=${mode}`, ...only.flatMap((text) => ['--only', text]));
+}
+
+async function conformWith(system: string, ...flags: string[]) {
+  /** Each stage, and each start of the server within it. */
+  const work: string[] = [];
+  function noteWork(message: unknown): void {
+    const event = message as WorkEvent;
+    const entry = 'stage' in event ? event.stage : event.started === 'n1' ? 'start' : undefined;
+    if (entry === 'start' || (entry !== undefined && entry !== work.at(-1))) work.push(entry);
+  }
+  subscribe(WORK_CHANNEL, noteWork);
+  const result = await runCli(['conform', system, '--sim', '--jobs', '1', '--json', '--out', out, ...flags]);
+  unsubscribe(WORK_CHANNEL, noteWork);
   const { runs, conformance }: Output = JSON.parse(result.out);
   const crashes = runs.flatMap(({ scenario, history }) => {
     const log = readHistoryFile(history);
@@ -26,6 +40,8 @@ async function conform(mode: string, ...only: string[]) {
   });
   return {
     code: result.code,
+    work: work.join(' '),
+    text: result.out + result.err,
     crashes,
     titles: runs.map(({ scenario }) => scenario),
     findings: conformance.comparison.findings.map(({ cause, subject, paths }) => `${cause} ${subject} in ${paths}`),
@@ -37,7 +53,10 @@ async function conform(mode: string, ...only: string[]) {
 }
 
 testWith(QUOTES)('updates with one write share one crash, which follows all races', async () => {
-  const { code, crashes, titles } = await conform('correct');
+  const { code, crashes, titles, work } = await conform('correct');
+  // The first race runs after one start, before the search for further states and limits. No scenario runs twice.
+  expect(work).toBe('tracing start races repetition start races tracing races faults start');
+  expect(titles).toEqual([...new Set(titles)]);
   expect([code, crashes]).toEqual([0, ['compare rate + fault: crash at the reply to POST /rate']]);
   expect(titles.filter((title) => title.endsWith('fault'))).toEqual([titles.at(-1)]);
 });
@@ -61,8 +80,10 @@ testWith(QUOTES)('an update that is asked for by name gets a crash', async () =>
 
 testWith(QUOTES)('each cause is confirmed once, and its further pairs run last', async () => {
   const pairs = ['price + price', 'discount + discount', 'discount + price', 'rate + rate', 'quote + quote'];
-  const { code, findings, confirmations, ended } = await conform('two-races', ...pairs);
-  expect([code, confirmations]).toEqual([1, 2]);
+  const { code, findings, confirmations, ended, work } = await conform('two-races', ...pairs);
+  expect([code, confirmations, work.match(/findings start/g)?.length, work.match(/start/g)?.length]).toEqual([
+    1, 2, 2, 4,
+  ]);
   expect(findings.toSorted()).toEqual([
     '1 discount + discount in item.price',
     '1 discount + price in item.price',
@@ -70,6 +91,28 @@ testWith(QUOTES)('each cause is confirmed once, and its further pairs run last',
     '2 rate + rate in item.stars',
   ]);
   expect(ended.indexOf('quote + quote')).toBe(1);
+});
+
+testWith(QUOTES)('a finding of the first races is confirmed once, and counts in the whole suite', async () => {
+  const { code, findings, confirmations, titles } = await conform('two-races');
+  expect([code, confirmations, findings[0], titles[0]]).toEqual([
+    1,
+    2,
+    '1 price + price in item.price',
+    'compare price + price',
+  ]);
+});
+
+testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', async () => {
+  const { code, titles, text } = await conformWith(QUOTES, '--for', '1ms');
+  expect([code, titles]).toEqual([0, ['compare price + price']]);
+  expect(text).toMatch(/"derived-compare-rate-rate",\s*"reason": "for"/);
+  expect(text).toContain('the search for them would have used up --for');
+});
+
+testWith(QUOTES)('a session that is cached in memory costs another "given" for each trial, and no start', async () => {
+  const { code, work } = await conformWith(join(dirname(QUOTES), 'sessions.yaml'));
+  expect([code, work.match(/start/g)?.length]).toEqual([0, 2]);
 });
 
 testWith(LAUNDRY)('a job that follows each request at the same delay needs no watch of the idle members', async () => {

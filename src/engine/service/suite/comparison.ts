@@ -318,6 +318,7 @@ function writeScenario(
     ...fewerCrashes,
     wait,
     maxSteps: suite.maxSteps,
+    ...(!suite.needsAllFindings && { brief: true }),
   };
   const title = titleOf(subjects, suffix);
   const size = estimateSize(suite.pilot, caused, requests, readsAfter !== undefined);

@@ -56,9 +56,13 @@ export async function deriveSuite(inputs: SuiteInputs, trace: ScriptTracer): Pro
     ...allOperations,
     sharesMembers: inputs.sharesMembers,
     isDryRun: inputs.isDryRun,
+    isBrief: inputs.isBrief,
     onOperation: inputs.onOperation,
     // Without rules, only the operations of the comparisons that the user has asked for need to be traced.
-    ...(hasNoRules && { isComparedOnly: true, observed: listNeededOperations(allOperations, inputs.isWanted) }),
+    ...(hasNoRules && {
+      isComparedOnly: true,
+      observed: inputs.operations ?? listNeededOperations(allOperations, inputs.isWanted),
+    }),
   };
   const whyNoTraffic = explainMissingTraffic(pilot, isCompared);
   const seesTraffic = whyNoTraffic === undefined;

@@ -42,7 +42,7 @@ export async function shareCrashes(
   updates: readonly FaultedUpdate[],
 ): Promise<SharedCrash[]> {
   // Only the traces on shared members show which tables have changed.
-  if (!faultModelOf(inputs.pilot).crashes || !inputs.sharesMembers) return [];
+  if (!faultModelOf(inputs.pilot).crashes || !inputs.sharesMembers || inputs.isBrief) return [];
   let waiting = updates.filter((update) => needsNoOwnCrash(inputs, model, special, update));
   const crashes: SharedCrash[] = [];
   while (waiting.length > 0) {

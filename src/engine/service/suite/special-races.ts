@@ -72,6 +72,7 @@ export interface SpecialStates extends ReadEffects {
 
 /** Runs further scripts without faults, to learn which reads write or answer from memory, and which updates have a limit. */
 export async function observeSpecialStates(inputs: ScriptInputs, model: ServiceModel): Promise<SpecialStates> {
+  if (inputs.isBrief) return { firstWrites: new Map(), writers: [], remembered: new Map(), limits: new Map() };
   const effects = await findReadEffects(inputs, model, findWarmingRead(inputs));
   const limits = new Map<string, LimitState>();
   for (const name of listScriptedOperations(inputs).updates.filter((one) => isObserved(inputs, one))) {

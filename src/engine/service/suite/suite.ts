@@ -40,6 +40,8 @@ export interface DerivedSuite {
   comparison?: ComparisonUse;
   /** Whether runs have shown the members' traffic. */
   isTraced?: boolean;
+  /** Set if --for has ended the tracing, so that the suite is brief. */
+  isOutOfTime?: boolean;
   /** Set if no trials could be derived, and its one scenario only shows why. */
   isDiagnostic?: boolean;
   /** The titles of the comparisons that are left out because their pair shares no data. */
@@ -82,6 +84,12 @@ export interface SuiteInputs {
   sharesMembers?: boolean;
   /** Set for `conform --dry-run`, which only shows what each operation does. */
   isDryRun?: boolean | undefined;
+  /** Set for a baseline, behind whose findings a new one must not hide. */
+  needsAllFindings?: boolean;
+  /** Leaves out the scenarios that take further traces, such as races near a limit. */
+  isBrief?: boolean;
+  /** If the system has no rules, only these operations are traced. It replaces those that `isWanted` needs. */
+  operations?: string[] | undefined;
   /** Gets each operation's row for the report, as soon as the operation has been observed. */
   onOperation?: ((row: OperationRow) => void) | undefined;
   /** The limits that the user has set. */

@@ -1,0 +1,89 @@
+/**
+ * Runs the first races of a derived suite while the rest of the suite is still unknown, so that the first verdicts do not wait for all
+ * traces. run-suite.ts later takes their results in place of running them again. See derive-in-stages.ts.
+ */
+
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
+import { canonicalJson } from '../../history/json/exact-json.js';
+import type { AppContext } from '../context.js';
+import { EXIT } from '../exit-code.js';
+import type { RunRequest } from '../options/run-request.js';
+import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
+import { planRuns } from '../run/plan-runs.js';
+import type { ConformHooks } from './conform-hooks.js';
+
+/** What all runs of one command share. */
+export interface SuiteSurroundings {
+  context: AppContext;
+  hooks: ConformHooks;
+  sessions: SessionPool;
+  signal: AbortSignal;
+  /** The value of `performance.now()` after which no further scenario starts. */
+  deadline: number;
+}
+
+export type FirstRaces = ReturnType<typeof createFirstRaces>;
+
+/** Further traces may show slightly later work, and so lengthen a scenario's wait. Its margin covers this many ns. */
+const WAIT_TOLERANCE = 50e6;
+
+/** An undecided run has no verdict yet, because a later scenario may do what it has not. */
+const hasVerdict = ({ code }: FinishedRun) => code === EXIT.asExpected || code === EXIT.notAsExpected;
+
+export function createFirstRaces(surroundings: SuiteSurroundings) {
+  const { context, hooks, sessions, signal, deadline } = surroundings;
+  const finished: { scenario: Scenario; run: FinishedRun }[] = [];
+
+  /** Stops at the first scenario that does not pass, because the order of the others depends on its finding. Returns false if none may follow. */
+  async function run(scenarios: readonly Scenario[], request: RunRequest): Promise<boolean> {
+    if (scenarios.length === 0 || !scenarios.every(canShareMembers)) return true;
+    hooks.onPlanned?.();
+    const planned = planRuns(scenarios, request, context);
+    await executeRuns(planned, 1, request, context, {
+      sessions,
+      isOver: () => performance.now() >= deadline,
+      shouldStop: ({ code }) => code !== EXIT.asExpected,
+      // It makes later starts cheaper. The pool keeps its result for the suite.
+      afterLocalRun: async () => void (await repeatFirstRequests(surroundings)),
+      onRun(run) {
+        if (run.errorText === undefined) finished.push({ scenario: planned[run.index].scenario, run });
+        if (hasVerdict(run))
+          hooks.onVerdict?.({ number: run.index + 1, seeds: 1, report: run.report, interrupted: false }, undefined);
+      },
+    });
+    return !signal.aborted && !(request.failFast && finished.at(-1)?.run.code === EXIT.notAsExpected);
+  }
+
+  function find(scenario: Scenario): FinishedRun | undefined {
+    return finished.find((early) => canReplace(early.scenario, scenario))?.run;
+  }
+
+  return {
+    run,
+    /** Returns the run that stands for a scenario of the whole suite, if there is one. */
+    find,
+    wasReported: (scenario: Scenario) => [find(scenario) ?? []].flat().some(hasVerdict),
+  };
+}
+
+/** The whole suite may have moved a race with other arguments to a further state, so the early scenario may have more races. */
+function canReplace(early: Scenario, final: Scenario): boolean {
+  const [earlier, later] = [early, final].map(({ source }) => {
+    const { trials: { races = [], wait: _wait, ...trials } = {}, digest: _digest, ...others } = Object(source);
+    return { races: (races as object[]).map((race) => canonicalJson(race)), rest: canonicalJson([others, trials]) };
+  });
+  return (
+    early.file === final.file &&
+    earlier.rest === later.rest &&
+    later.races.every((race) => earlier.races.includes(race)) &&
+    final.trials!.wait! <= early.trials!.wait! + WAIT_TOLERANCE
+  );
+}
+
+/** Simulates the first requests of the shared members a second time, unless that has been done. Returns both histories. */
+export function repeatFirstRequests({ context, sessions, signal }: SuiteSurroundings) {
+  const progress = context.openProgress();
+  const onProgress = () => progress.show('repeating', 'the first requests, to test that the members are deterministic');
+  return sessions.repeatFirstTraces({ host: { kind: 'sim' }, signal, onProgress }).finally(progress.clear);
+}
