@@ -14,6 +14,7 @@ import {
   set,
   setIfAbsent,
   setText,
+  sleep,
 } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
 import { createStatement } from '../../../test/support/fake-service/script-model.js';
@@ -213,13 +214,14 @@ function givingUp(fields: Partial<TrialEvent>): Check {
 const leavingJobIn = (key: string, ...done: StoreChange[]) =>
   paying(() => [credit(5)], ...done, addKey(key, { value: 'job' }));
 
-/** Writes a count that it keeps in memory. Without `isAtomic`, two requests may take the same number. */
-function counting(isAtomic: boolean): Check {
+/** Writes a count that it keeps in memory. Without the lock, two requests may take the same number. */
+function counting(usesLock: boolean): Check {
   return fake(RACE, function* ({ memory }) {
+    while (usesLock && memory.lock) yield* sleep(1);
+    memory.lock = 1;
     const count = (memory.count ?? 1000) + 1;
-    if (isAtomic) memory.count = count;
     yield* set('count', count);
-    if (!isAtomic) memory.count = count;
+    Object.assign(memory, { count, lock: 0 });
   });
 }
 

@@ -68,7 +68,7 @@ export function planHolds(
 }
 
 /**
- * Returns the reads among these steps at which a hold adds little. An ORM may read one table ten times between two writes, and only the
+ * Returns the reads among these steps at which a hold or a fault adds little. An ORM may read one table ten times between two writes, and only the
  * first and the last of those reads are worth a trial. The reads after the last write can change only the reply. Unless that is compared,
  * the first of them is enough.
  */

@@ -43,7 +43,7 @@ import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './fo
  */
 
 const AFTER_FINDING = 'some trials of requests that already have a finding (--baseline tries them)';
-const REPEATED_HOLDS = `holds that would nearly repeat another (--max-steps ${DEFAULT_MAX_STEPS} tries them)`;
+const REPETITIONS = `trials that would nearly repeat another (--max-steps ${DEFAULT_MAX_STEPS} tries them)`;
 
 export type TestRunner = ReturnType<typeof createTestRunner>;
 
@@ -84,7 +84,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     if (isFinished(subject)) return false;
     const isRepetition = isRedundant || blocking.has(transactionEnd);
     const isAfterFinding = brief && isMinor && knownSymptoms.has(subject);
-    if (isRepetition || isAfterFinding) runner.state.omissions.add(isRepetition ? REPEATED_HOLDS : AFTER_FINDING);
+    if (isRepetition || isAfterFinding) runner.state.omissions.add(isRepetition ? REPETITIONS : AFTER_FINDING);
     return !isRepetition && !isAfterFinding;
   }
 

@@ -1,16 +1,12 @@
 import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
-import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
-import type { OperationStep, Scenario, ScenarioTrials } from '../../../scenario/scenario.js';
-import { isAdapterRequest } from '../../model/conflicts.js';
+import type { OperationStep, Scenario } from '../../../scenario/scenario.js';
 import { estimateLagMs } from '../../model/lag.js';
 import { createStepMatcher, type GroupLookup, type StepMatcher } from '../../model/step-address.js';
-import type { StepFault } from '../../model/step-faults.js';
 import { canTear } from '../../model/tearing.js';
 import {
   createGroupLookup,
   findWireSteps,
   formatStepLabel,
-  mayWrite,
   type WireStep,
   type WireTrace,
 } from '../../model/wire-steps.js';
@@ -34,7 +30,7 @@ import type { AimedFault } from './trial-faults.js';
  * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
  * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
  *
- * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults`. A step is a
+ * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults` in fault-plans.ts. A step is a
  * `WireStep`. For a commit that member n1 sends to db1, the fields that matter here are:
  *
  *   label: 'COMMIT', ordinal: 1      It is the request's first step with this label. `name` identifies it across traces.
@@ -158,7 +154,7 @@ export function studyRequest(
   };
 }
 
-const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
+export const labelOf = ({ label, ordinal }: WireStep) => formatStepLabel(label, ordinal);
 
 export const AT_ONCE = 'at once';
 
@@ -242,15 +238,14 @@ function planHoldsOf(
   const comparesReplies = readsAfter !== undefined || strict === true;
   const interrupting = holds.flatMap(({ step, isFirstConflict }) => (isFirstConflict ? [] : step));
   const redundant = listRedundantReads(held, interrupting, comparesReplies);
-  const tests = holds.map((hold): PlannedTest => {
-    const { name, plans } = toPatientTest(hold, labelOf(hold.step));
+  const tests = holds.flatMap((hold) => {
     // A user who sets a limit gets every hold within it.
     const savings = maxSteps === undefined && {
       isMinor: hold.step.isRead,
       isRedundant: redundant.includes(hold.step),
       transactionEnd: findTransactionEnd(held, hold.step),
     };
-    return { name, plans: plans.map((plan) => ({ ...plan, ...savings })) };
+    return withFlags([toPatientTest(hold, labelOf(hold.step))], savings || {});
   });
   if (maxSteps === 0) return tests;
 
@@ -268,115 +263,8 @@ function planHoldsOf(
   return tests;
 }
 
-/**
- * Returns a test for each crash and each loss that the service claims to tolerate. Crashes come first, because a member that exits
- * at a lost reply ends the run. For a step that n1 sends to a server, the tests are:
- *
- *   crash after COMMIT             The step arrives and takes effect, and n1 crashes before it hears of that (moment `request`).
- *   crash at the reply to ...      The reply has just left, and the member that the entry names crashes (moment `reply`).
- *   crash at ...                   The step is a message, and the worker that gets it crashes as it arrives (moment `delivery`).
- *   lost reply to COMMIT           The step takes effect, and its reply never reaches n1.
- *   lost request COMMIT            The step never arrives.
- *   crash before ...               n1 has answered its client, and crashes before a write that it did not await has arrived.
- */
-export function planFaults(
-  studied: StudiedRequest,
-  scenario: Scenario,
-  omit: (text: string) => void,
-  crashLimit?: ScenarioTrials['crashes'],
-): PlannedTest[] {
-  // These say whether the service claims to tolerate crashes, and lost messages.
-  const { crashes, loss } = faultModelOf(scenario);
-  const steps = limitSteps(studied.steps, scenario, omit);
-  if (studied.irregular.length > 0)
-    omit(`faults at ${studied.irregular.join(', ')}, which not every serial run of ${studied.request.operation} had`);
-  // The request has changed the state. If no step looks like a write, one of its reads must have called a function that writes.
-  // Any step may then be the write, so the reads get crashes and lost requests too.
-  const hasUnseenWrite = !steps.some(({ accesses }) => accesses.some(mayWrite));
-  const planAt = (kind: StepTestKind, step: WireStep) => planTestsAt(kind, step, studied, scenario);
-  // A read or an uncommitted write leaves nothing behind, so losing its reply is enough.
-  const isLastingCall = ({ accesses, effect }: WireStep) =>
-    accesses.length > 0 && (hasUnseenWrite || effect === 'lasting');
-  const unawaited = findUnawaitedWrite(steps);
-  const unsure = listUnsureRollbacks(steps);
-  const tests: PlannedTest[] = [];
-  if (crashes) {
-    const crashPoints = steps.filter((step) =>
-      crashLimit === undefined
-        ? hasUnseenWrite || isCrashPoint(step) || unsure.includes(step)
-        : crashLimit === 'one' && isAdapterRequest(step.exchange),
-    );
-    tests.push(...crashPoints.flatMap((step) => planAt('crash', step)));
-  }
-  if (crashes && unawaited) {
-    // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
-    const name = `crash before ${labelOf(unawaited)}`;
-    for (const { plans } of planAt('lose-request', unawaited))
-      tests.push({ name, plans: plans.map((one) => ({ ...one, crashesSender: true, isMinor: true })) });
-  }
-  if (loss) tests.push(...steps.flatMap((step) => planAt('lose-reply', step)));
-  if (loss) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
-  return tests;
-}
-
-type StepTestKind = 'crash' | 'lose-reply' | 'lose-request';
-
-/** Returns the tests of one kind at one step. `step.faults` lists what is possible there, and the scenario may exempt some members. */
-function planTestsAt(kind: StepTestKind, step: WireStep, studied: StudiedRequest, scenario: Scenario): PlannedTest[] {
-  // `step.faults` lists no lost requests. A request can be lost wherever its reply can, so those entries are used.
-  const listedKind = kind === 'crash' ? 'crash' : 'lose-reply';
-  const spared = listSparedMembers(scenario.definition, listedKind);
-  const possible = step.faults.filter((one) => one.kind === listedKind && !spared.includes(one.member));
-  const isInBackground = step.lagMs > studied.latencyMs;
-  return possible.map(({ member, moment }) => {
-    // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
-    const crashesReceiver = kind === 'crash' && member !== step.exchange.from;
-    const matches = createStepMatcher(step, moment === 'reply', studied);
-    const fault: AimedFault = { kind, victim: crashesReceiver ? 'to' : 'from', matches };
-    return {
-      name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
-      plans: [
-        { requests: [studied.request], fault, isInBackground, isLeased: step.isLeased, isMinor: kind === 'crash' },
-      ],
-    };
-  });
-}
-
-const LOSS_NAMES = { 'lose-reply': 'lost reply to', 'lose-request': 'lost request' };
-
-const CRASH_NAMES: Record<StepFault['moment'], string> = {
-  request: 'crash after',
-  delivery: 'crash at',
-  reply: 'crash at the reply to',
-};
-
-/**
- * A crash after a read or within a transaction is not tried, because it leaves the same state as a crash after the previous
- * lasting write. The exception is a crash at a delivery or at a reply, because the member may then have work to lose.
- */
-function isCrashPoint({ effect, faults }: WireStep): boolean {
-  return effect === 'lasting' || effect === 'repeated' || faults.some(({ moment }) => moment !== 'request');
-}
-
-/** A member that answers before its write has ended can crash in between. Returns the first such write. */
-function findUnawaitedWrite(steps: readonly WireStep[]): WireStep | undefined {
-  const { to: member, replied = Infinity } =
-    steps.findLast(({ exchange }) => isAdapterRequest(exchange))?.exchange ?? {};
-  return steps.find(
-    ({ effect, accesses, exchange: { from, end = 0 } }) =>
-      effect === 'lasting' && accesses.length > 0 && from === member && end > replied,
-  );
-}
-
-/**
- * In MySQL, a table may ignore transactions, as those of MyISAM do, so a crash before the commit may leave writes behind. Returns the
- * first and the last write of each MySQL transaction, as further places for a crash.
- */
-function listUnsureRollbacks(steps: readonly WireStep[]): WireStep[] {
-  const writes = steps.flatMap(({ exchange, accesses }) =>
-    exchange.protocol === 'mysql' && exchange.transaction === 'end' ? [accesses[0], accesses.at(-1)] : [],
-  );
-  return steps.filter(({ exchange }) => writes.includes(exchange));
+export function withFlags(tests: readonly PlannedTest[], flags: Partial<TrialPlan>): PlannedTest[] {
+  return tests.map(({ name, plans }) => ({ name, plans: plans.map((plan) => ({ ...plan, ...flags })) }));
 }
 
 /** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
