@@ -49,7 +49,7 @@ export interface FaultInjector extends FaultFilter {
   stop(then: () => void): void;
   /** Ends all faults and prevents new ones. */
   heal(): void;
-  /** Adds a fault that is controlled by scenario steps. Its number must be new. */
+  /** Adds a fault that is controlled by scenario steps. Its number must be new, and it may begin only once. */
   addFault(plan: PlannedFault): void;
   /** Begins or ends a fault that is controlled by scenario steps. */
   step(what: 'begin' | 'end', number: number, aliases?: NodeAliases): void;
@@ -80,6 +80,7 @@ export function createFaultInjector(
   const activationCounts = new Map<KeyedFault, number>();
   /** Faults that are due but wait for a node to hold their role. */
   const awaitingRole = new Set<KeyedFault>();
+  const added = new Set<KeyedFault>();
   const nodes = new Set(ports.targets.nodes);
   const { appliesTo, decide, randomFor } = createFaultDecider(seed, ports.targets, ports.services);
   const triggers = createFaultTriggers(plans, {
@@ -201,6 +202,17 @@ export function createFaultInjector(
     onAllOver = undefined;
   }
 
+  /** Shared members get thousands of faults, and each message is tested against all of `plans`. So those that are over are dropped. */
+  function addFault(plan: PlannedFault): void {
+    for (const old of added) {
+      if (!startCounts.has(old) || active.has(old) || awaitingRole.has(old) || slowFaults.has(old)) continue;
+      plans.splice(plans.indexOf(old), 1);
+      added.delete(old);
+    }
+    plans.push(withKey(plan));
+    added.add(plans.at(-1)!);
+  }
+
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
     const { options, trigger, only, entry } = plan;
     Object.assign(plan, replaceAliases({ options, trigger, only, entry }, aliases));
@@ -254,7 +266,7 @@ export function createFaultInjector(
       for (const plan of [...awaitingRole, ...armed, ...postponed.keys()]) cancel(plan);
       for (const plan of [...active.keys()]) end(plan);
     },
-    addFault: (plan) => void plans.push(withKey(plan)),
+    addFault,
     step(what, number, aliases = new Map()) {
       const plan = plans.find((one) => one.number === number);
       if (plan === undefined) return;
