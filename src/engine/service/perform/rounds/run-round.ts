@@ -16,6 +16,7 @@ import { explainsChange } from '../../plan/unseen-writes.js';
 import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';
 import { findSerialRuns, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
+import { performSample } from '../controls/samples.js';
 import { planFaults } from '../trial/fault-plans.js';
 import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
@@ -130,6 +131,7 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   }
   const isSameRequestAtTwoMembers = a.at !== b.at && crossTrial.idOf(a) === crossTrial.idOf(b);
   if (scenario.given?.length && isSameRequestAtTwoMembers) yield* requireSharedLogin(round, b);
+  yield* updateTallies(round, pair);
   for (const order of [pair, pair.toReversed()]) {
     yield* ensureSerialRun(round, order, 1);
     if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
@@ -140,6 +142,16 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
   yield* tests.runTests({ list: 'races', index }, () => [...plan(), ...(duringWork ?? [])]);
   yield* tests.forceOverlap({ list: 'races', index, name: AT_ONCE }, pair);
+}
+
+/**
+ * A crash may have reset a tally since it was last observed, or a trace may have advanced it. Unrecorded runs show its present value, so
+ * that the advances of the serial runs and races that follow are their own.
+ */
+function* updateTallies(round: Round, pair: OperationStep[]): TrialTask {
+  if (round.usesFreshMembers || round.runner.crossTrial.tallies.size === 0) return;
+  yield* performSample(round, pair);
+  if (pair[0].operation !== pair[1].operation) yield* performSample(round, pair.toReversed());
 }
 
 /**

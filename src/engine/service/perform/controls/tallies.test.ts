@@ -1,0 +1,33 @@
+import { type FakeService, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  createFakeScenario,
+  describeFakeRun,
+  shareFakeService,
+} from '../../../../../test/support/fake-service/run-fake.js';
+import { ATOMIC } from '../../../../../test/support/fake-service/services.js';
+
+const CHANGE = { change: { note: 0 } };
+
+/** `pay` and `change` raise one count in memory, under different locks. */
+function createService(): FakeService {
+  function* count(memory: Record<string, number>, lock: string) {
+    while (memory[lock]) yield* sleep(1);
+    memory[lock] = 1;
+    const next = (memory.count ?? 1000) + 1;
+    yield* set('count', next);
+    Object.assign(memory, { count: next, [lock]: 0 });
+  }
+  return {
+    pay: ({ memory }) => count(memory, 'pay'),
+    change: ({ memory }) => count(memory, 'change'),
+    cancel: ATOMIC.pay,
+  };
+}
+
+test('a crash that resets a tally does not hide a lost update in a later scenario', () => {
+  const first = createFakeScenario(['pay', 'pay']);
+  const { compare } = shareFakeService(createService(), first);
+  const earlier = [first, createFakeScenario([CHANGE, CHANGE]), createFakeScenario(['cancel'])];
+  expect(earlier.map((scenario) => compare(scenario).verdict.verdict)).toEqual(['pass', 'pass', 'pass']);
+  expect(describeFakeRun(compare(createFakeScenario(['pay', CHANGE])))).toMatch(/^fail: compare\/no-serial-order/);
+});
