@@ -110,6 +110,17 @@ testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', a
   expect(text).toContain('the search for them would have used up --for');
 });
 
+testWith(QUOTES)('with a baseline, --for does not change which scenarios the suite has', async () => {
+  const { code, text } = await conformWith(QUOTES, '--for', '1ms', '--baseline', join(out, 'baseline.txt'));
+  expect([code, text.includes('would have used up --for')]).toEqual([0, false]);
+});
+
+testWith(QUOTES)('--fail-fast in the first races lists the search that it leaves out', async () => {
+  const { code, titles, text } = await conformWith(QUOTES, '--config', 'mode=two-races', '--fail-fast');
+  expect([code, titles]).toEqual([1, ['compare price + price']]);
+  expect(text).toContain('the suite stopped before the search for them');
+});
+
 testWith(QUOTES)('a session that is cached in memory costs another "given" for each trial, and no start', async () => {
   const { code, work } = await conformWith(join(dirname(QUOTES), 'sessions.yaml'));
   expect([code, work.match(/start/g)?.length]).toEqual([0, 2]);

@@ -13,7 +13,8 @@ import type { DerivedScenario, DerivedSuite, ScriptTracer, SuiteInputs } from '.
  * 1. The *brief* suite needs only a state in which each operation works. Its first races can run at once.
  * 2. The whole suite follows.
  *
- * After the deadline, no further script is traced, and the suite is the brief one of the operations that have worked so far.
+ * After the deadline, no further script is traced, and the suite is the brief one of the operations that have worked so far. A baseline
+ * needs the whole suite, because it lists findings by scenario, and a brief suite may show the same finding in another.
  */
 
 export interface Stages {
@@ -23,14 +24,16 @@ export interface Stages {
   onBrief?: ((suite: DerivedSuite) => Promise<boolean>) | undefined;
 }
 
-const OUT_OF_TIME = 'Further states, limits and reads that write: the search for them would have used up --for.';
+const NOT_IN_BRIEF_SUITE = 'Further states, limits and reads that write';
+const OUT_OF_TIME = `${NOT_IN_BRIEF_SUITE}: the search for them would have used up --for.`;
+const STOPPED = `${NOT_IN_BRIEF_SUITE}: the suite stopped before the search for them.`;
 
 export async function deriveInStages(
   inputs: SuiteInputs,
   trace: ScriptTracer,
   { deadline = Infinity, onBrief }: Stages,
 ): Promise<DerivedSuite> {
-  if (deadline === Infinity && onBrief === undefined) return deriveSuite(inputs, trace);
+  if (inputs.needsAllFindings || (deadline === Infinity && onBrief === undefined)) return deriveSuite(inputs, trace);
   const hasNoRules = chooseComparisonUse(inputs.pilot, inputs.hasAddedCheckers) === 'alone';
   const traces = new Map<string, Promise<TracedRun | undefined>>();
   const working: OperationRow[] = [];
@@ -61,8 +64,10 @@ export async function deriveInStages(
     const operations = working.map(({ operation }) => operation);
     return markOutOfTime((await derive({ isBrief: true, operations }, () => false))!);
   }
+  if (brief.isDiagnostic) return brief;
   const first = onBrief ? listFirstRaces(brief) : [];
-  if (brief.isDiagnostic || (await onBrief?.({ ...brief, scenarios: first })) === false) return brief;
+  const wantsMore = (await onBrief?.({ ...brief, scenarios: first })) ?? true;
+  if (!wantsMore) return { ...brief, omissions: [...brief.omissions, STOPPED] };
   const whole = (await derive({}, () => !inputs.isWanted)) ?? markOutOfTime(brief);
   // The user has seen the numbers of the first races, so those keep their places.
   const moveFirst = (one: DerivedScenario) =>

@@ -84,7 +84,7 @@ export interface SuiteInputs {
   sharesMembers?: boolean;
   /** Set for `conform --dry-run`, which only shows what each operation does. */
   isDryRun?: boolean | undefined;
-  /** Set for a baseline, behind whose findings a new one must not hide. */
+  /** Set for a baseline. All scripts are then traced, and no trial is skipped after a finding, which could hide a new one. */
   needsAllFindings?: boolean;
   /** Leaves out the scenarios that take further traces, such as races near a limit. */
   isBrief?: boolean;
