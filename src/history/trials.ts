@@ -136,7 +136,7 @@ export interface TrialsEvent {
   restoreError?: string;
   /** How many of the serial runs an earlier scenario on the same members has performed. */
   borrowedRuns?: number;
-  /** The tests that missed their step, which further serial runs have then lacked too. It was a timer's, and not the request's. */
+  /** The tests of the last round that missed their step, which further serial runs then lacked too. A timer had sent that step. */
   withdrawn?: TrialTest[];
   /** Why the trials ended early, and the name of the test that had begun last. */
   problem?: string | undefined;

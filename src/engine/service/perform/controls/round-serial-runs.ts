@@ -1,4 +1,6 @@
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
+import type { TrialRequest } from '../../../../history/trials.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { limitTimerWatch } from '../../waits.js';
@@ -73,6 +75,7 @@ export function* addSerialRun(
   obtainRun = performSerialRun,
 ): TrialTask<boolean> {
   const { observation: settled, trace } = yield* obtainRun(round, order);
+  if (order.length === 1) requireSameSuccess(round, settled.requests[0]);
   const runCount = tracesOf(round, order).push(trace);
   let late = settled;
   if (furtherWait !== undefined) {
@@ -90,6 +93,16 @@ export function* addSerialRun(
   yield* controlVariation(round, order);
   if (round.serial.unsteady) throw new UnsteadyError(round.serial.unsteady);
   return haveDifferentStates(round, settled, late);
+}
+
+/**
+ * Throws UnsteadyError if a request that has succeeded alone fails after a repeated `given`. If a member's rate limit refuses all
+ * further requests, the serial runs agree, but the trials would test nothing.
+ */
+function requireSameSuccess({ runner: { succeeded }, repeatsGiven }: Round, request: TrialRequest): void {
+  const earlier = succeeded.get(request.id);
+  if (isAcknowledged(request)) succeeded.set(request.id, request);
+  else if (earlier && repeatsGiven) throw new UnsteadyError({ paths: [], requests: [earlier, request] });
 }
 
 /** Performs a serial run, and records its observation. */

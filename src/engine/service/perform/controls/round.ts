@@ -36,7 +36,7 @@ import { followTallies } from './tallies.js';
 /** The requests of a serial run, such as `[book, cancel]`. The empty order is the idle run. */
 export type Order = readonly OperationStep[];
 
-/** `usesFreshMembers` and `wait` keep the values with which the round began, even if the runner's wait is shortened later. */
+/** The fields of the mode keep the values with which the round began, even if the runner's wait is shortened later. */
 export interface Round extends TrialMode {
   /** Counts from 1. The history calls it `series`. */
   number: number;
@@ -62,6 +62,8 @@ export interface Round extends TrialMode {
    * may leave the service stuck, and when a timeout has been recorded despite the repetitions.
    */
   repeatsTimeouts: boolean;
+  /** The tests that were given up, because further serial runs have lacked their step too. */
+  withdrawn: TrialTest[];
   /** The index of the latest observation in the history. */
   lastEvent: number;
 }
@@ -81,11 +83,12 @@ export class NewRoundError extends Error {}
 
 export function beginRound(runner: TrialRunner, number: number): Round {
   const { crossTrial } = runner;
-  const { usesFreshMembers, wait } = runner.mode();
+  const { usesFreshMembers, repeatsGiven = false, wait } = runner.mode();
   const round: Round = {
     number,
     runner,
     usesFreshMembers,
+    repeatsGiven,
     wait,
     references: [],
     serial: studyReferences(runner, []),
@@ -96,6 +99,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     searchedForCounters: new Set(),
     postponedColumns: new Set(),
     repeatsTimeouts: runner.pace.isRealTime,
+    withdrawn: [],
     lastEvent: 0,
   };
   // What the members' own timers change is known from an earlier round or scenario, and is still true. So it is
@@ -209,7 +213,7 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   return isAcknowledged(request) && hasError(request) && isUnusual;
 }
 
-/** A form reports a failure by a redirect too, as to `/invalid-link`. So only the redirect of the serial runs acknowledges a request. */
+/** A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its recorded reply is that of the serial runs. */
 function isOtherRedirect({ serial }: Round, request: TrialRequest): boolean {
   const { status } = Object(request.reply);
   const [alone] = serial.find([request]);

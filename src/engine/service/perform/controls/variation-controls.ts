@@ -121,7 +121,7 @@ function* testSuspects(round: Round, order: Order, suspects: readonly string[]):
   const untested = suspects.filter((path) => !crossTrial.columnsDifferingBetweenStarts.has(path));
   const needsStarts = untested.length > 0 && !pace.isDryRun;
   // A repeated `given` may itself take numbers from memory. Two starts are too costly to find that out, while other attempts are left.
-  if (needsStarts && round.runner.mode().repeatsGiven) throw new UnsteadyError({ paths: untested });
+  if (needsStarts && round.repeatsGiven) throw new UnsteadyError({ paths: untested });
   if (needsStarts) yield* ruleOutMemory(round, order, untested);
   const handled = pace.isDryRun ? round.postponedColumns : crossTrial.columnsDifferingBetweenStarts;
   for (const path of untested) handled.add(path);

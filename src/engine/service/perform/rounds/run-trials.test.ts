@@ -164,3 +164,14 @@ test('a generated ID that a read returns only after the update causes no note', 
   };
   expect(describeFakeRun(runFakeService(service, createFakeScenario(['pay', 'show'])))).toBe('pass');
 });
+
+test('a request that is refused after each new "given" gets fresh members, which show its race', () => {
+  const limited: FakeService = {
+    *pay(member) {
+      member.memory.requests = (member.memory.requests ?? 0) + 1;
+      return member.memory.requests > 2 ? 429 : ((yield* LOST_UPDATE.pay(member)) ?? 200);
+    },
+  };
+  const scenario = { ...RACE, given: [{ operation: 'login', arguments: {} }] } as typeof RACE;
+  expect(describeFakeRun(runFakeService(limited, scenario))).toMatch(/^fail: compare\/no-serial-order/);
+});

@@ -7,7 +7,7 @@ import { createScenarioDriver } from '../../../run/drivers/scenario-driver.js';
 import type { Scenario } from '../../../scenario/scenario.js';
 import { chooseTrialPace, type TrialPace, toDryRunPace } from '../../waits.js';
 import { UNMOVED_COUNTERS } from '../controls/moved-counters.js';
-import { beginRound, NewRoundError, RememberedError, UnsteadyError } from '../controls/round.js';
+import { beginRound, NewRoundError, RememberedError, type Round, UnsteadyError } from '../controls/round.js';
 import { type CrossTrialState, createCrossTrialState } from '../trial/cross-trial-state.js';
 import { awaitCallback, startTask, type TrialTask } from '../trial/task.js';
 import { RepeatedGivenError, RestoreError, TrialError, type TrialPorts } from '../trial/trial-ports.js';
@@ -33,6 +33,7 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *   an equal request was once refused (UnsteadyError)            slow
  *   a store could not be restored (RestoreError)                 given and slow
  *   a value comes from a member's memory (RememberedError)       all but fresh
+ *   `given` has failed when it was repeated                      all but fresh
  *   no request changed a store, and there is a final read        all but fresh
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
@@ -43,7 +44,8 @@ type Attempt = TrialMode & { name: 'usual' | 'anew' | 'given' | 'slow' | 'fresh'
 interface Progress {
   /** The current attempt. */
   attempt: Attempt;
-  roundNumber: number;
+  /** The latest round. */
+  round?: Round;
   lastTest?: string;
   /** Set if the latest attempt that failed did so because a store could not be restored. */
   restoreError?: string | undefined;
@@ -79,24 +81,24 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   const { run } = ports;
   const pace = chooseTrialPace(run.scenario, run.host.kind);
   const attempts = listAttempts(ports, crossTrial, pace);
-  const progress: Progress = { attempt: attempts[0], roundNumber: 0 };
+  const progress: Progress = { attempt: attempts[0] };
   const runner = createTrialRunner(ports, crossTrial, pace, () => progress.attempt);
 
   /** Runs all trials, and records how they have ended. */
   function* perform(): TrialTask<TrialsEvent> {
     const firstNumber = crossTrial.trialCount + 1;
     const problem = yield* tryAttempts(runner, attempts, progress);
-    const { attempt, roundNumber, restoreError, lastTest } = progress;
+    const { attempt, round, restoreError, lastTest } = progress;
     const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
       ({ observation }) => observation.number < firstNumber,
     );
     // Only a first round reuses the runs of other scenarios.
-    const borrowedRuns = roundNumber === 1 ? fromEarlierScenarios.length : 0;
+    const borrowedRuns = round?.number === 1 ? fromEarlierScenarios.length : 0;
     const ending: TrialsEvent = {
       omissions: [...runner.state.omissions, ...(crossTrial.unmoved ? [UNMOVED_COUNTERS] : [])],
       ...(attempt.name === 'fresh' && { neededFreshMembers: true, ...(restoreError && { restoreError }) }),
       ...(borrowedRuns > 0 && { borrowedRuns }),
-      ...(runner.withdrawn.length > 0 && { withdrawn: runner.withdrawn }),
+      ...(round && round.withdrawn.length > 0 && { withdrawn: round.withdrawn }),
       ...(problem && { problem, lastTest }),
     };
     run.record({ v: 'run', k: 'trials', body: JSON.stringify(ending) });
@@ -155,7 +157,7 @@ const NO_STORED_CHANGE: Setback = {
   useless: ON_USED_MEMBERS,
 };
 
-/** This is the table at the top of the file. Any other error is thrown again. */
+/** Applies the table at the top of the file to a failed restore or to unequal serial runs. Any other error is thrown again. */
 function toSetback(error: unknown, { usesFreshMembers }: Attempt): Setback {
   if (error instanceof RestoreError)
     return { cause: `Touchstone ${error.message}`, useless: ['given', 'slow'], restoreError: error.message };
@@ -248,7 +250,8 @@ function* runAttempt(runner: TrialRunner, progress: Progress): TrialTask<boolean
 
   for (;;) {
     try {
-      return yield* runRound(beginRound(runner, ++progress.roundNumber), { onMeasured, onTest });
+      progress.round = beginRound(runner, (progress.round?.number ?? 0) + 1);
+      return yield* runRound(progress.round, { onMeasured, onTest });
     } catch (error) {
       if (!(error instanceof NewRoundError)) throw error;
       crossTrial.saved?.serialRuns.clear();

@@ -39,11 +39,14 @@ import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './fo
  * and observations are recorded, which may explain the difference. That is slow. So the symptoms of each subject are remembered, and a
  * later trial that shows only those is not investigated again.
  *
+ * A plan is skipped if it would nearly repeat another, or if it is minor and its subject has a finding (`isNeeded`). A test is withdrawn if
+ * it keeps missing its step, and the latest serial runs lack that step too. The report lists both as not tested.
+ *
  * A scenario that only confirms an earlier finding names that test as `first`. The test then runs before the others, several times.
  */
 
-const AFTER_FINDING = 'some trials of requests that already have a finding (--baseline tries them)';
-const REPETITIONS = `trials that would nearly repeat another (--max-steps ${DEFAULT_MAX_STEPS} tries them)`;
+const OMITTED_AFTER_FINDING = 'some trials of requests that already have a finding (--baseline tries them)';
+const OMITTED_REPETITIONS = `trials that would nearly repeat another (--max-steps ${DEFAULT_MAX_STEPS} tries them)`;
 
 export type TestRunner = ReturnType<typeof createTestRunner>;
 
@@ -74,17 +77,18 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
   const isFinished = (subject: string) =>
     knownSymptoms.has(subject) && (first !== undefined || hasWaiver(round, subject));
 
-  /** The transactions whose locks have blocked the other request, by their last steps. Of their further holds, only the last differs. */
-  const blocking = new Set<WireStep | undefined>();
+  /** The ends of the transactions that have blocked the other request. Their locks last, so they are held again only at their end. */
+  const blocking = new Set<WireStep>();
 
   function isNeeded(name: string, { requests, isMinor, isRedundant, transactionEnd }: TrialPlan): boolean {
     const subject = subjectOf(requests);
     // The report should show the worse harm, so the test to confirm is repeated while only its replies have been wrong.
     if (isNamed(name, first)) return !withWrongData.has(subject);
     if (isFinished(subject)) return false;
-    const isRepetition = isRedundant || blocking.has(transactionEnd);
+    const isRepetition = isRedundant || (transactionEnd !== undefined && blocking.has(transactionEnd));
     const isAfterFinding = brief && isMinor && knownSymptoms.has(subject);
-    if (isRepetition || isAfterFinding) runner.state.omissions.add(isRepetition ? REPETITIONS : AFTER_FINDING);
+    if (isRepetition || isAfterFinding)
+      runner.state.omissions.add(isRepetition ? OMITTED_REPETITIONS : OMITTED_AFTER_FINDING);
     return !isRepetition && !isAfterFinding;
   }
 
@@ -136,7 +140,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       yield* addSerialRun(round, plan.requests.slice(0, 1));
       // Or a timer has sent the step in the first serial runs, by chance.
       if (attempt < TRIAL_ATTEMPTS || planTests().some(({ name }) => name === test.name)) continue;
-      runner.withdrawn.push(test);
+      round.withdrawn.push(test);
       runner.state.omissions.add(`the trial "${test.name}", because not every serial run had its step`);
     }
   }
@@ -194,7 +198,7 @@ function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requ
 function* ruleOutShortTallies(round: Round, race: TrialEvent, { requests }: TrialPlan): TrialTask {
   const listShort = () => listShortTallies(round.runner.crossTrial, round.serial, race);
   if (round.usesFreshMembers || listShort().length === 0) return;
-  // The earlier serial runs may have come before the tally was known, or after an advance that nobody has seen.
+  // The earlier serial runs may have come before the tally was known, or after a request that has advanced it without an observation.
   for (const order of [requests, requests.toReversed()]) if (!order[0].follows) yield* addSerialRun(round, order);
   if (listShort().length > 0) throw new RememberedError({ paths: listShort() });
 }

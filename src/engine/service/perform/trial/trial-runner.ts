@@ -1,5 +1,5 @@
 import type { PendingWorkReport } from '../../../../history/pending-work.js';
-import type { TrialEvent, TrialRequest, TrialTest } from '../../../../history/trials.js';
+import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import type { PlannedFault } from '../../../../runtime/faults/fault.js';
 import { EPOCH_SECONDS } from '../../../../runtime/hosts/sim/clock.js';
 import { epochOfDate } from '../../../../support/member-date.js';
@@ -49,8 +49,8 @@ export interface TrialRunner {
   pace: TrialPace;
   /** Resets and reads the service's data. */
   state: ServiceState;
-  /** See TrialsEvent. */
-  withdrawn: TrialTest[];
+  /** The requests that have succeeded alone in any round, by their IDs. */
+  succeeded: Map<number, TrialRequest>;
   /** The member at which the latest fault was aimed. */
   lastVictim?: string;
   /** The mode changes if serial runs do not repeat, and when the work of the requests has been measured. */
@@ -127,7 +127,7 @@ export function createTrialRunner(
     return Math.round(1000 * startSeconds + context.now() / 1e6);
   }
 
-  return { ports, crossTrial, pace, state, withdrawn: [], mode, begin, send, settle, addFault, readClock };
+  return { ports, crossTrial, pace, state, succeeded: new Map(), mode, begin, send, settle, addFault, readClock };
 }
 
 /**
