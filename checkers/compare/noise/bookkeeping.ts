@@ -18,7 +18,8 @@ import { isWrittenTime, readAmount } from './words.js';
  * credit and a top-up adds 100, the credits are compared. If a timer changes a number that an update changes in another way, the two
  * changes cannot be told apart. Such a column is *contested*, and leaves the result undecided.
  *
- * A time of last use is bookkeeping too, if the service renews it only now and then, such as once a minute.
+ * A time of last use is bookkeeping too, if the service renews it only now and then, such as once a minute. So is the data of a rare timer,
+ * which the engine finds and records as `noise.timed`.
  *
  * A path is the name of a table, or of a column as in `users.last_seen_at`. A run is a `TrialEvent` here, which is one reading of
  * the stores. It is `settled` if it was made when the background work had ended, and `late` if it was made after a long wait.

@@ -14,7 +14,7 @@ import { planRuns } from '../run/plan-runs.js';
 import type { ConformHooks } from './conform-hooks.js';
 
 /** What all runs of one command share. */
-export interface SuiteSurroundings {
+export interface SuiteContext {
   context: AppContext;
   hooks: ConformHooks;
   sessions: SessionPool;
@@ -31,8 +31,8 @@ const WAIT_TOLERANCE = 50e6;
 /** An undecided run has no verdict yet, because a later scenario may do what it has not. */
 const hasVerdict = ({ code }: FinishedRun) => code === EXIT.asExpected || code === EXIT.notAsExpected;
 
-export function createFirstRaces(surroundings: SuiteSurroundings) {
-  const { context, hooks, sessions, signal, deadline } = surroundings;
+export function createFirstRaces(suiteContext: SuiteContext) {
+  const { context, hooks, sessions, signal, deadline } = suiteContext;
   const finished: { scenario: Scenario; run: FinishedRun }[] = [];
 
   /** Stops at the first scenario that does not pass, because the order of the others depends on its finding. Returns false if none may follow. */
@@ -44,8 +44,8 @@ export function createFirstRaces(surroundings: SuiteSurroundings) {
       sessions,
       isOver: () => performance.now() >= deadline,
       shouldStop: ({ code }) => code !== EXIT.asExpected,
-      // It makes later starts cheaper. The pool keeps its result for the suite.
-      afterLocalRun: async () => void (await repeatFirstRequests(surroundings)),
+      // The repetition also tests the snapshots, which make later starts cheaper. The pool keeps its result for run-suite.ts.
+      afterLocalRun: async () => void (await repeatFirstRequests(suiteContext)),
       onRun(run) {
         if (run.errorText === undefined) finished.push({ scenario: planned[run.index].scenario, run });
         if (hasVerdict(run))
@@ -55,19 +55,20 @@ export function createFirstRaces(surroundings: SuiteSurroundings) {
     return !signal.aborted && !(request.failFast && finished.at(-1)?.run.code === EXIT.notAsExpected);
   }
 
+  /** Returns the run that stands for a scenario of the whole suite, if there is one. */
   function find(scenario: Scenario): FinishedRun | undefined {
     return finished.find((early) => canReplace(early.scenario, scenario))?.run;
   }
 
-  return {
-    run,
-    /** Returns the run that stands for a scenario of the whole suite, if there is one. */
-    find,
-    wasReported: (scenario: Scenario) => [find(scenario) ?? []].flat().some(hasVerdict),
-  };
+  function wasReported(scenario: Scenario): boolean {
+    const early = find(scenario);
+    return early !== undefined && hasVerdict(early);
+  }
+
+  return { run, find, wasReported };
 }
 
-/** The whole suite may have moved a race with other arguments to a further state, so the early scenario may have more races. */
+/** Returns whether `early` has run all trials of `final`. The whole suite may have moved a race with other arguments to a further state, so the early scenario may have more races. */
 function canReplace(early: Scenario, final: Scenario): boolean {
   const [earlier, later] = [early, final].map(({ source }) => {
     const { trials: { races = [], wait: _wait, ...trials } = {}, digest: _digest, ...others } = Object(source);
@@ -82,7 +83,7 @@ function canReplace(early: Scenario, final: Scenario): boolean {
 }
 
 /** Simulates the first requests of the shared members a second time, unless that has been done. Returns both histories. */
-export function repeatFirstRequests({ context, sessions, signal }: SuiteSurroundings) {
+export function repeatFirstRequests({ context, sessions, signal }: SuiteContext) {
   const progress = context.openProgress();
   const onProgress = () => progress.show('repeating', 'the first requests, to test that the members are deterministic');
   return sessions.repeatFirstTraces({ host: { kind: 'sim' }, signal, onProgress }).finally(progress.clear);

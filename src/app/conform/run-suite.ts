@@ -4,6 +4,7 @@
  * A scenario runs once for each seed, and is numbered from 1. A finished run passes three stages. The simulation guard may repeat
  * it, to test that the simulation is deterministic. The seed merger holds it back while its verdict depends on other runs, as when
  * only another seed can show that a transfer ever succeeds. The collector then calls the hooks, and keeps it for the summary.
+ * The runs of first-races.ts have ended already, and only pass these stages.
  */
 
 import { dirname } from 'node:path';
@@ -33,14 +34,14 @@ import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
 import { listKnownFindings } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
-import { type FirstRaces, repeatFirstRequests, type SuiteSurroundings } from './first-races.js';
+import { type FirstRaces, repeatFirstRequests, type SuiteContext } from './first-races.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
 
-export interface SuiteRunOptions extends SuiteSurroundings {
+export interface SuiteRunOptions extends SuiteContext {
   request: RunRequest;
   firstRaces: FirstRaces;
 }

@@ -90,9 +90,10 @@ export function executeRuns(
   );
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
-  const earlier = tasks.flatMap(({ index }) =>
-    [observer.findEarlier?.(index) ?? []].flat().map((run) => ({ ...run, index })),
-  );
+  const earlier = tasks.flatMap(({ index }) => {
+    const run = observer.findEarlier?.(index);
+    return run === undefined ? [] : { ...run, index };
+  });
   const waiting = tasks.filter((task) => !earlier.some(({ index }) => index === task.index));
   let finishedCount = 0;
   let hasStopped = false;

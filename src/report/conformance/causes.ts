@@ -3,12 +3,13 @@ import { findingIdOf } from '../../../checkers/core/finding-id.js';
 import { FAULT_PARTNER, listWaiverParts } from '../../history/trials.js';
 
 /**
- * One missing lock shows in many pairs of operations. Those findings are a *cause*, which is confirmed and reported once. Only the data
+ * One missing lock shows in many pairs of operations. Those findings are a *cause*, which is confirmed and reported once. The data
  * that differs says which findings belong together:
  *
  *   add + add      carts.total, lines.count    the first finding of a cause
  *   drop + drop    carts.total                 the same cause, because it differs in a part of that data
  *   add + ship     carts.total, carts.state    the same cause, because it shares both data and an operation with the first
+ *   add + add      only the replies            the same cause, because the same pair has left wrong data
  *   name + name    carts.name                  another cause, although the table is the same
  *   add + fault    carts.total                 another cause, because a lock does not make two writes atomic
  *
@@ -50,7 +51,7 @@ export function hasKnownCause(finding: Symptom, known: readonly Symptom[]): bool
 
 function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
   const [first] = cause;
-  // Such a finding differs only in its replies, as a race may whose other trials leave wrong data.
+  // Such a finding differs only in its replies. Other trials of the same race may have left wrong data.
   if (finding.paths.length === 0)
     return cause.some(
       ({ name, subject, paths }) => name === finding.name || (subject === finding.subject && paths.length > 0),

@@ -296,7 +296,10 @@ async function addControl(
   };
 }
 
-/** Returns whether `other` has a lasting step, such as a commit, that `usual` lacks. The client's request does not count, because its path may have another ID. */
+/**
+ * Returns whether `other` has a lasting step, such as a commit, that `usual` lacks. The client's request does not count, because its
+ * path may have another ID.
+ */
 function hasNewWrite(usual: ScriptTrace, other: ScriptTrace): boolean {
   const writes = other.steps.filter(({ effect, exchange }) => effect === 'lasting' && !isAdapterRequest(exchange));
   return writes.some(({ id }) => !usual.steps.some((step) => step.id === id));

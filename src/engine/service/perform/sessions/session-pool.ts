@@ -21,7 +21,8 @@ import { UnusableMembersError } from './store-marks.js';
  *
  * The `conform` command calls the pool in this order:
  * 1. `trace`, for each script from which the suite is derived. A script is a scenario that only sends requests, without faults.
- * 2. `compare`, for each derived scenario that `canShareMembers` accepts. It runs the scenario's trials.
+ * 2. `compare`, for each derived scenario that `canShareMembers` accepts. It runs the scenario's trials. The first races may come before
+ *    the last traces.
  * 3. `watchSerialRuns`, in real time, while fresh members confirm the finding of a fault.
  *
  * A dry run calls `preview` instead of the last two.
@@ -38,7 +39,7 @@ interface FirstTraces {
   scripts: ({ scenario: Scenario } & TraceSettings)[];
   /** The whole history of the session after the last script. */
   history: Uint8Array;
-  /** Set once trials have run, which a later trace would have in its history. */
+  /** Set once trials have run. No later script is added, because the history would then include those trials. */
   isComplete?: boolean;
 }
 
@@ -240,6 +241,7 @@ async function repeatTraces(
     if (!isDueToSnapshots(error, snapshots)) throw error;
     return undefined;
   });
+  if (options.signal?.aborted) return undefined;
   const isEqual = repeated !== undefined && firstDivergence(history, repeated) === undefined;
   reviewSnapshots(snapshots, isEqual);
   // Only a start without a snapshot shows that a difference is due to the members.

@@ -38,7 +38,7 @@ export interface CrossTrialState {
    * was tested. For example, `bookings.code` has `{book}`. variation-controls.ts adds to this and to the next field, so that it tests each once.
    */
   generatedColumns: Map<string, Set<string>>;
-  /** By the path of their column. */
+  /** The tallies, by the path of their column. */
   tallies: Map<string, Tally>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
@@ -50,7 +50,7 @@ export interface CrossTrialState {
   freshStartTime?: number;
   /** Where each table or key that has changed so far was read, by its name. */
   sources: Map<string, DataSource>;
-  /** What earlier members of the command have shown too. */
+  /** All sessions of a command share this object, so it outlasts these members. */
   givenLimits: GivenLimits;
   /** The serial runs that the current scenario has used. Its history must include them, even if another scenario performed them. */
   usedSerialRuns: RecordedSerialRun[];

@@ -51,10 +51,11 @@ export function* runPlan(runner: TrialRunner, plan: TrialPlan): TrialTask<Perfor
   return { ...trial, ...(wasSentInTurn && { wasSentInTurn }), ...(skipsLocked.length > 0 && { skipsLocked }) };
 }
 
-/** Call after a race. Returns whether the second request has waited until the hold of the first ended. A real one may just have been slow. */
+/** Call after a race. Returns whether the second request has waited until the hold of the first ended. In real time, it may just have been slow. */
 export function wasSecondBlocked({ crossTrial, pace }: TrialRunner, { fault }: TrialPlan): boolean {
   const [, second] = crossTrial.traffic.sent.filter(isAdapterRequest);
-  return !pace.isRealTime && fault?.kind === 'hold' && (second?.replied ?? 0) - second?.start >= fault.limit!;
+  if (pace.isRealTime || fault?.kind !== 'hold' || second?.replied === undefined) return false;
+  return second.replied - second.start >= fault.limit!;
 }
 
 function* runAtOnce(runner: TrialRunner, plan: TrialPlan): TrialTask<PerformedTrial> {

@@ -28,7 +28,7 @@ import { markBeforePreparation } from './unserved-requests.js';
  * and after each trial. A scenario's `readsAfter` take their place, and are sent only after a trial, to show a stale cache.
  */
 export interface ServiceState {
-  /** With `usesFreshMembers`, all members start anew with empty disks, and the final read is part of the state. */
+  /** With `usesFreshMembers`, all members start anew with empty disks, and the final read is part of the state. With `repeatsGiven`, the same members prepare the state again. */
   reset(mode: { usesFreshMembers: boolean; repeatsGiven?: boolean }): TrialTask;
   /** Starts all members anew, and saves the state for the resets that follow. */
   startAfresh(): TrialTask;

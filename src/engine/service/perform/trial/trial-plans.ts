@@ -30,8 +30,8 @@ import type { AimedFault } from './trial-faults.js';
  * If `book` sends `SELECT seats` and then `UPDATE seats`, its race with itself gets tests such as "at once" and "book held at UPDATE
  * seats". Under faults it gets "crash after UPDATE seats", "lost reply to UPDATE seats" and so on. `omit` receives what is not tested.
  *
- * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults` in fault-plans.ts. A step is a
- * `WireStep`. For a commit that member n1 sends to db1, the fields that matter here are:
+ * The caller runs `studyRequest` for each request, and passes two of the results to `planRace`, or one to `planFaults` in fault-plans.ts.
+ * A step is a `WireStep`. For a commit that member n1 sends to db1, the fields that matter here are:
  *
  *   label: 'COMMIT', ordinal: 1      It is the request's first step with this label. `name` identifies it across traces.
  *   exchange: {from: 'n1', to: 'db1', message: 'COMMIT', replied, end}
@@ -40,7 +40,7 @@ import type { AimedFault } from './trial-faults.js';
  *   effect: 'lasting'                The others are `pending` (as for an uncommitted write), `none`, and `repeated` (inside a loop).
  *   lagMs: 4, afterReplyMs: -2       It began 4 ms after the client's request, and 2 ms before the reply to the client.
  *   faults: [{kind: 'crash', member: 'n1', moment: 'request'}, {kind: 'lose-reply', member: 'db1', moment: 'request'}, ...]
- *                                    What can go wrong here. `planTestsAt` turns each entry into a test.
+ *                                    What can go wrong here. fault-plans.ts turns each entry into a test.
  */
 
 /** One way to run a test, which gives one trial. It has two requests for a race, and otherwise one. A hold counts as a fault. */
