@@ -225,13 +225,13 @@ function counting(usesLock: boolean): Check {
   });
 }
 
-function redirectingAfterErrorTo(page: string): Check {
+function redirectingAfterErrorTo(page: string, describe = (path: string): string | null => `See ${path}`): Check {
   return fake(FAULTS, function* () {
     try {
       yield* add('total', 5);
-      return { status: 302, body: 'See /thanks' };
+      return { status: 302, body: describe('/thanks') };
     } catch {
-      return { status: 302, body: `See ${page}` };
+      return { status: 302, body: describe(page) };
     }
   });
 }
@@ -299,6 +299,10 @@ const CASES: Record<JudgmentName, Case> = {
   },
   'leased-job': { spared: leavingJobIn('unacked_index'), verdict: 'unknown', accused: leavingJobIn('processing') },
 };
+
+test('a redirect that does not show where it leads is no evidence of a lost write', () => {
+  expect(redirectingAfterErrorTo('/sorry', () => null)().verdict).toBe('pass');
+});
 
 describe.each(Object.keys(CASES) as JudgmentName[])('%s', (name) => {
   const { spared, accused, noted, verdict = 'pass' } = CASES[name];

@@ -123,9 +123,10 @@ export const JUDGMENTS = {
     hides: 'A success with a warning, whose write is lost',
   },
   'other-redirect': {
-    rule: 'After a fault, a redirect is a refusal if it leads elsewhere than in the serial runs',
+    rule: 'After a fault, a redirect is a refusal unless its recorded reply shows that it leads where it does in the serial runs',
     spares: 'A form that redirects to an error page',
-    hides: 'A second page of success, whose write is lost',
+    hides:
+      'A lost write behind a second page of success, or behind an empty redirect whose `Location` no reference names',
   },
   'expired-lock': {
     rule: 'If a hold may have outlasted a lock, only the state and two successes count',

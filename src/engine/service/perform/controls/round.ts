@@ -213,11 +213,15 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   return isAcknowledged(request) && hasError(request) && isUnusual;
 }
 
-/** A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its recorded reply is that of the serial runs. */
+/**
+ * A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its recorded reply is
+ * that of the serial runs, and has a body or a header that shows where it leads.
+ */
 function isOtherRedirect({ serial }: Round, request: TrialRequest): boolean {
-  const { status } = Object(request.reply);
+  const { status, body, headers } = Object(request.reply);
   const [alone] = serial.find([request]);
   if (!isAcknowledged(request) || !(status >= 300 && status < 400) || alone === undefined) return false;
+  if (!body && !headers) return true;
   return subtractStates(serial.replyOf(request), serial.replyOf(alone.requests[0])).length > 0;
 }
 
