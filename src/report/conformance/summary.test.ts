@@ -133,7 +133,7 @@ test('gives the reason why a derived scenario is undecided', () => {
   const idle = passingRun(1);
   const undecided = passingRun(2);
   const pending = obligate('final-state', 'the work ends', 'system').open('a redelivery was due', { cause: 'defect' });
-  Object.assign(idle.report, { file: 'a.yaml', obligations: [] });
+  Object.assign(idle.report, { file: 'a.yaml', verdict: 'pass', obligations: [] });
   Object.assign(undecided.report, { file: 'b.yaml', verdict: 'unknown', obligations: [pending] });
   const derived = { scenarios: PLAN.scenarios, seeds: 1, omissions: [] };
   expect(summarizeConformance({ ...PLAN, derived }, [idle, undecided], 'fail-fast').derived!.omissions).toEqual([

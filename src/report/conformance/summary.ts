@@ -239,8 +239,8 @@ function describeDefect({ report: { verdict, obligations = [] } }: ConformanceRu
   return defect?.group ?? defect?.why;
 }
 
-function hasTestedItsPurpose({ report: { exercise, obligations = [], checks } }: ConformanceRun): boolean {
-  if (findComparisonFinding(checks) !== undefined) return true;
+function hasTestedItsPurpose({ report: { exercise, obligations = [], checks, verdict } }: ConformanceRun): boolean {
+  if (verdict === 'fail' || findComparisonFinding(checks) !== undefined) return true;
   const { faults = [] } = exercise ?? {};
   const isChecked = obligations.some(({ kind, state }) => kind === 'safety' && state === 'met');
   return isChecked && (faults.length === 0 || faults.some(({ touched }) => touched > 0));

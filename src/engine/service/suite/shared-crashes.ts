@@ -106,6 +106,6 @@ export function describeSharedCrashes(crashes: readonly SharedCrash[]): string[]
   return crashes.flatMap(({ updates }) =>
     updates.length === 1
       ? []
-      : `A crash in each of ${joinWithAnd(updates)}: each makes one atomic write, so they share the crash of "${nameTrialSubject(updates.slice(-1))}".`,
+      : `A crash during ${joinWithAnd(updates.slice(0, -1))}. An update with one atomic write cannot be torn, so one crash stands for all of them: that of "${nameTrialSubject(updates.slice(-1))}".`,
   );
 }

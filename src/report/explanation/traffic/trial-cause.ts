@@ -103,9 +103,10 @@ export function findCauseStatements(
     const isOfTable = ({ exchange }: WireCall) => touchesTable(exchange, table);
     const isOfRow = createRowTest(difference);
     const isOfCell = ({ exchange }: WireCall) => mayWriteCell(readWholeRequest(exchange), column, difference);
+    const isTarget = ({ exchange }: WireCall) => !isOnlySelectedFrom(readWholeRequest(exchange), realTable);
     const isStubCall = STUB_CALL.test(table);
     const onTable = (isStubCall ? statements : writes).filter(isOfTable);
-    const chosen = isStubCall ? onTable : narrow(onTable, [hasEffect, isOfRow, isOfCell]);
+    const chosen = isStubCall ? onTable : narrow(onTable, [isTarget, hasEffect, isOfRow, isOfCell]);
     const hasColumns = column !== undefined && serverKindOf(onTable[0]?.exchange.protocol ?? '') === 'database';
     const note = isStubCall ? 'last such call' : `last write of ${hasColumns ? `${realTable}.${column}` : realTable}`;
     markWrites(chosen, [isOfTable, isOfRow], marks.size === 0 ? 0 : i, chosen.some(hasEffect) ? note : undefined);
@@ -209,6 +210,12 @@ function createRowTest({ table, row = '' }: StateDifference): CallTest {
       return !/ WHERE /i.test(text) || !hasWord(condition, column) || hasWord(condition, value);
     });
   };
+}
+
+/** Whether a statement such as `INSERT INTO totals SELECT … FROM orders` names `table` only as its source. */
+function isOnlySelectedFrom(text: string, table: string): boolean {
+  const target = /^(?:UPDATE|INSERT|REPLACE|DELETE)\b(.*?)\bSELECT\b/is.exec(text)?.[1];
+  return target !== undefined && !hasWord(target, table.slice(table.lastIndexOf('.') + 1));
 }
 
 function mayWriteCell(text: string, column: string | undefined, { observed }: StateDifference): boolean {

@@ -113,6 +113,13 @@ describe('the cause of a finding', () => {
       'SET total = 5 [request unknown; last write',
     ],
     [
+      'a table from which a later write only selects',
+      {},
+      [1500, 'UPDATE users SET total = 5'],
+      [1600, 'INSERT INTO sums SELECT sum(total) FROM users', { resources: ['sums', 'users'] }],
+      'SET total = 5 [request unknown; last write',
+    ],
+    [
       'a key with an ID',
       { table: 'cart:*', column: 'value', row: 'cart:7' },
       [1500, 'SET cart:7 5', redis('cart:7')],
