@@ -54,6 +54,8 @@ export interface ComparisonDetails {
   paths: string[];
   /** The same for all failing trials of the subject, sorted. */
   allPaths: string[];
+  /** The tables in which the trial has added equal rows, and more of them than that serial run. */
+  duplicated?: string[];
   /** A sentence on which masked arguments of the two requests are equal. */
   maskedArguments?: string;
   /** What an `ignore` would need to accept this trial, if all of that looks like bookkeeping. */

@@ -2,6 +2,7 @@ import { MEMBER } from '../../../test/support/fake-service/machines.js';
 import { add, type FakeService, get, post, set, setIfAbsent } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario, runFakeService } from '../../../test/support/fake-service/run-fake.js';
 import { LOST_UPDATE } from '../../../test/support/fake-service/services.js';
+import { checkModelTrial } from '../../../test/support/history/trial-histories.js';
 
 import { findComparisonFinding, listRunDifferences, listWaiverChoices } from './explain-finding.js';
 
@@ -64,6 +65,17 @@ test('"allPaths" has the data of every failing trial, and "paths" only that of t
   const { paths, allPaths } = compareFakeService(addingTo('balance', 'points', 'receipts'), FAULTS);
   expect(paths).toHaveLength(1);
   expect(allPaths).toEqual(['balance', 'receipts']);
+});
+
+test.each([
+  ['a row that the trial has twice', [{ user: 'ann' }, { user: 'ann' }], ['watchers']],
+  ['no other surplus row', [{ user: 'ann' }, { user: 'bob' }], undefined],
+])('"duplicated" names the table of %s', (_name, rows, expected) => {
+  const adding = (added: object[]) => ({ changes: [{ kind: 'table' as const, name: 'watchers', removed: [], added }] });
+  const serially = (order: string[]) => adding(order.includes('watch') ? [{ user: 'ann' }] : []);
+  const { check } = checkModelTrial(serially, { order: ['watch', 'edit'], ...adding(rows) });
+  expect(findComparisonFinding([check])!.details).toMatchObject({ paths: ['watchers'] });
+  expect(findComparisonFinding([check])!.details.duplicated).toEqual(expected);
 });
 
 test('a refund of a wrong amount is blamed, and not the charge that it should undo', () => {

@@ -12,7 +12,7 @@ import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import { isAcknowledged } from '../serial-runs.js';
 import type { ChangedRow } from '../state/rows.js';
-import { listChangedPaths } from '../state/states.js';
+import { listChangedPaths, listDuplicatedRows } from '../state/states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from '../trial-results.js';
 import { describeRunDifferences } from './describe-differences.js';
 import { compareMaskedArguments } from './masked-arguments.js';
@@ -65,6 +65,7 @@ export function explainFinding(
     .flatMap(({ reply }) => formatReportedErrorRow(reply, meaning) ?? []);
 
   const maskedArguments = compareMaskedArguments(history, trial);
+  const duplicated = listPaths(listDuplicatedRows(serial.stateOf(trial), nearest[0].rows));
 
   const details: ComparisonDetails = {
     kind: 'comparison',
@@ -77,6 +78,7 @@ export function explainFinding(
     }),
     paths: listPaths(nearest[0].rows),
     allPaths: [...new Set(failed.flatMap(listPathsOf))].sort(),
+    ...(duplicated.length > 0 && { duplicated }),
     ignorable: listPaths(findIgnorableRows(observations, serial)),
     repeated: trial.requests.length > 1 ? [] : listRepeatedCalls(observations, serial),
     ...(errorRow && { errorRow }),

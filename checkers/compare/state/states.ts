@@ -42,6 +42,13 @@ export function subtractStates(state: NetState, other: NetState): ChangedRow[] {
   });
 }
 
+/** Returns the surplus rows of a `difference` that `state` has more than once, as after a check that two requests have both passed. */
+export function listDuplicatedRows(state: NetState, difference: readonly ChangedRow[]): ChangedRow[] {
+  return [...toNetState(difference)].flatMap(([text, { row, count }]) =>
+    count > 0 && (state.get(text)?.count ?? 0) > 1 ? row : [],
+  );
+}
+
 /** Returns the added rows of a state with the sign 1, and the removed ones with -1. */
 export function listRowsOfState(state: NetState): ChangedRow[] {
   return subtractStates(state, new Map());

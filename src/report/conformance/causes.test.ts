@@ -22,6 +22,10 @@ test('wrong replies belong to the cause for which the same pair leaves wrong dat
 test.each<[string, Symptom[]]>([
   ['another column of the table', [found('add + add', 'carts.total'), found('add + name', 'carts.name')]],
   ['a fault and a race', [found('add + add', 'carts.total'), found('add + fault', 'carts.total')]],
+  [
+    'a stray row in a table that has another row twice',
+    [{ ...found('watch + watch', 'watchers'), duplicated: ['watchers'] }, found('remove + watch', 'watchers')],
+  ],
   ['replies', [found('book + book'), found('join + join')]],
   [
     'other operations that share only a version number',

@@ -11,6 +11,7 @@ import { FAULT_PARTNER, listWaiverParts } from '../../history/trials.js';
  *   add + ship     carts.total, carts.state    the same cause, because it shares both data and an operation with the first
  *   add + add      only the replies            the same cause, because the same pair has left wrong data
  *   name + name    carts.name                  another cause, although the table is the same
+ *   drop + add     an extra row of lines       another cause than a row that lines has twice
  *   add + fault    carts.total                 another cause, because a lock does not make two writes atomic
  *
  * All findings of a cause must have some data in common. Otherwise one finding that shows two bugs would merge them.
@@ -24,10 +25,14 @@ export interface Symptom {
   subject: string;
   /** The tables and columns that differ from the nearest serial run. */
   paths: string[];
+  /** Those among them that have a row twice. */
+  duplicated?: string[];
 }
 
 export function toSymptom(finding: ComparisonFinding): Symptom {
-  return { name: findingIdOf('compare', finding), subject: finding.name!, paths: finding.details.paths.toSorted() };
+  const { paths, duplicated } = finding.details;
+  const name = findingIdOf('compare', finding);
+  return { name, subject: finding.name!, paths: paths.toSorted(), ...(duplicated && { duplicated }) };
 }
 
 export function isFaultSymptom({ subject }: Pick<Symptom, 'subject'>): boolean {
@@ -49,6 +54,11 @@ export function hasKnownCause(finding: Symptom, known: readonly Symptom[]): bool
   return groupFindingsByCause(known).some((cause) => belongsTo(finding, cause));
 }
 
+function isWrongAlike(path: string, finding: Symptom, other: Symptom): boolean {
+  const hasRowTwice = ({ duplicated = [] }: Symptom) => duplicated.includes(path);
+  return other.paths.includes(path) && hasRowTwice(other) === hasRowTwice(finding);
+}
+
 function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
   const [first] = cause;
   // Such a finding differs only in its replies. Other trials of the same race may have left wrong data.
@@ -58,7 +68,7 @@ function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
     );
   const withData = cause.filter(({ paths }) => paths.length > 0);
   const hasCommonData =
-    withData.length > 0 && finding.paths.some((path) => withData.every(({ paths }) => paths.includes(path)));
+    withData.length > 0 && finding.paths.some((path) => withData.every((other) => isWrongAlike(path, finding, other)));
   if (!hasCommonData || isFaultSymptom(finding) !== isFaultSymptom(first)) return false;
   const isPartOf = (some: Symptom, other: Symptom) => some.paths.every((path) => other.paths.includes(path));
   const operationsOf = ({ subject }: Symptom) => listWaiverParts(subject).filter((part) => part !== FAULT_PARTNER);
