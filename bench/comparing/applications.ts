@@ -48,4 +48,18 @@ export const APPLICATIONS: Readonly<Record<string, Application>> = {
       'a mail is sent after the reply, and never again': ['signUp + fault', 'requestReset + fault'],
     },
   },
+  redmine: {
+    release: releaseOf('redmine', '5.0.4'),
+    causes: {
+      'only a validation keeps a watcher unique, and no index does': [
+        'watch + watch',
+        'child + watch',
+        'edit + watch',
+        'close + watch',
+      ],
+      'no foreign key stops a row for an issue that has just been deleted': ['remove + watch', 'logTime + remove'],
+      'an issue is closed without a lock, after a check for open children': ['child + close'],
+      'the tree of issues is updated for a parent that has just been deleted': ['child + remove'],
+    },
+  },
 };
