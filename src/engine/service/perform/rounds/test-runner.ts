@@ -23,7 +23,7 @@ import { addSerialRun, ensureSerialRun } from '../controls/round-serial-runs.js'
 import { listShortTallies } from '../controls/tallies.js';
 import { runPlan, wasSecondBlocked } from '../trial/planned-trials.js';
 import type { TrialTask } from '../trial/task.js';
-import type { PlannedTest, TrialPlan } from '../trial/trial-plans.js';
+import { isStillPlanned, type PlannedTest, type TrialPlan } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
 import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './follow-up.js';
 
@@ -139,7 +139,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       // The step may be missing because the previous fault left a dead connection or an empty cache, which a serial run repairs.
       yield* addSerialRun(round, plan.requests.slice(0, 1));
       // Or a timer has sent the step in the first serial runs, by chance.
-      if (attempt < TRIAL_ATTEMPTS || planTests().some(({ name }) => name === test.name)) continue;
+      if (attempt < TRIAL_ATTEMPTS || isStillPlanned(test.name, plan, planTests())) continue;
       round.withdrawn.push(test);
       runner.state.omissions.add(`the trial "${test.name}", because not every serial run had its step`);
     }

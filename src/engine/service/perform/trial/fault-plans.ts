@@ -71,6 +71,7 @@ function planTestsAt(kind: StepTestKind, step: WireStep, studied: StudiedRequest
   const listedKind = kind === 'crash' ? 'crash' : 'lose-reply';
   const spared = listSparedMembers(scenario.definition, listedKind);
   const possible = step.faults.filter((one) => one.kind === listedKind && !spared.includes(one.member));
+  const { name: stepName, isLeased } = step;
   const isInBackground = step.lagMs > studied.latencyMs;
   return possible.map(({ member, moment }) => {
     // `victim` says which end of the exchange crashes. A loss stops no member, and just gets the default.
@@ -79,9 +80,7 @@ function planTestsAt(kind: StepTestKind, step: WireStep, studied: StudiedRequest
     const fault: AimedFault = { kind, victim: crashesReceiver ? 'to' : 'from', matches };
     return {
       name: `${kind === 'crash' ? CRASH_NAMES[moment] : LOSS_NAMES[kind]} ${labelOf(step)}`,
-      plans: [
-        { requests: [studied.request], fault, isInBackground, isLeased: step.isLeased, isMinor: kind === 'crash' },
-      ],
+      plans: [{ requests: [studied.request], fault, stepName, isInBackground, isLeased, isMinor: kind === 'crash' }],
     };
   });
 }

@@ -16,6 +16,7 @@ import {
   runFakeService,
 } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
+import { isStillPlanned } from './trial-plans.js';
 
 // Bugs that need a particular state, hold or fault. Each test also has the corrected version.
 
@@ -292,4 +293,12 @@ describe('holds that would nearly repeat another', () => {
     const racy = rereading((total) => set('total', total + 5));
     expect([listHolds(racy, { brief: true }), listHolds(racy).length]).toEqual([['SET total'], 5]);
   });
+});
+
+test('a test is still planned if its step is, whatever their names have become', () => {
+  const planAt = (stepName: string) => ({ requests: [], stepName });
+  const [ofMember, ofWorker] = [planAt('order members EXEC redis'), planAt('order worker EXEC redis')];
+  const latest = [{ name: 'lost reply to EXEC', plans: [ofWorker] }];
+  expect(isStillPlanned('lost reply to EXEC', ofMember, latest)).toBe(false);
+  expect(isStillPlanned('lost reply to EXEC #2', ofWorker, latest)).toBe(true);
 });

@@ -51,6 +51,8 @@ export interface TrialPlan {
   /** Keeps the first request from reaching the service before the adapter has sent the second. */
   awaitsSecond?: boolean;
   fault?: AimedFault;
+  /** The `name` of the step at which the fault begins. */
+  stepName?: string;
   /** Takes the place of `fault` if the second request is sent after the reply to the first. */
   workHold?: WorkHold;
   /** Whether the fault hits work that goes on after the reply. */
@@ -206,7 +208,7 @@ function planHoldsOf(
     const fault = { kind, limit: Math.round(1e6 * limitMs) + offset, matches: createStepMatcher(step, atReply, held) };
     return {
       name: `${step.operation} held at ${place}`,
-      plans: [{ requests: [held.request, other.request], fault, offset }],
+      plans: [{ requests: [held.request, other.request], fault, stepName: step.name, offset }],
     };
   }
   // A delay waits for the other request's background work, and the held request keeps its locks meanwhile. If both clients gave up
@@ -265,6 +267,13 @@ function planHoldsOf(
 
 export function withFlags(tests: readonly PlannedTest[], flags: Partial<TrialPlan>): PlannedTest[] {
   return tests.map(({ name, plans }) => ({ name, plans: plans.map((plan) => ({ ...plan, ...flags })) }));
+}
+
+/** The name of a test does not identify its step. If a member's first EXEC is gone, that of a worker is no longer "EXEC #2", but "EXEC". */
+export function isStillPlanned(name: string, { stepName }: TrialPlan, tests: readonly PlannedTest[]): boolean {
+  return tests.some((test) =>
+    stepName === undefined ? test.name === name : test.plans.some((plan) => plan.stepName === stepName),
+  );
 }
 
 /** Chooses the steps to test within the scenario's `maxSteps`, and passes what is left out to `omit`. */
