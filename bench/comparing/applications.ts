@@ -62,4 +62,14 @@ export const APPLICATIONS: Readonly<Record<string, Application>> = {
       'the tree of issues is updated for a parent that has just been deleted': ['child + remove'],
     },
   },
+  vendure: {
+    release: releaseOf('vendure', '1.5.1'),
+    causes: { 'an order is read, changed and saved without a lock': ['addItem + addItem'] },
+  },
+  synapse: {
+    release: releaseOf('synapse', '1.108.0'),
+    causes: {
+      'a change of a device removes only the older announcements that exist by then': ['renameDevice + renameDevice'],
+    },
+  },
 };
