@@ -6,12 +6,12 @@
 import { join } from 'node:path';
 import { writeNodeOutput } from '../../engine/run/run.js';
 import type { ComparisonPreview } from '../../engine/service/perform/rounds/preview.js';
-import { createSessionPool, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { maskReportText } from '../../history/output-masking.js';
 import type { NodeOutput } from '../../runtime/hosts/sim/simulator.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
+import { createSessionPool, type SessionPool } from '../run/session-pool.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';

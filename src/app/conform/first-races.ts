@@ -4,13 +4,13 @@
  */
 
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { canonicalJson } from '../../history/json/exact-json.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import type { RunRequest } from '../options/run-request.js';
 import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { planRuns } from '../run/plan-runs.js';
+import { canShareMembers, type SessionPool } from '../run/session-pool.js';
 import type { ConformHooks } from './conform-hooks.js';
 
 /** What all runs of one command share. */

@@ -14,7 +14,6 @@ import { type Obligation, obligate } from '../../../checkers/core/obligations/ob
 import { authorOf } from '../../engine/run/scenario-author.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
 import { isPeer } from '../../engine/scenario/scenario.js';
-import { canShareMembers } from '../../engine/service/perform/sessions/session-pool.js';
 import type { DerivedScenario } from '../../engine/service/suite/suite.js';
 import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
@@ -31,6 +30,7 @@ import type { RunRequest } from '../options/run-request.js';
 import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
+import { canShareMembers } from '../run/session-pool.js';
 import { listKnownFindings } from './baseline/apply-baseline.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';

@@ -8,7 +8,6 @@
  */
 
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { addIfAbsent } from '../../support/collections.js';
@@ -18,6 +17,7 @@ import { EXIT, worstExitCode } from '../exit-code.js';
 import { shrinkFailure } from '../explore/shrink-failures.js';
 import type { RunRequest } from '../options/run-request.js';
 import { probeLanguageLinks, withNativeFallback } from '../run/native-fallback.js';
+import { createSessionPool } from '../run/session-pool.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { concludeAfterShrinking, concludeSuite, type TestedSuite } from './conclude-suite.js';
 import { formatConformanceConclusion } from './conclusion.js';

@@ -39,7 +39,6 @@ import { runScenario } from '../../engine/run/run.js';
 import type { ScenarioRunOptions } from '../../engine/run/run-options.js';
 import { withFirstTrial, withOnlyTrial } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { allowTestedSnapshots, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { FAILED_ASSERTION } from '../../engine/service/perform/sessions/session-tasks.js';
 import type { History } from '../../history/history.js';
 import { EARLY_REDELIVERY, isHurriedRun, type TrialTest } from '../../history/trials.js';
@@ -52,6 +51,7 @@ import { publishWork } from '../../support/work-channel.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { formatScenarioFor } from '../scenario-files.js';
 import type { RepetitionPolicy } from './confirm-run.js';
+import { allowTestedSnapshots, type SessionPool } from './session-pool.js';
 import { canOverlap, confirmBesideWatch, makeRoomFor } from './shared-run.js';
 
 type Rerun = (scenario: Scenario) => Promise<RunResult>;

@@ -11,7 +11,6 @@ import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/ru
 import type { RunProgress } from '../../engine/run/runner/progress.js';
 import { withSimulator } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import type { SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
@@ -33,6 +32,7 @@ import { noteRealTimeRun } from './missing-simulator.js';
 import { describeNativeFallback, ensureNativeFallback } from './native-fallback.js';
 import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
+import type { SessionPool } from './session-pool.js';
 import { makeRoomFor, recordOnSharedMembers } from './shared-run.js';
 import { createProgramPreparer, reportSlowStartups } from './simulated-programs.js';
 

@@ -8,7 +8,6 @@ import { observeHistoryPaths } from '../../engine/run/run.js';
 import type { RecordedSimulation } from '../../engine/run/run-options.js';
 import { checkRecording, recordInSimulation } from '../../engine/run/simulate.js';
 import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js';
-import { createSessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { measureCoverage } from '../../report/conformance/conformance-run.js';
 import { withHostedNodes } from '../../runtime/hosts/sim/lockstep/hosted/hosting.js';
 import type { Activity } from '../../support/activity.js';
@@ -18,6 +17,7 @@ import { EXIT } from '../exit-code.js';
 import { checkOverridesOf, type OptionFlags, parseRunRequest, type RunRequest } from '../options/run-request.js';
 import { explainError } from '../user-errors.js';
 import { performRunTask, type RunSharing, type RunTask, type RunTaskResult } from './run-task.js';
+import { createSessionPool } from './session-pool.js';
 
 export interface WorkerRunTask extends Pick<RunTask, 'index' | 'hostChoice'> {
   scenario: PortableScenario;

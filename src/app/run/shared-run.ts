@@ -3,9 +3,9 @@ import type { RunResult } from '../../engine/run/result.js';
 import { runScenario } from '../../engine/run/run.js';
 import type { RecordedSimulation, ScenarioRunOptions } from '../../engine/run/run-options.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { canShareMembers, type SessionPool } from '../../engine/service/perform/sessions/session-pool.js';
 import { NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { listFixedLoopbackPorts } from '../../runtime/members/cluster-layout.js';
+import { canShareMembers, type SessionPool } from './session-pool.js';
 
 /** Runs a scenario on members that other scenarios use too. */
 

@@ -1,10 +1,10 @@
 import { serveTasks } from '../../../engine/explore/worker-pool.js';
 import { fromPortableScenario, type PortableScenario } from '../../../engine/run/open-system.js';
 import { simulate } from '../../../engine/run/simulate.js';
-import { createSessionPool } from '../../../engine/service/perform/sessions/session-pool.js';
 import { memorySink } from '../../../history/io/recorder/sinks.js';
 import { LinkLimitError, NotSimulableError } from '../../../runtime/hosts/sim/not-simulable-error.js';
 import type { Requirements } from '../../options/run-request.js';
+import { createSessionPool } from '../../run/session-pool.js';
 import { recordOnSharedMembers } from '../../run/shared-run.js';
 import { userErrorMessage } from '../../user-errors.js';
 import { fileSystemErrorMessage } from '../../write-errors.js';

@@ -20,7 +20,8 @@ export function createWaitingClock(
   return () => {
     const elapsed = now() - sampledAt;
     if (readCpuWaits !== undefined && elapsed >= SAMPLE_INTERVAL) {
-      const [before, after] = [waits, readCpuWaits()];
+      const before = waits;
+      const after = readCpuWaits();
       const increases = before ? [...after].map(([thread, wait]) => wait - (before.get(thread) ?? 0)) : [];
       lost += Math.min(Math.max(0, ...increases), Math.round(MAX_WAIT_SHARE * elapsed));
       waits = after;

@@ -155,10 +155,11 @@ test('a read must succeed in some state', async () => {
 
 test('on shared members, a write that only time brings about is no further state', async () => {
   const inputs = { ...inputsOf('book: {}, pay: {}'), sharesMembers: true };
+  const cleanup = { id: 'cleanup', effect: 'lasting', exchange: { from: 'n1' } } as WireStep;
   async function listFurther(writes: (before: object[]) => boolean) {
     const { further } = await findPreparations(inputs, async ({ entries, preparingCount }) => ({
       requests: [{ effect: 'done', result: {}, latencyMs: 0, isAnswered: true, status: undefined, reply: '' }],
-      steps: writes(entries.slice(0, preparingCount)) ? [{ id: 'cleanup', effect: 'lasting' } as WireStep] : [],
+      steps: writes(entries.slice(0, preparingCount)) ? [cleanup] : [],
     }));
     return [...further.keys()];
   }

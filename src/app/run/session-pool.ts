@@ -1,18 +1,23 @@
-import { canonicalJson } from '../../../../history/json/exact-json.js';
-import { discardPooledProcesses } from '../../../../runtime/hosts/sim/lockstep/pool.js';
-import type { SnapshotUse } from '../../../../runtime/hosts/sim/native/snapshots.js';
-import { hasSavedStore } from '../../../../runtime/members/api/members.js';
-import { publishWork } from '../../../../support/work-channel.js';
-import { firstDivergence } from '../../../explore/determinism.js';
-import { allowSnapshots, isDueToSnapshots, isRestored, reviewSnapshots } from '../../../explore/snapshot-runs.js';
-import type { RecordedSimulation } from '../../../run/run-options.js';
-import type { Scenario } from '../../../scenario/scenario.js';
-import type { TracedRun, TraceSettings } from '../../model/traced-run.js';
-import type { ComparisonPreview } from '../rounds/preview.js';
-import type { GivenLimits } from '../trial/cross-trial-state.js';
-import { type MemberSessionOptions, openSession, type Session } from './session.js';
-import { compareOnSession, runSessionTask, type SharedTraceOptions, traceOnSession } from './session-tasks.js';
-import { UnusableMembersError } from './store-marks.js';
+import { firstDivergence } from '../../engine/explore/determinism.js';
+import { allowSnapshots, isDueToSnapshots, isRestored, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
+import type { RecordedSimulation } from '../../engine/run/run-options.js';
+import type { Scenario } from '../../engine/scenario/scenario.js';
+import type { TracedRun, TraceSettings } from '../../engine/service/model/traced-run.js';
+import type { ComparisonPreview } from '../../engine/service/perform/rounds/preview.js';
+import { type MemberSessionOptions, openSession, type Session } from '../../engine/service/perform/sessions/session.js';
+import {
+  compareOnSession,
+  runSessionTask,
+  type SharedTraceOptions,
+  traceOnSession,
+} from '../../engine/service/perform/sessions/session-tasks.js';
+import { UnusableMembersError } from '../../engine/service/perform/sessions/store-marks.js';
+import type { GivenLimits } from '../../engine/service/perform/trial/cross-trial-state.js';
+import { canonicalJson } from '../../history/json/exact-json.js';
+import { discardPooledProcesses } from '../../runtime/hosts/sim/lockstep/pool.js';
+import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
+import { hasSavedStore } from '../../runtime/members/api/members.js';
+import { publishWork } from '../../support/work-channel.js';
 
 /**
  * Keeps members running between the scenarios of one command, in one process. A session is one set of running members. A scenario gets
