@@ -39,3 +39,10 @@ test("real time waits for a request's late write, but not for a worker's upkeep"
   const startup = [{ ...send('SET mutex', 'write'), protocol: 'redis' as const }];
   expect(estimateLagMs(late('SET mutex'), { ...idleFor(true), startup })).toBe(60);
 });
+
+test('real time does not wait for the heartbeat of a worker whose key names its process', () => {
+  const write = (key: string) => ({ ...send(`SET ${key}`, 'write'), protocol: 'redis' as const });
+  const idle = { ...idleFor(true), exchanges: [write('host:41:workers')] };
+  expect(estimateLagMs([step(write('host:97:workers'), 0, 30_000)], idle)).toBe(0);
+  expect(estimateLagMs([step(write('user:97:points'), 0, 30_000)], idle)).toBe(60_000);
+});

@@ -1,4 +1,5 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { TracedTraffic } from './caused-exchanges.js';
@@ -13,17 +14,22 @@ const LATE_MS = 2000;
 /** A poll comes this early in its period once in ten times. */
 const EARLY_SHARE = 0.1;
 
+const isOfKeys = ({ protocol }: TrafficExchange) => serverKindOf(protocol) === 'key-value';
+
 /**
  * Drops the late steps that only read, or that write what idle members write too, such as a worker's statistics. A real trace has them
  * whenever a slow timer fires. If they lead to the work of a request, the steps of that work remain.
  */
 function omitLateUpkeep(steps: readonly WireStep[], idle: IdleTraffic): WireStep[] {
   // A slow timer may have fired only at the start. In a database, the start's writes are more likely to be the initial data.
-  const startup = (idle.startup ?? []).filter(({ protocol }) => serverKindOf(protocol) === 'key-value');
+  const startup = (idle.startup ?? []).filter(isOfKeys);
   const mayChange = (one: TrafficExchange) => mayWrite(one) && one.changedRows !== 0;
-  const upkeep = new Set([...idle.exchanges, ...startup].filter(mayChange).flatMap(({ resources = [] }) => resources));
+  // The idle run has other processes, and a worker may name its keys after its process.
+  const dataOf = (one: TrafficExchange) =>
+    (one.resources ?? []).map((name) => (isOfKeys(one) ? generalizeIds(name) : name));
+  const upkeep = new Set([...idle.exchanges, ...startup].filter(mayChange).flatMap(dataOf));
   const isWork = (access: TrafficExchange) =>
-    mayChange(access) && !(access.resources?.length && access.resources.every((name) => upkeep.has(name)));
+    mayChange(access) && !(access.resources?.length && dataOf(access).every((name) => upkeep.has(name)));
   return steps.filter(
     ({ afterReplyMs, accesses, effect }) =>
       afterReplyMs < LATE_MS || (accesses.length > 0 ? accesses.some(isWork) : effect !== 'none'),
@@ -35,7 +41,6 @@ function omitLateUpkeep(steps: readonly WireStep[], idle: IdleTraffic): WireStep
  * can afford to wait for all others.
  */
 function omitLateQueueWork(steps: readonly WireStep[], idle: IdleTraffic): WireStep[] {
-  const isOfKeys = ({ protocol }: TrafficExchange) => serverKindOf(protocol) === 'key-value';
   const idleKeys = new Set(idle.exchanges.filter(isOfKeys).flatMap(({ resources = [] }) => resources));
   const usesIdleKeys = ({ exchange }: WireStep) =>
     isOfKeys(exchange) && exchange.resources?.length && exchange.resources.every((key) => idleKeys.has(key));
