@@ -71,7 +71,9 @@ test.each([
   ['a row that the trial has twice', [{ user: 'ann' }, { user: 'ann' }], ['watchers']],
   ['no other surplus row', [{ user: 'ann' }, { user: 'bob' }], undefined],
 ])('"duplicated" names the table of %s', (_name, rows, expected) => {
-  const adding = (added: object[]) => ({ changes: [{ kind: 'table' as const, name: 'watchers', removed: [], added }] });
+  const adding = (added: { user: string }[]) => ({
+    changes: [{ kind: 'table' as const, name: 'watchers', removed: [], added }],
+  });
   const serially = (order: string[]) => adding(order.includes('watch') ? [{ user: 'ann' }] : []);
   const { check } = checkModelTrial(serially, { order: ['watch', 'edit'], ...adding(rows) });
   expect(findComparisonFinding([check])!.details).toMatchObject({ paths: ['watchers'] });
