@@ -255,3 +255,20 @@ test('a fault with "stream" makes the random choices of that position', () => {
   expect(dropsOf({ stream: 7 })).toEqual(dropsOf({ number: 7 }));
   expect(dropsOf({ stream: 7 })).not.toEqual(dropsOf({}));
 });
+
+test.each([[undefined], [{ pause: 'n1' }]])(
+  'forgetting an added fault with the entry %j spares the others',
+  (entry) => {
+    const { injector, trace } = setup([]);
+    function begin(number: number, node: string): void {
+      injector.addFault({ ...planned({ step: true }, 'pause', node), number, entry });
+      injector.step('begin', number);
+    }
+    begin(1, 'n1');
+    begin(2, 'n2');
+    injector.step('end', 1);
+    begin(3, 'n3');
+    injector.step('end', 2);
+    expect(trace).toContain('0ms resume n2');
+  },
+);

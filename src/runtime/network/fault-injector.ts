@@ -210,7 +210,8 @@ export function createFaultInjector(
       added.delete(old);
     }
     plans.push(withKey(plan));
-    added.add(plans.at(-1)!);
+    // `end` drops a fault that has an entry.
+    if (plan.entry === undefined) added.add(plans.at(-1)!);
   }
 
   function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
