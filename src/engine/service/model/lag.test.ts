@@ -41,8 +41,15 @@ test("real time waits for a request's late write, but not for a worker's upkeep"
 });
 
 test('real time does not wait for the heartbeat of a worker whose key names its process', () => {
-  const write = (key: string) => ({ ...send(`SET ${key}`, 'write'), protocol: 'redis' as const });
-  const idle = { ...idleFor(true), exchanges: [write('host:41:workers')] };
-  expect(estimateLagMs([step(write('host:97:workers'), 0, 30_000)], idle)).toBe(0);
-  expect(estimateLagMs([step(write('user:97:points'), 0, 30_000)], idle)).toBe(60_000);
+  const write = (label: string, key: string) => ({
+    ...send(label, 'write'),
+    protocol: 'redis' as const,
+    resources: [key],
+  });
+  const exchanges = [write('SET host:*', 'host:41')];
+  const idle = { ...idleFor(true), exchanges, startup: [write('SET stock:*', 'stock:1')] };
+  const waitFor = (label: string, key: string) => estimateLagMs([step(write(label, key), 0, 30_000)], idle);
+  expect(waitFor('SET host:*', 'host:97')).toBe(0);
+  expect(waitFor('INCR host:*', 'host:97')).toBe(60_000);
+  expect(waitFor('SET stock:*', 'stock:7')).toBe(60_000);
 });

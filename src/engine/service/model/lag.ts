@@ -1,5 +1,4 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { generalizeIds } from '../../../history/traffic/message-pattern.js';
 import { serverKindOf } from '../../../history/traffic/protocols.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { TracedTraffic } from './caused-exchanges.js';
@@ -15,6 +14,7 @@ const LATE_MS = 2000;
 const EARLY_SHARE = 0.1;
 
 const isOfKeys = ({ protocol }: TrafficExchange) => serverKindOf(protocol) === 'key-value';
+const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
 
 /**
  * Drops the late steps that only read, or that write what idle members write too, such as a worker's statistics. A real trace has them
@@ -24,12 +24,13 @@ function omitLateUpkeep(steps: readonly WireStep[], idle: IdleTraffic): WireStep
   // A slow timer may have fired only at the start. In a database, the start's writes are more likely to be the initial data.
   const startup = (idle.startup ?? []).filter(isOfKeys);
   const mayChange = (one: TrafficExchange) => mayWrite(one) && one.changedRows !== 0;
-  // The idle run has other processes, and a worker may name its keys after its process.
-  const dataOf = (one: TrafficExchange) =>
-    (one.resources ?? []).map((name) => (isOfKeys(one) ? generalizeIds(name) : name));
-  const upkeep = new Set([...idle.exchanges, ...startup].filter(mayChange).flatMap(dataOf));
-  const isWork = (access: TrafficExchange) =>
-    mayChange(access) && !(access.resources?.length && dataOf(access).every((name) => upkeep.has(name)));
+  const upkeep = new Set([...idle.exchanges, ...startup].filter(mayChange).flatMap(({ resources = [] }) => resources));
+  // The idle run has other processes, and a worker may name its keys after its process. A label has no IDs.
+  const idleCommands = new Set(idle.exchanges.filter(isOfKeys).map(signatureOf));
+  const isUpkeep = (access: TrafficExchange) =>
+    access.resources?.length &&
+    (access.resources.every((name) => upkeep.has(name)) || idleCommands.has(signatureOf(access)));
+  const isWork = (access: TrafficExchange) => mayChange(access) && !isUpkeep(access);
   return steps.filter(
     ({ afterReplyMs, accesses, effect }) =>
       afterReplyMs < LATE_MS || (accesses.length > 0 ? accesses.some(isWork) : effect !== 'none'),
@@ -54,7 +55,6 @@ function omitLateQueueWork(steps: readonly WireStep[], idle: IdleTraffic): WireS
  */
 export function estimateLagMs(all: readonly WireStep[], idle: IdleTraffic): number {
   const steps = idle.isRealTime ? omitLateUpkeep(all, idle) : omitLateQueueWork(all, idle);
-  const signatureOf = ({ from, to, label }: TrafficExchange) => `${from} ${to} ${label}`;
   const longest = (times: number[]) => times.reduce((most, one) => Math.max(most, one), 0);
   const mayPoll = steps.filter(({ exchange, wasWoken }) => !wasWoken && exchange.role !== 'transaction');
   const stepsBySignature = groupByKey(mayPoll, ({ exchange }) => signatureOf(exchange));
