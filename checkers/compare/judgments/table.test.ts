@@ -304,6 +304,17 @@ test('a redirect that does not show where it leads is no evidence of a lost writ
   expect(redirectingAfterErrorTo('/sorry', () => null)().verdict).toBe('pass');
 });
 
+test('a redirect remains an acknowledgment if only a lost count of attempts is missing', () => {
+  const form = fake(FAULTS, function* () {
+    try {
+      yield* add('hits', 1, HOUR_MS);
+    } catch {}
+    yield* add('total', 5);
+    return { status: 302, body: null };
+  });
+  expect(form().verdict).toBe('pass');
+});
+
 describe.each(Object.keys(CASES) as JudgmentName[])('%s', (name) => {
   const { spared, accused, noted, verdict = 'pass' } = CASES[name];
   const { note }: Judgment = JUDGMENTS[name];

@@ -1,3 +1,4 @@
+import { findAnomaly, isFailingAnomaly } from '../../../../../checkers/compare/compare-trial.js';
 import { isAcknowledged, studySerialRuns, type Unsteadiness } from '../../../../../checkers/compare/serial-runs.js';
 import { flattenChanges, flattenReply, pathOfCell } from '../../../../../checkers/compare/state/rows.js';
 import { subtractStates } from '../../../../../checkers/compare/state/states.js';
@@ -151,11 +152,9 @@ export function* observeTrial(
   test?: TrialTest,
 ): TrialTask<TrialEvent> {
   const observed = yield* readTrialState(round, trial, stage);
-  const isFaultTrial = test?.list === 'breaks';
-  const requests = markRefusalsInBody(round, trial.requests).map(
-    (request): TrialRequest =>
-      isFaultTrial && isOtherRedirect(round, request) ? { ...request, outcome: 'refused' } : request,
-  );
+  const answered = markRefusalsInBody(round, trial.requests);
+  const requests =
+    test?.list === 'breaks' ? markRedirectRefusals(round, { ...observed, requests: answered }) : answered;
   const { given } = round.runner.ports.context.results!;
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(given, observed.changes) : [];
@@ -213,15 +212,24 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
   return isAcknowledged(request) && hasError(request) && isUnusual;
 }
 
+/** A redirect that may report a failure remains an acknowledgment if the state agrees with that. */
+function markRedirectRefusals(round: Round, observation: TrialEvent): TrialRequest[] {
+  const { serial } = round;
+  const isRefusal = (request: TrialRequest) =>
+    isOtherRedirect(round, request) &&
+    isFailingAnomaly(findAnomaly([{ ...observation, stage: 'settled' }], serial), serial.settings.strict);
+  return observation.requests.map((request) => (isRefusal(request) ? { ...request, outcome: 'refused' } : request));
+}
+
 /**
  * A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its recorded reply is
- * that of the serial runs, and has a body or a header that shows where it leads.
+ * that of the serial runs, and has a body or a `Location` that shows where it leads.
  */
 function isOtherRedirect({ serial }: Round, request: TrialRequest): boolean {
   const { status, body, headers } = Object(request.reply);
   const [alone] = serial.find([request]);
   if (!isAcknowledged(request) || !(status >= 300 && status < 400) || alone === undefined) return false;
-  if (!body && !headers) return true;
+  if (!body && !Object.keys(headers ?? {}).some((name) => name.toLowerCase() === 'location')) return true;
   return subtractStates(serial.replyOf(request), serial.replyOf(alone.requests[0])).length > 0;
 }
 
