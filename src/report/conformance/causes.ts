@@ -11,7 +11,7 @@ import { FAULT_PARTNER, listWaiverParts } from '../../history/trials.js';
  *   add + ship     carts.total, carts.state    the same cause, because it shares both data and an operation with the first
  *   add + add      only the replies            the same cause, because the same pair has left wrong data
  *   name + name    carts.name                  another cause, although the table is the same
- *   drop + add     an extra row of lines       another cause than a row that lines has twice
+ *   drop + add     an extra row of lines       another cause than a duplicate row in lines
  *   add + fault    carts.total                 another cause, because a lock does not make two writes atomic
  *
  * All findings of a cause must have some data in common. Otherwise one finding that shows two bugs would merge them.
