@@ -78,26 +78,26 @@ test('a lock in memory passes, although no request can overtake its holder', () 
 
 test('a request may come between two jobs', () => {
   function* mailAndPack(): FakeTask {
-    if (!(yield* get('fate'))) yield* add('mails', 1);
+    if (!(yield* get('decision'))) yield* add('mails', 1);
     yield* sleep(5);
-    if (!(yield* get('fate')) && (yield* setIfAbsent('fate', PACKED))) yield* add('parcels', 1);
+    if (!(yield* get('decision')) && (yield* setIfAbsent('decision', PACKED))) yield* add('parcels', 1);
   }
   function* cancel(): FakeTask<number> {
-    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+    return (yield* setIfAbsent('decision', CANCELLED)) ? 200 : 409;
   }
   expect(compareWithJob(mailAndPack, cancel).verdict).toBe('pass');
 });
 
 describe('in an ordinary race, an update that needs the other may precede its job', () => {
   function* cancel(): FakeTask<number> {
-    return (yield* get('state')) && (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+    return (yield* get('state')) && (yield* setIfAbsent('decision', CANCELLED)) ? 200 : 409;
   }
   function* claim(): FakeTask {
-    if (yield* setIfAbsent('fate', PACKED)) yield* add('parcels', 1);
+    if (yield* setIfAbsent('decision', PACKED)) yield* add('parcels', 1);
   }
   function* checkAndClaim(): FakeTask {
-    if (yield* get('fate')) return;
-    yield* set('fate', PACKED);
+    if (yield* get('decision')) return;
+    yield* set('decision', PACKED);
     yield* add('parcels', 1);
   }
 
@@ -106,13 +106,13 @@ describe('in an ordinary race, an update that needs the other may precede its jo
 
   function* cancelIfFound(): FakeTask<number> {
     if (!(yield* get('state'))) return 404;
-    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+    return (yield* setIfAbsent('decision', CANCELLED)) ? 200 : 409;
   }
 
   test('so does a job that trusts its check, and ignores that its claim has failed', () => {
     function* checkAndIgnoreClaim(): FakeTask {
-      if (yield* get('fate')) return;
-      yield* setIfAbsent('fate', PACKED);
+      if (yield* get('decision')) return;
+      yield* setIfAbsent('decision', PACKED);
       yield* add('parcels', 1);
     }
     expect(compareWithJob(checkAndIgnoreClaim, cancelIfFound, false).verdict).toBe('fail');
@@ -121,7 +121,7 @@ describe('in an ordinary race, an update that needs the other may precede its jo
   // A job that ships without a claim has the same traffic and data, and therefore passes too.
   test('a job may record its run after it has lost its claim', () => {
     function* claimAndCount(): FakeTask {
-      yield* setIfAbsent('fate', PACKED);
+      yield* setIfAbsent('decision', PACKED);
       yield* add('runs', 1);
     }
     expect(compareWithJob(claimAndCount, cancelIfFound, false).verdict).toBe('pass');
@@ -130,10 +130,10 @@ describe('in an ordinary race, an update that needs the other may precede its jo
   test('a job may write another column of the row instead', () => {
     function* cancelOrder(): FakeTask<number> {
       if (!(yield* get('state'))) return 404;
-      return (yield* setIfAbsent('order.fate', CANCELLED)) ? 200 : 409;
+      return (yield* setIfAbsent('order.decision', CANCELLED)) ? 200 : 409;
     }
     function* claimOrNote(): FakeTask {
-      if (!(yield* setIfAbsent('order.fate', PACKED))) yield* setIfAbsent('order.skipped', 1);
+      if (!(yield* setIfAbsent('order.decision', PACKED))) yield* setIfAbsent('order.skipped', 1);
     }
     expect(compareWithJob(claimOrNote, cancelOrder, false).verdict).toBe('pass');
   });
@@ -146,27 +146,27 @@ describe('in an ordinary race, an update that needs the other may precede its jo
 
 describe('so may an update that also works alone', () => {
   function* cancel(): FakeTask<number> {
-    if (!(yield* setIfAbsent('fate', CANCELLED))) return 409;
+    if (!(yield* setIfAbsent('decision', CANCELLED))) return 409;
     if (yield* get('state')) yield* add('refunds', 1);
     return 200;
   }
   function* claim(): FakeTask {
-    if (yield* setIfAbsent('fate', PACKED)) yield* add('parcels', 1);
+    if (yield* setIfAbsent('decision', PACKED)) yield* add('parcels', 1);
   }
 
   test('if the job then gives up', () => expect(compareWithJob(claim, cancel, false).verdict).toBe('pass'));
   test('but not if it carries on', () =>
-    expect(compareWithJob(() => set('fate', PACKED), cancel, false).verdict).toBe('fail'));
+    expect(compareWithJob(() => set('decision', PACKED), cancel, false).verdict).toBe('fail'));
 });
 
 describe('in an ordinary race, a job that first writes shared data', () => {
   function* cancel(): FakeTask<number> {
     if (!(yield* get('state'))) return 404;
-    return (yield* setIfAbsent('fate', CANCELLED)) ? 200 : 409;
+    return (yield* setIfAbsent('decision', CANCELLED)) ? 200 : 409;
   }
   function* cancelIfFound(): FakeTask<number> {
     if (!(yield* get('state'))) return 404;
-    yield* set('fate', CANCELLED);
+    yield* set('decision', CANCELLED);
     return 200;
   }
   const markingBefore = (mayPack: () => FakeTask<boolean>) =>
@@ -175,11 +175,11 @@ describe('in an ordinary race, a job that first writes shared data', () => {
       if (yield* mayPack()) yield* add('parcels', 1);
     };
   function* isOpen(): FakeTask<boolean> {
-    return !(yield* get('fate'));
+    return !(yield* get('decision'));
   }
 
   test('gives up if it then loses its claim', () => {
-    const job = markingBefore(() => setIfAbsent('fate', PACKED));
+    const job = markingBefore(() => setIfAbsent('decision', PACKED));
     expect(compareWithJob(job, cancel, false).verdict).toBe('pass');
   });
 

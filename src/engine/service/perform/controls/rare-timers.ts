@@ -27,7 +27,7 @@ export function* findRareTimers(round: Round, order: Order): TrialTask {
   const [first, ...later] = runs.map((run) => listPaths(serial.rowsOf(run)));
   const isRare = (path: string) => !first.includes(path) && later.filter((paths) => paths.includes(path)).length === 1;
   let suspects = serial.unsteady.paths.filter((path) => isRare(path) && !serial.isAlwaysChanged(path));
-  // The late work of any earlier run may have fallen into this one.
+  // The late work of any earlier run may have been done during this one.
   const singles = listTrialRequests(runner.ports.run.scenario.trials).map((request) => [request]);
   const byKey = new Map([order, ...singles].map((one) => [keyOfSerialRun(round, one), one]));
   const orders = [...byKey.values()].filter((one) => findSerialRuns(round, one).length > 0);

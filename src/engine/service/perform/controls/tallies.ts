@@ -5,7 +5,7 @@ import type { CrossTrialState } from '../trial/cross-trial-state.js';
 
 /**
  * A tally is a number that a member counts up in memory, and writes over its earlier value. It may be the position in a log of changes,
- * which is noise. It may also be a count of likes, in which a race can lose an update. No serial run tells the two apart.
+ * which is noise. It may also be a count of likes, in which a race can lose an update. Serial runs cannot distinguish the two.
  *
  * So a tally is masked, but the engine follows how far each run advances it:
  *
