@@ -43,7 +43,7 @@ export const ANOMALIES = {
   /** The state is allowed, but no serial run with that state gives the same replies. */
   replies: 'strict',
   'refused-under-conflict': 'note',
-  /** A fault has left the request half done, and sending it again has completed it. */
+  /** A fault or a timeout has left the request half done, and sending it again has completed it. */
   'needs-retry': 'note',
   /** A failed attempt has left residue. In this public name and the next, "trace" means residue. */
   'attempt-trace': 'note',
@@ -64,6 +64,19 @@ export function listAllowedOrders(requests: readonly TrialRequest[]): TrialReque
   const orders = b === undefined ? [[a], []] : [[a, b], [b, a], [a], [b], []];
   const isComplete = (order: TrialRequest[]) => requests.filter(isAcknowledged).every((one) => order.includes(one));
   return orders.filter((order) => isComplete(order) && !order[0]?.follows);
+}
+
+function listCompleteOrders(requests: readonly TrialRequest[]): TrialRequest[][] {
+  return listAllowedOrders(requests).filter(({ length }) => length === requests.length);
+}
+
+/**
+ * Returns whether a request of this trial may stay half done until it is sent again. That is so after a fault. A hold that outlasts its
+ * client is like a fault, because a server may abandon the request when the connection closes.
+ */
+export function mayNeedRetry(requests: readonly TrialRequest[]): boolean {
+  const failed = requests.filter((request) => !isAcknowledged(request));
+  return requests.length === 1 || (failed.length === 1 && failed[0].outcome === 'timeout');
 }
 
 /** A serial run that has the same state as a trial. */
@@ -119,7 +132,8 @@ function classifyWrongState(observations: readonly TrialEvent[], serial: SerialR
   const { requests, outlastsLock } = observations[0];
   const isRace = requests.length > 1;
   const resent = observations.find(isAfterResend);
-  if (requests.length === 1 && resent && findMatches(resent, serial, [requests]).length > 0) return 'needs-retry';
+  const isCompleted = resent !== undefined && findMatches(resent, serial, listCompleteOrders(requests)).length > 0;
+  if (isCompleted && mayNeedRetry(requests)) return 'needs-retry';
   if (findMissingResidue(findFinalObservation(observations), serial)) return 'lost-trace';
   if (!leavesHarmlessResidue(observations, serial)) return isRace ? 'no-serial-order' : 'not-atomic';
   const hasServerError = requests.some(({ outcome }) => outcome === 'error');
@@ -187,8 +201,7 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   // Otherwise the engine has sent the failed request again. After that, the state must be that of a serial run with all requests, apart from
   // the residue of the failed attempt.
   const resent = observations.find(isAfterResend);
-  const completeOrders = listAllowedOrders(requests).filter(({ length }) => length === requests.length);
-  return resent !== undefined && findResidue(resent, serial, completeOrders) !== undefined;
+  return resent !== undefined && findResidue(resent, serial, listCompleteOrders(requests)) !== undefined;
 }
 
 /** Compares the replies of a race with those of the serial runs that have its state. */

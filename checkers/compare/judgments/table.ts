@@ -90,10 +90,10 @@ export const JUDGMENTS = {
     hides: 'A duplicate whose consumer does not run',
   },
   'needs-retry': {
-    rule: 'After a fault, a request may stay half done if sending it again completes it',
+    rule: 'After a fault or a timeout, a request may stay half done if sending it again completes it',
     spares: 'Idempotent steps without a transaction',
     hides: 'A client that never retries',
-    note: 'a fault left a request half done, and only sending it again completed it',
+    note: 'a fault or a timeout left a request half done, and only sending it again completed it',
   },
   'attempt-trace': {
     rule: 'A failed attempt may leave the current time in an existing row, or add a count or an entry to a key that expires, if a further attempt does all of the work. The request must also write something else',

@@ -1,4 +1,12 @@
-import { add, type FakeService, get, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  add,
+  type FakeService,
+  type FakeTask,
+  get,
+  remove,
+  set,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 
@@ -61,4 +69,50 @@ test('a step that a timer has sent in the first serial runs by chance does not l
   };
   const { text } = compareFakeService(service, createFakeScenario(['pay'], { crashes: 'none' }));
   expect(text).toMatch(/^pass;.*"lost reply to GET settings", because not every serial run had its step/);
+});
+
+describe('a timer that follows a request after minutes', () => {
+  const FAULTS = createFakeScenario(['pay']);
+  /** A fault between the two writes is watched for long, so that the timer fires. */
+  const withTimer = (write: typeof set | typeof add, tick: () => FakeTask): FakeService => ({
+    *pay() {
+      yield* write('order', 1);
+      yield* write('receipt', 1);
+    },
+    *start() {
+      for (let pause = 15_000; ; pause = 200_000) {
+        yield* sleep(pause);
+        yield* tick();
+      }
+    },
+  });
+  function* countVisitors(): FakeTask {
+    if (yield* get('order')) yield* set('visitors', 1);
+  }
+
+  test('is bookkeeping if it only derives data', () => {
+    const { verdict, bookkeeping } = compareFakeService(withTimer(set, countVisitors), FAULTS);
+    expect([verdict, bookkeeping]).toEqual(['pass', ['visitors']]);
+  });
+
+  test('hides no bug', () => {
+    expect(compareFakeService(withTimer(add, countVisitors), FAULTS)).toMatchObject({ rule: 'not-atomic' });
+  });
+
+  test('is compared if it uses up the data of the request', () => {
+    function* relay(): FakeTask {
+      const ordered = yield* get('order');
+      if (!ordered) return;
+      yield* add('shipped', ordered);
+      yield* remove('order');
+    }
+    expect(compareFakeService(withTimer(add, relay), FAULTS)).toMatchObject({ verdict: 'fail', bookkeeping: [] });
+  });
+
+  test('is compared if only a fault gives it work', () => {
+    function* refund(): FakeTask {
+      if ((yield* get('order')) && !(yield* get('receipt'))) yield* set('refund', 1);
+    }
+    expect(compareFakeService(withTimer(set, refund), FAULTS)).toMatchObject({ verdict: 'fail', bookkeeping: [] });
+  });
 });

@@ -7,6 +7,7 @@ import {
   listDifferingTables,
   listNearestRuns,
   listUnfinishedJobs,
+  mayNeedRetry,
 } from '../../../../../checkers/compare/compare-trial.js';
 import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durations.js';
 import { keyOfJobs } from '../../../../../checkers/compare/queues/queue-data.js';
@@ -17,6 +18,7 @@ import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import { sum } from '../../../../support/numbers.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
+import { findRareTimersInTrial } from '../controls/rare-timers.js';
 import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
 import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { findStoredCounters } from '../controls/stored-counters.js';
@@ -97,6 +99,7 @@ export function* investigate(
     sendBeforeWork,
     repeatSerialRuns,
     repeatSerialRunsPatiently,
+    ruleOutRareTimers,
   ];
   const checks = [...runsWithoutRequests, replaceBrokenConnections, ...runsWithRequests];
   for (const check of checks) if (isFailingTrial(round, observations)) yield* check(round, investigation);
@@ -147,14 +150,13 @@ function limitJobWatch(round: Round, observations: TrialEvent[]): number {
 
 /**
  * A client that got no acknowledgement may complete its request by sending it again. After a race, that is tried only if the
- * difference is residue: a timestamp or a counter that the failed attempt has left.
+ * client has given up, or the difference is residue: a timestamp or a counter that the failed attempt has left.
  */
 function* sendAgain(round: Round, { trial, observations, plan }: Investigation): TrialTask {
   const latest = observations.at(-1)!;
   const unacknowledged = plan.requests.filter((_, i) => !isAcknowledged(latest.requests[i]));
   if (unacknowledged.length === 0) return;
-  const isRace = plan.requests.length > 1;
-  if (isRace && findResidue(latest, round.serial) === undefined) return;
+  if (!mayNeedRetry(latest.requests) && findResidue(latest, round.serial) === undefined) return;
   for (const request of unacknowledged) {
     yield* sendUntilServed(round.runner, request);
     yield* round.runner.settle();
@@ -275,6 +277,11 @@ function* repeatSerialRunsPatiently(
     if (isFailingTrial(round, observations))
       yield* addPatientSerialRun(round, order, Math.max(leastWait, changedAfter));
   }
+}
+
+/** A timer may have fired during the trial, and changed data only because of the request, which idle members do not show. */
+function ruleOutRareTimers(round: Round, { observations, plan }: Investigation): TrialTask {
+  return findRareTimersInTrial(round, plan.requests, observations);
 }
 
 const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';

@@ -31,6 +31,8 @@ export interface CrossTrialState {
    * `span` ns. It is kept so that later scenarios do not mistake that work for the work of a request.
    */
   timers?: { changes: StoreChange[]; trace: LoneTrace; span: number };
+  /** The tables and columns that timers change in the minutes after a request, by its operation. See rare-timers.ts. */
+  derivedPaths: Map<string, string[]>;
   /** The random choices and ID counters that experiments have found. `addNoise` extends it, and records it for the checker. */
   noise: KnownNoise;
   /**
@@ -111,6 +113,7 @@ export function createCrossTrialState(
     idOf: ({ operation, arguments: args, follows = false, overtakes }) =>
       getOrCreate(ids, canonicalJson([operation, args, follows, overtakes?.step.name ?? '']), () => ids.size + 1),
     traffic: watchTrialTraffic(members.wire),
+    derivedPaths: new Map(),
     noise: { choices: [], numbered: [], counters: [] },
     generatedColumns: new Map(),
     columnsDifferingBetweenStarts: new Set(),
