@@ -22,7 +22,7 @@ testCases([
   [BIKES, 'bug=none', 'compare', 0, PASSED_WITH_RESTORES],
   [BIKES, 'bug=lost-update', 'rent + top-up', 1, /riders.credit/],
   [BIKES, 'bug=double-rent', 'rent + rent', 1, /rentals has an extra row/],
-  [BIKES, 'bug=no-transaction', 'rent + fault', 1, /not-atomic.*crash after/],
+  [BIKES, 'bug=no-transaction', 'rent + fault', 1, /not-atomic.*outbox lacks a row/],
   [BIKES, 'bug=ignores-key', 'top-up + fault', 1, /lost reply to POST \/top-up.*riders.credit/],
 ]);
 
