@@ -95,6 +95,17 @@ export function findTransactionEnd({ steps }: LoneRequest, step: WireStep): Wire
   return next !== step && next?.exchange.transaction === 'end' ? next : undefined;
 }
 
+/**
+ * Returns whether a step should be held until the other request has done the work that it begins after `afterMs`. That is so if this work
+ * conflicts with the step, or with the previous conflict, whose result may then be stale.
+ */
+export function meetsLateWork(held: LoneRequest, step: WireStep, other: LoneRequest, afterMs: number): boolean {
+  const conflicts = listConflicts(held, other);
+  const previous = conflicts[conflicts.indexOf(step) - 1];
+  const late = listConflicts(held, { ...other, steps: other.steps.filter(({ lagMs }) => lagMs > afterMs) });
+  return late.includes(step) || late.includes(previous);
+}
+
 function listHeldSteps(held: LoneRequest, other: LoneRequest): WireStep[] {
   return listConflicts(held, other).filter((step, i) => i > 0 || sharesConnection(step, other));
 }

@@ -1,10 +1,11 @@
+import { groupByKey } from '../../../../support/collections.js';
 import { faultModelOf, listSparedMembers } from '../../../scenario/conditions.js';
 import type { Scenario, ScenarioTrials } from '../../../scenario/scenario.js';
 import { isAdapterRequest } from '../../model/conflicts.js';
 import { createStepMatcher } from '../../model/step-address.js';
 import type { StepFault } from '../../model/step-faults.js';
 import { mayWrite, type WireStep } from '../../model/wire-steps.js';
-import { listRedundantReads } from '../../plan/holds.js';
+import { findTransactionEnd, listRedundantReads } from '../../plan/holds.js';
 import type { AimedFault } from './trial-faults.js';
 import { labelOf, limitSteps, type PlannedTest, type StudiedRequest, withFlags } from './trial-plans.js';
 
@@ -54,13 +55,37 @@ export function planFaults(
     for (const test of withFlags(planAt('lose-request', unawaited), { crashesSender: true, isMinor: true }))
       tests.push({ ...test, name });
   }
-  const redundant =
-    scenario.trials!.maxSteps === undefined && !hasUnseenWrite ? listRedundantReads(studied, steps, true) : [];
+  const mayOmit = scenario.trials!.maxSteps === undefined && !hasUnseenWrite;
+  const redundant = mayOmit ? [...listRedundantReads(studied, steps, true), ...listRedundantLosses(studied)] : [];
   const planLostReply = (step: WireStep) =>
     withFlags(planAt('lose-reply', step), { isRedundant: redundant.includes(step) });
   if (loss) tests.push(...steps.flatMap(planLostReply));
   if (loss) tests.push(...steps.filter(isLastingCall).flatMap((step) => planAt('lose-request', step)));
   return tests;
+}
+
+/**
+ * Returns the steps at which a lost reply adds little, because it ends the connection and so rolls back the same transaction wherever it
+ * strikes. Of the statements between two other steps, such as BEGIN and a call, the first and the last read and write are kept. They show
+ * a driver that reconnects and carries on. One BEGIN is enough, and so is one end of a transaction that has written nothing.
+ */
+function listRedundantLosses(studied: StudiedRequest): WireStep[] {
+  const isBoundary = ({ exchange }: WireStep) => exchange.role === 'transaction';
+  const boundaries = studied.steps.filter((step) => isBoundary(step) && step.accesses.length === 0);
+  const alikeBoundaries = groupByKey(boundaries, ({ route, label }) => `${route} ${label}`);
+  const stretches: WireStep[][] = [];
+  let previousEnd: WireStep | undefined;
+  for (const step of studied.steps) {
+    const end = isBoundary(step) || step.effect === 'lasting' ? undefined : findTransactionEnd(studied, step);
+    if (end !== undefined && end !== previousEnd) stretches.push([]);
+    if (end !== undefined) stretches.at(-1)!.push(step);
+    previousEnd = end;
+  }
+  const alikeStatements = stretches.flatMap((stretch) => [...groupByKey(stretch, ({ isRead }) => isRead).values()]);
+  return [
+    ...[...alikeBoundaries.values()].flatMap((same) => same.slice(1)),
+    ...alikeStatements.flatMap((same) => same.slice(1, -1)),
+  ];
 }
 
 type StepTestKind = 'crash' | 'lose-reply' | 'lose-request';

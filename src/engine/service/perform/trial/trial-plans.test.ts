@@ -265,6 +265,56 @@ test('a server that drops abandoned requests passes, although its background wor
   for (const lagMs of [1000, 1500]) expect(compareFakeService(cancelling(lagMs), race).verdict).toBe('pass');
 });
 
+test('a request that its client gives up during a hold may stay half done, if sending it again completes it', () => {
+  const abandoning = (write: typeof set | typeof add): FakeService => ({
+    protocol: 'postgresql',
+    *pay({ readClock }) {
+      const start = readClock();
+      yield* get('cancelled');
+      yield* write('seen', 1);
+      yield* get('points');
+      if (readClock() - start > 1500) return yield* sleep(3000);
+      yield* set('paid', 1);
+    },
+    *cancel({ spawn }) {
+      yield* set('cancelled', 1);
+      spawn(awardLater());
+    },
+  });
+  function* awardLater(): FakeTask {
+    yield* sleep(1500);
+    yield* add('points', 1);
+  }
+  const race = createFakeScenario(['pay', 'cancel'], { wait: '3s' });
+  expect(compareFakeService(abandoning(set), race).text).toMatch(/^pass;.*only sending it again completed it/);
+  expect(compareFakeService(abandoning(add), race)).toMatchObject({ rule: 'no-serial-order', paths: ['paid'] });
+});
+
+describe('lost replies within a transaction', () => {
+  const keys = ['a', 'b', 'c', 'd'];
+  function listLosses(settings = {}): string[] {
+    const service: FakeService = {
+      protocol: 'postgresql',
+      *pay() {
+        yield* addInTransaction([], 1);
+        yield* addInTransaction([], 1);
+        yield* addInTransaction(keys, 1);
+      },
+    };
+    const { log } = runFakeService(service, createFakeScenario(['pay'], settings));
+    const names = trialResultsOf(log!).tests.map(({ observations }) => observations[0].test!.name);
+    return names.flatMap((name) => /^lost reply to (?!POST)(.*)/.exec(name)?.[1] ?? []);
+  }
+
+  test('are tried at its first and last write, and at one BEGIN and one empty COMMIT', () => {
+    expect(listLosses()).toEqual(['BEGIN', 'COMMIT', 'INCRBY a', 'INCRBY d', 'COMMIT #3']);
+  });
+
+  test('are all tried with a limit of the user', () => {
+    expect(listLosses({ maxSteps: 150 })).toHaveLength(10);
+  });
+});
+
 describe('holds that would nearly repeat another', () => {
   function listHolds(service: FakeService, settings = {}): string[] {
     const { log } = runFakeService(service, createFakeScenario(['pay', 'pay'], settings));

@@ -17,6 +17,7 @@ import {
   findWriteUnderLock,
   type LoneRequest,
   listRedundantReads,
+  meetsLateWork,
   type PlannedHold,
   planHolds,
 } from '../../plan/holds.js';
@@ -213,14 +214,14 @@ function planHoldsOf(
   }
   // A delay waits for the other request's background work, and the held request keeps its locks meanwhile. If both clients gave up
   // during it, a server that cancels abandoned requests would do nothing at all. So the delay is shortened, and is also tried in full
-  // only if that work comes later.
+  // only if that work comes later, and matters at this step.
   function toPatientTest(hold: PlannedHold, place: string, { atReply = false } = {}): PlannedTest {
     const full = toTest(hold, place, { atReply });
     const limitMs = (PATIENT_HOLD * scenario.limits.timeout) / 1e6;
     const isTooLong = hold.kind === 'delay' && hold.step.afterReplyMs < 0 && hold.limitMs > limitMs;
     if (!isTooLong) return full;
     const shortened = toTest({ ...hold, limitMs }, place, { atReply });
-    if (other.steps.some(({ lagMs }) => lagMs > limitMs))
+    if (meetsLateWork(held, hold.step, other, limitMs))
       shortened.plans.push({ ...full.plans[0], outlastsClients: true });
     return shortened;
   }
