@@ -30,7 +30,7 @@ import {
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { findingIdOf } from '../../../checkers/core/finding-id.js';
+import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
 import { concludeObligations } from '../../../checkers/core/obligations/conclude.js';
 import { isBlocking, type Obligation } from '../../../checkers/core/obligations/obligation.js';
 import { deriveScenario } from '../../engine/explore/generate/setups.js';
@@ -118,6 +118,13 @@ export function mergeDataFindings(result: RunResult, screened?: RunResult, known
   return [...new Set([...confirmed, ...seen])];
 }
 
+/** An exit or a failed assertion is named by its message and function. If that name has repeated on new members, so has its cause. */
+function hasOnlyConfirmedFailures({ checks }: RunResult, { confirmed = [] }: RepetitionPolicy): boolean {
+  const areNamed = checks.every(({ violations }) => violations.every(({ name }) => name !== undefined));
+  const ids = listFindingIds(checks);
+  return areNamed && ids.length > 0 && ids.every((id) => confirmed.includes(id));
+}
+
 /** Returns the result that replaces that of the screening run, or undefined if there is nothing to confirm. */
 export async function confirmFinding(
   screened: RunResult,
@@ -130,6 +137,7 @@ export async function confirmFinding(
   if (reported !== undefined && finding === undefined) return undefined;
   // A failed assertion stays in the members' output, so it would also fail every later scenario that shares them.
   if (finding === undefined && screened.verdict.verdict === 'fail') await sessions?.close(FAILED_ASSERTION);
+  if (finding === undefined && screened.isExcerpt && hasOnlyConfirmedFailures(screened, policy)) return undefined;
   let isFirstRerun = true;
   const rerun: Rerun = async (scenario) => {
     const test = isFirstRerun ? finding?.details.test : undefined;

@@ -93,6 +93,12 @@ testWith(QUOTES)('each cause is confirmed once, and its further pairs run last',
   expect(ended.indexOf('quote + quote')).toBe(1);
 });
 
+testWith(QUOTES)('an exit is confirmed once, whichever update shows it', async () => {
+  const flags = ['--config', 'mode=exits', '--only', 'fault'];
+  const { code, confirmations, text } = await conformWith(join(dirname(QUOTES), 'losses.yaml'), ...flags);
+  expect([code, confirmations, text.match(/"because": "protocol\/died/g)?.length]).toEqual([1, 1, 2]);
+});
+
 testWith(QUOTES)('a finding of the first races is confirmed once, and counts in the whole suite', async () => {
   const { code, findings, confirmations, titles } = await conform('two-races');
   expect([code, confirmations, findings[0], titles[0]]).toEqual([

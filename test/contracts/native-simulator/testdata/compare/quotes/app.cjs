@@ -3,7 +3,9 @@ const { randomUUID } = require('node:crypto');
 const { createServer } = require('node:http');
 
 const { MODE, PORT, REDIS_URL } = process.env;
-const redis = new (require('ioredis'))(REDIS_URL).on('error', () => {});
+const redis = new (require('ioredis'))(REDIS_URL).on('error', (error) => {
+  if (MODE === 'exits') throw error;
+});
 
 async function add(field, amount) {
   if (MODE !== 'two-races') return redis.hincrby('item', field, amount);
