@@ -18,14 +18,18 @@ import type { CrossTrialState } from '../trial/cross-trial-state.js';
 /** Call for the first observation of each run. */
 export function followTallies({ tallies }: CrossTrialState, serial: SerialRuns, run: TrialEvent): void {
   for (const [path, tally] of tallies) {
-    const written = serial
-      .rowsOf(run)
-      .flatMap((row) => (row.sign > 0 ? row.cells.filter((cell) => pathOfCell(row, cell) === path) : []));
+    const written = listWrittenCells(serial, run, path);
     if (written.length === 0) continue;
     const highest = Math.max(...written.map(({ value }) => Number(value)));
     if (tally.latest !== undefined) tally.advances.set(run.number, highest - tally.latest);
     tally.latest = highest;
   }
+}
+
+function listWrittenCells(serial: SerialRuns, run: TrialEvent, path: string) {
+  return serial
+    .rowsOf(run)
+    .flatMap((row) => (row.sign > 0 ? row.cells.filter((cell) => pathOfCell(row, cell) === path) : []));
 }
 
 /** Returns the tallies that a race has advanced less than every serial run of its requests has. With no such run, that cannot be ruled out. */
@@ -34,6 +38,8 @@ export function listShortTallies({ tallies }: CrossTrialState, serial: SerialRun
   if (served.length < 2) return [];
   const serialRuns = [served, served.toReversed()].flatMap((order) => serial.find(order));
   return [...tallies].flatMap(([path, { advances }]) => {
+    // If only the race stores the tally, its state differs despite the mask.
+    if (serialRuns.length > 0 && serialRuns.every((run) => listWrittenCells(serial, run, path).length === 0)) return [];
     const usual = Math.min(...serialRuns.map(({ number }) => advances.get(number) ?? Infinity));
     return (advances.get(race.number) ?? Infinity) < usual ? path : [];
   });
