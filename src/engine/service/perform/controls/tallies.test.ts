@@ -1,4 +1,5 @@
-import { type FakeService, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
+import { type FakeService, get, remove, set, sleep } from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,
   describeFakeRun,
@@ -30,4 +31,23 @@ test('a crash that resets a tally does not hide a lost update in a later scenari
   const earlier = [first, createFakeScenario([CHANGE, CHANGE]), createFakeScenario(['cancel'])];
   expect(earlier.map((scenario) => compare(scenario).verdict.verdict)).toEqual(['pass', 'pass', 'pass']);
   expect(describeFakeRun(compare(createFakeScenario(['pay', CHANGE])))).toMatch(/^fail: compare\/no-serial-order/);
+});
+
+test('a race that alone stores a tally fails without fresh members', () => {
+  const service: FakeService = {
+    protocol: 'postgresql',
+    *pay({ memory }) {
+      memory.count = (memory.count ?? 1000) + 1;
+      if (!(yield* get('closed'))) yield* set('count', memory.count);
+    },
+    *cancel() {
+      yield* set('closed', 1);
+      yield* remove('count');
+    },
+  };
+  const first = createFakeScenario(['pay', 'pay']);
+  const { compare } = shareFakeService(service, first);
+  compare(first);
+  const { verdict, log } = compare(createFakeScenario(['pay', 'cancel']));
+  expect([verdict.verdict, trialResultsOf(log!).neededFreshMembers]).toEqual(['fail', undefined]);
 });
