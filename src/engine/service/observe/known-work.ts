@@ -7,6 +7,7 @@ import type { WireStep, WireTrace } from '../model/wire-steps.js';
 import { serviceWaitsOf } from '../waits.js';
 import { listSentOperations, type ScriptToTrace } from './operation-scripts.js';
 import type { TracedScript } from './read-trace.js';
+import type { TraceProblem } from './recordings.js';
 
 /**
  * A script ends with a long wait, because nothing announces the work that a timer does late. That wait is costly if idle members poll. So
@@ -25,6 +26,9 @@ export function createKnownWork() {
   const succeeded = new Set<string>();
   /** The kinds of step that have followed each of several requests at the same delay. */
   const steadyKinds = new Set<string>();
+
+  /** The kinds of late step that a repeated script has shown again. */
+  const recurringKinds = new Set<string>();
 
   /** Learns from a script that has had the long wait. */
   function add({ trace: { windows }, requests, steps }: TracedScript): void {
@@ -66,11 +70,31 @@ export function createKnownWork() {
     );
   }
 
+  const isSteady = (step: WireStep) => steadyKinds.has(kindOf(step));
+
+  /**
+   * A timer that is slower than the watch of the idle members, or that only a request gives work, may fire during a script by chance.
+   * Every trial would then wait for it. So a step after `lateMs` is kept only if `repeat` shows it again.
+   */
+  async function omitRareWork(
+    traced: TracedScript,
+    lateMs: number,
+    repeat: () => Promise<TracedScript | TraceProblem>,
+  ): Promise<TracedScript> {
+    const isDoubtful = (step: WireStep) => step.lagMs > lateMs && !isSteady(step) && !recurringKinds.has(kindOf(step));
+    const doubtful = new Set(traced.steps.filter(isDoubtful).map(kindOf));
+    const repeated = doubtful.size > 0 ? await repeat() : undefined;
+    if (typeof repeated !== 'object') return traced;
+    for (const kind of repeated.steps.map(kindOf)) if (doubtful.has(kind)) recurringKinds.add(kind);
+    return { ...traced, steps: traced.steps.filter((step) => !isDoubtful(step)) };
+  }
+
   return {
     add,
+    omitRareWork,
     shorten,
     showsNewPath,
     /** Returns whether a late step is certainly the work of a request. A timer does not keep its distance from several requests. */
-    isSteady: (step: WireStep) => steadyKinds.has(kindOf(step)),
+    isSteady,
   };
 }

@@ -226,7 +226,7 @@ function createScriptTracer({ inputs, recordings, groupOf, known }: Tracing, idl
   const traces = new Map<string, Promise<TracedScript | TraceProblem>>();
   const isWaitingCostly = idle.exchanges.length >= (MIN_POLLS_PER_SECOND * (idle.end - idle.start)) / 1e9;
 
-  async function trace(script: ScriptToTrace, entries: object[]): Promise<TracedScript | TraceProblem> {
+  async function traceOnce(script: ScriptToTrace, entries: object[]): Promise<TracedScript | TraceProblem> {
     const changesFrom = script.listsChanges ? script.preparingCount : 0;
     const run = await recordings.capture(script.title, entries, { changesFrom });
     if (typeof run === 'string') return run;
@@ -234,6 +234,15 @@ function createScriptTracer({ inputs, recordings, groupOf, known }: Tracing, idl
     const changed = run.changed?.filter((name) => !recordings.changesWhileIdle(name));
     const timerWatch = recordings.getTimerWatch();
     return { ...readScriptTrace(run, script, { idle, timerWatch, groupOf }, checkers), changed };
+  }
+
+  async function trace(script: ScriptToTrace, entries: object[]): Promise<TracedScript | TraceProblem> {
+    const traced = await traceOnce(script, entries);
+    // Before the watch, most late steps are those of timers that it will show.
+    if (typeof traced === 'string' || known === undefined || recordings.getTimerWatch() === undefined) return traced;
+    // The further wait makes it another script, because a recording is reused.
+    const repeat = () => traceOnce(script, [...entries, { wait: '1ms' }]);
+    return known.omitRareWork(traced, toMs(inputs.waits.between), repeat);
   }
 
   async function traceBriefly(script: ScriptToTrace): Promise<TracedScript | undefined> {
