@@ -1,4 +1,5 @@
 import {
+  add,
   type FakeMember,
   type FakeService,
   get,
@@ -175,4 +176,17 @@ test('a stored idempotency key needs no fresh start, whichever client has sent i
   const shared = shareFakeService(service, scenario);
   expect(shared.compare(scenario).verdict.verdict).toBe('pass');
   expect(shared.notices).toEqual([]);
+});
+
+test('a copy of the latest number that another request has taken needs no fresh members', () => {
+  const service: FakeService = {
+    *pay({ memory }) {
+      memory.position = (memory.position ?? 1000) + 1;
+      yield* add('total', 5);
+    },
+    *cancel({ memory }) {
+      yield* set('purged-up-to', memory.position ?? 1000);
+    },
+  };
+  expect(compareFakeService(service, createFakeScenario(['cancel', 'pay'])).text).toBe('pass');
 });

@@ -27,6 +27,7 @@ import {
  *   4711 0815 9001      random    The mask stays.
  *   ann bob bob ann     random    They repeat, so the checker has no mask. The history records the choice for it.
  *   INV-1 INV-2 INV-3   counter   The history records the counter, and the checker accepts gaps, but no duplicates.
+ *   6 6 6, and then 7   counter   The same, if each request of another operation raises it, as with the latest position in a log.
  *   7 8 9, in one row   tally     The same, and the engine checks that each race counts as far as a serial run. See tallies.ts.
  *   1010 1020 1030      unknown   Two fresh starts decide whether the mask may stay.
  *   busy done done      unknown   There is no mask, so the caller ends the round, and tries longer waits or fresh members.
@@ -95,6 +96,7 @@ function* findCause(
   maxStep: number,
 ): TrialTask<Cause> {
   if (!isRandom(samples, path)) {
+    if (listSeries(samples, path).length === 0 && (yield* copiesCounter(round, order, path))) return 'counter';
     if (!countsUpEvenly(samples, path, maxStep)) return 'unknown';
     if (yield* numbersNewRows(round, order, samples, path)) return 'counter';
     return mayBeTally(round, samples, path) ? 'tally' : 'unknown';
@@ -183,6 +185,19 @@ function mayBeTally({ runner }: Round, samples: readonly Sample[], path: string)
   const { requests } = runner.ports.run.scenario.members!;
   const isSentOnce = requests !== undefined && Object.values(requests).every(({ retries }) => retries === 0);
   return isSentOnce && samples.every((sample) => listValues(sample, path).every((value) => /^\d+$/.test(value)));
+}
+
+const RUNS_FOR_COPIED_COUNTER = 3;
+
+/** Returns whether a new row gets the latest number of a counter that the other request of a race advances, and a member remembers. */
+function* copiesCounter(round: Round, order: Order, path: string): TrialTask<boolean> {
+  const { races } = round.runner.ports.run.scenario.trials!;
+  const other = races.flat().find(({ operation, follows }) => !follows && operation !== order[0]?.operation);
+  if (other === undefined || order.length !== 1 || isMasked(round, path)) return false;
+  const samples: Sample[] = [];
+  while (samples.length < RUNS_FOR_COPIED_COUNTER)
+    samples.push((yield* performSample(round, [other, ...order])).sample);
+  return listValues(samples[0], path, -1).length === 0 && countsUpEvenly(samples, path, 1);
 }
 
 /** Returns whether a counter gives each new row the next number. */
