@@ -1,8 +1,10 @@
+import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
 import { add, type FakeService, get, set, sleep } from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,
   describeFakeRun,
   runFakeService,
+  shareFakeService,
 } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 
@@ -174,4 +176,23 @@ test('a request that is refused after each new "given" gets fresh members, which
   };
   const scenario = { ...RACE, given: [{ operation: 'login', arguments: {} }] } as typeof RACE;
   expect(describeFakeRun(runFakeService(limited, scenario))).toMatch(/^fail: compare\/no-serial-order/);
+});
+
+test('an operation that has needed the long wait twice gets it at once', () => {
+  // Every second request writes late.
+  const service: FakeService = {
+    *pay({ memory, spawn }) {
+      memory.served = (memory.served ?? 0) + 1;
+      const delayMs = memory.served % 2 === 0 ? 500 : 1;
+      function* addLater() {
+        yield* sleep(delayMs);
+        yield* add('receipts', 1);
+      }
+      yield* add('total', 5);
+      spawn(addLater());
+    },
+  };
+  const { compare } = shareFakeService(service, RACE);
+  const lastRounds = [1, 2, 3].map(() => trialResultsOf(compare(RACE).log!).tests.at(-1)!.observations[0].series);
+  expect(lastRounds.map((number) => number > 1)).toEqual([true, true, false]);
 });

@@ -36,6 +36,8 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *   `given` has failed when it was repeated                      all but fresh
  *   no request changed a store, and there is a final read        all but fresh
  *
+ * If most earlier scenarios of an operation have needed `slow`, that attempt comes first.
+ *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
 
@@ -89,6 +91,11 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     const firstNumber = crossTrial.trialCount + 1;
     const problem = yield* tryAttempts(runner, attempts, progress);
     const { attempt, round, restoreError, lastTest } = progress;
+    for (const name of listOperations(run.scenario))
+      crossTrial.slowScenarios.set(
+        name,
+        (crossTrial.slowScenarios.get(name) ?? 0) + (attempt.name === 'slow' ? 1 : -1),
+      );
     const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
       ({ observation }) => observation.number < firstNumber,
     );
@@ -119,13 +126,20 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
   return { perform, watchSerialRuns: () => watchSerialRuns(runner), createDryRunner, describeStage };
 }
 
+/** One slow scenario may be due to the other operation of its pair. */
+const SLOW_LEAD = 2;
+
+function listOperations({ trials }: Scenario): string[] {
+  return [...new Set([...trials!.races.flat(), ...trials!.breaks].map(({ operation }) => operation))];
+}
+
 /**
  * Lists the attempts that apply to this scenario. All use fresh members if no store can be saved, if the scenario asks for that, or if it
  * has `readsAfter`: reads that show the members' memory, which a restore does not reset.
  */
 function listAttempts(
   { run: { scenario }, prepareAnew }: TrialPorts,
-  { givenLimits }: CrossTrialState,
+  { givenLimits, slowScenarios }: CrossTrialState,
   { wait, slowWait }: TrialPace,
 ): Attempt[] {
   const { fresh, readsAfter } = scenario.trials!;
@@ -135,7 +149,9 @@ function listAttempts(
   if (canRepeatGiven && prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
   if (canRepeatGiven && scenario.given?.length)
     attempts.push({ name: 'given', usesFreshMembers, repeatsGiven: true, wait });
-  if (slowWait > wait) attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
+  const isOftenSlow = listOperations(scenario).some((name) => (slowScenarios.get(name) ?? 0) >= SLOW_LEAD);
+  if (slowWait > wait)
+    attempts.splice(isOftenSlow ? 0 : Infinity, 0, { name: 'slow', usesFreshMembers, wait: slowWait });
   if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
   return attempts;
 }
