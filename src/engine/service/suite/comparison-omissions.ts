@@ -20,6 +20,13 @@ export function describeUnshared(pairs: readonly string[]): string[] {
     : [`The comparison of ${pluralize(pairs.length, 'pair')} with no table or key in common${names}.`];
 }
 
+export function describeUnreachable(pairs: readonly string[]): string[] {
+  const names = joinWithAnd([...new Set(pairs)]);
+  return pairs.length === 0
+    ? []
+    : [`A further state of ${names}: no earlier result had an argument that a request needs.`];
+}
+
 export function describeUnpreparedUsers(inputs: ScriptInputs, pairs: readonly OperationPair[]): string[] {
   const names = pairs
     .filter(({ subjects }) => chooseTwoUsers(inputs, subjects) && listRacesBetweenUsers(inputs, subjects).length === 0)

@@ -27,9 +27,11 @@ import { type ChosenPairs, type OperationPair, PAIR_KINDS, sharesData } from './
 import {
   describeFaultsOnMemory,
   describeUnpreparedUsers,
+  describeUnreachable,
   describeUnseen,
   describeUnshared,
 } from './comparison-omissions.js';
+import { canSendRace } from './reachable-states.js';
 import { describeSharedCrashes, type FaultedUpdate, type SharedCrash, shareCrashes } from './shared-crashes.js';
 import { listSpecialRaces, SPECIAL_RACES, type SpecialStates } from './special-races.js';
 import {
@@ -140,6 +142,7 @@ interface ScenarioPlan {
   trialScripts: readonly TrialScript[];
   /** The end of the title, which distinguishes the scenarios that have the same subjects. */
   suffix?: string;
+  isFurtherState?: boolean;
   rank: number;
   /** The first version of the suite that had it. */
   since: number;
@@ -179,8 +182,12 @@ export async function scriptComparison(
   const sharedCrashes: SharedCrash[] = [];
   for (const updates of groupUpdatesForCrashes(scripted, suite.isWanted))
     sharedCrashes.push(...(await shareCrashes(inputs, model, special, updates)));
+  const races = racedPairs.flatMap((pair) => planPair(inputs, pair, model, special));
+  const unreachable: ScenarioPlan[] = [];
+  for (const plan of inputs.sharesMembers ? races.filter(({ isFurtherState }) => isFurtherState) : [])
+    if (!(await canSendRace(model, plan.trialScripts[0]))) unreachable.push(plan);
   const plans = [
-    ...racedPairs.flatMap((pair) => planPair(inputs, pair, model, special)),
+    ...races.filter((plan) => !unreachable.includes(plan)),
     ...onlyObserved(special.writers).map((name) => planWritingRead(inputs, name)),
     ...scripted.flatMap((update) => planFaultScenarios(inputs, update, model, sharedCrashes)),
   ];
@@ -201,6 +208,7 @@ export async function scriptComparison(
     unsharedTitles: unshared.map((subjects) => titleOf(subjects)),
     omissions: [
       ...describeUnshared(unshared.map(nameTrialSubject)),
+      ...describeUnreachable(unreachable.map(({ subjects }) => nameTrialSubject(subjects))),
       ...describeSharedCrashes(sharedCrashes),
       ...describeUnpreparedUsers(inputs, racedPairs),
       ...describeFaultsOnMemory(faultedUpdates, special),
@@ -280,6 +288,7 @@ function planEachState(
     subjects,
     trialScripts,
     suffix: nameState(i),
+    isFurtherState: i > 0,
     rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
     since: Math.max(INTRODUCED_IN.comparison, since),
   }));
