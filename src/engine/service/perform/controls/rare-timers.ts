@@ -17,7 +17,7 @@ import { performSample } from './samples.js';
  * after the start. It then changes `daily_visits` during one serial run or trial by chance, and never while the members are watched.
  *
  * Two things show that such a change needs no race and no fault: one serial run has it, or it follows a request within minutes. The first
- * serial run is no evidence, because a member may remember a write.
+ * serial run of a request is no evidence, because a member may remember a write.
  *
  * Late work of a request looks the same, if it has only once been quick enough. But it also comes in a run that waits for long,
  * which a rare timer mostly does not.
@@ -38,7 +38,8 @@ export function* findRareTimers(round: Round, order: Order): TrialTask {
   const runs = listSettledRuns(round, order);
   if (serial.unsteady === undefined || runs.length < 3) return;
   const [first, ...later] = runs.map((run) => listPaths(serial.rowsOf(run)));
-  const isRare = (path: string) => !first.includes(path) && later.filter((paths) => paths.includes(path)).length === 1;
+  const isRare = (path: string) =>
+    order.length === 0 || (!first.includes(path) && later.filter((paths) => paths.includes(path)).length === 1);
   yield* markTimerWork(round, order, serial.unsteady.paths, isRare);
 }
 
