@@ -59,6 +59,8 @@ const SIMULATED = {
   shortest: 100 * MS,
   /** Replaces `shortest` if the state is a member's own memory or files, whose changes no traffic shows. */
   unseenWork: 2 * SECOND,
+  /** Outlasts the usual periods at which a member sends the writes that it has collected in memory. */
+  batch: 6 * SECOND,
   /** The wait after the stores are restored, because a member that watches a store reacts to that. */
   afterRestore: 20 * MS,
   /** The shortest run without requests. It is long enough to see a poll a few times. */

@@ -178,7 +178,7 @@ test('a request that is refused after each new "given" gets fresh members, which
   expect(describeFakeRun(runFakeService(limited, scenario))).toMatch(/^fail: compare\/no-serial-order/);
 });
 
-test('an operation that has needed the long wait twice gets it at once', () => {
+test('an operation that has needed a longer wait twice gets it at once', () => {
   // Every second request writes late.
   const service: FakeService = {
     *pay({ memory, spawn }) {
@@ -195,4 +195,24 @@ test('an operation that has needed the long wait twice gets it at once', () => {
   const { compare } = shareFakeService(service, RACE);
   const lastRounds = [1, 2, 3].map(() => trialResultsOf(compare(RACE).log!).tests.at(-1)!.observations[0].series);
   expect(lastRounds.map((number) => number > 1)).toEqual([true, true, false]);
+});
+
+test('a batch of writes every five seconds needs no long wait', () => {
+  const service: FakeService = {
+    *pay({ memory }) {
+      memory.unsaved = 1;
+      yield* add('total', 5);
+    },
+    *start({ memory }) {
+      for (let pause = 3200; ; pause = 5000) {
+        yield* sleep(pause);
+        if (memory.unsaved) yield* set('visited', 1);
+        memory.unsaved = 0;
+      }
+    },
+  };
+  const scenario = createFakeScenario(['pay', 'pay']);
+  const { log } = runFakeService(service, { ...scenario, limits: { ...scenario.limits, patience: 90e9 } });
+  const [start, end] = trialResultsOf(log!).tests[0].observations[0].clock!;
+  expect(Math.floor((end - start) / 1000)).toBe(6);
 });

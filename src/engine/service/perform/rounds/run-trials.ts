@@ -22,26 +22,29 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *
  * 1. `usual` restores the stores between trials, which is fastest.
  * 2. `anew` prepares the state again. On members that scenarios share, a token may have expired since an earlier scenario got it.
- * 3. `given` prepares the state for each trial. A member may cache the session from `given`, and each trial then gets another.
- * 4. `slow` waits long after each request, in case its work had not ended.
- * 5. `fresh` starts the members anew for each trial, in case one remembers earlier trials.
+ * 3. `longer` waits a few seconds after each request. A member may send its writes in batches, whose period no trace shows.
+ * 4. `given` prepares the state for each trial. A member may cache the session from `given`, and each trial then gets another.
+ * 5. `slow` waits long after each request, in case its work had not ended.
+ * 6. `fresh` starts the members anew for each trial, in case one remembers earlier trials.
  *
  * An attempt is skipped if it cannot help:
  *
  *   The round has ended because                                  Skipped
  *   equal runs left different data (UnsteadyError)               nothing
- *   an equal request was once refused (UnsteadyError)            slow
- *   a store could not be restored (RestoreError)                 given and slow
+ *   an equal request was once refused (UnsteadyError)            longer and slow
+ *   a store could not be restored (RestoreError)                 longer, given and slow
  *   a value comes from a member's memory (RememberedError)       all but fresh
  *   `given` has failed when it was repeated                      all but fresh
  *   no request changed a store, and there is a final read        all but fresh
  *
- * If most earlier scenarios of an operation have needed `slow`, that attempt comes first.
+ * If most earlier scenarios of an operation have needed `longer` or `slow`, those attempts come first.
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
 
-type Attempt = TrialMode & { name: 'usual' | 'anew' | 'given' | 'slow' | 'fresh' };
+type Attempt = TrialMode & { name: 'usual' | 'anew' | 'longer' | 'given' | 'slow' | 'fresh' };
+
+const waitsLonger = ({ name }: Attempt) => name === 'longer' || name === 'slow';
 
 interface Progress {
   /** The current attempt. */
@@ -92,10 +95,7 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     const problem = yield* tryAttempts(runner, attempts, progress);
     const { attempt, round, restoreError, lastTest } = progress;
     for (const name of listOperations(run.scenario))
-      crossTrial.slowScenarios.set(
-        name,
-        (crossTrial.slowScenarios.get(name) ?? 0) + (attempt.name === 'slow' ? 1 : -1),
-      );
+      crossTrial.slowScenarios.set(name, (crossTrial.slowScenarios.get(name) ?? 0) + (waitsLonger(attempt) ? 1 : -1));
     const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
       ({ observation }) => observation.number < firstNumber,
     );
@@ -140,18 +140,19 @@ function listOperations({ trials }: Scenario): string[] {
 function listAttempts(
   { run: { scenario }, prepareAnew }: TrialPorts,
   { givenLimits, slowScenarios }: CrossTrialState,
-  { wait, slowWait }: TrialPace,
+  { wait, batch, slowWait }: TrialPace,
 ): Attempt[] {
   const { fresh, readsAfter } = scenario.trials!;
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
-  const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
   const canRepeatGiven = !givenLimits.isUnrepeatable && !usesFreshMembers;
+  const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
   if (canRepeatGiven && prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
+  if (wait < batch && 2 * batch < slowWait) attempts.push({ name: 'longer', usesFreshMembers, wait: batch });
   if (canRepeatGiven && scenario.given?.length)
     attempts.push({ name: 'given', usesFreshMembers, repeatsGiven: true, wait });
-  const isOftenSlow = listOperations(scenario).some((name) => (slowScenarios.get(name) ?? 0) >= SLOW_LEAD);
-  if (slowWait > wait)
-    attempts.splice(isOftenSlow ? 0 : Infinity, 0, { name: 'slow', usesFreshMembers, wait: slowWait });
+  if (slowWait > wait) attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
+  if (listOperations(scenario).some((name) => (slowScenarios.get(name) ?? 0) >= SLOW_LEAD))
+    attempts.sort((a, b) => Number(waitsLonger(b)) - Number(waitsLonger(a)));
   if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
   return attempts;
 }
@@ -165,7 +166,7 @@ interface Setback {
   restoreError?: string;
 }
 
-const ON_USED_MEMBERS: Attempt['name'][] = ['anew', 'given', 'slow'];
+const ON_USED_MEMBERS: Attempt['name'][] = ['anew', 'longer', 'given', 'slow'];
 
 /** The data may be where only the final read shows it, and that is sent only to fresh members. */
 const NO_STORED_CHANGE: Setback = {
@@ -176,10 +177,10 @@ const NO_STORED_CHANGE: Setback = {
 /** Applies the table at the top of the file to a failed restore or to unequal serial runs. Any other error is thrown again. */
 function toSetback(error: unknown, { usesFreshMembers }: Attempt): Setback {
   if (error instanceof RestoreError)
-    return { cause: `Touchstone ${error.message}`, useless: ['given', 'slow'], restoreError: error.message };
+    return { cause: `Touchstone ${error.message}`, useless: ['longer', 'given', 'slow'], restoreError: error.message };
   if (!(error instanceof UnsteadyError)) throw error;
   const cause = describeUnsteadiness(error.unsteadiness);
-  if (error.unsteadiness.requests !== undefined) return { cause, useless: ['slow'] };
+  if (error.unsteadiness.requests !== undefined) return { cause, useless: ['longer', 'slow'] };
   return { cause, useless: error instanceof RememberedError && !usesFreshMembers ? ON_USED_MEMBERS : [] };
 }
 
@@ -219,16 +220,13 @@ function* tryAttempts(
   return undefined;
 }
 
-function* prepareAttempt(
-  runner: TrialRunner,
-  { name, usesFreshMembers }: Attempt,
-  cause: string | undefined,
-): TrialTask {
+function* prepareAttempt(runner: TrialRunner, attempt: Attempt, cause: string | undefined): TrialTask {
+  const { name, usesFreshMembers } = attempt;
   const { run, prepareAnew } = runner.ports;
   const why = name === 'usual' ? explainOwnMembers(run.scenario) : name === 'fresh' ? cause : undefined;
   if (why !== undefined) run.notify(`Note: each trial gets fresh members, which is slow. ${why}.`);
   // Work that has outlasted the short wait must end first, or else it would spoil the next serial run too.
-  if (name === 'slow' && !usesFreshMembers) yield* runner.settle();
+  if (waitsLonger(attempt) && !usesFreshMembers) yield* runner.settle();
   if (name === 'anew') {
     yield* prepareAnew!();
     runner.state.forget();

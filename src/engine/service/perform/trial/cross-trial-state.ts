@@ -44,7 +44,7 @@ export interface CrossTrialState {
   tallies: Map<string, Tally>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
-  /** For each operation, how many more of its scenarios have needed the long wait than have not. See run-trials.ts. */
+  /** For each operation, how many more of its scenarios have needed a longer wait than have not. See run-trials.ts. */
   slowScenarios: Map<string, number>;
   /** The places and states (`keyOfJobs`) in which a job has outlasted a whole watch. */
   stuckJobs: Set<string>;
