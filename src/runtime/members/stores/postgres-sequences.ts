@@ -6,6 +6,7 @@
  * module remembers the other. Switching swaps them, and therefore neither range hands out an ID twice.
  */
 
+import { groupByKey } from '../../../support/collections.js';
 import { type PostgresQuery, queryDatabases } from './postgres-connections.js';
 import { type SavePoint, startOfIdRange } from './store.js';
 
@@ -25,8 +26,12 @@ interface MovedSequence extends Omit<MovableSequence, 'isPooled'> {
   otherNext: string;
 }
 
+const keyOf = ({ database, relation }: Pick<MovedSequence, 'database' | 'relation'>) => `${relation} ${database}`;
+
 export function createSequenceMover(query: PostgresQuery) {
   let moved: MovedSequence[] = [];
+  /** How far each sequence had come in its own range before it was rewound, by database and OID. */
+  const reached = new Map<string, number>();
 
   /**
    * Moves the sequences of these databases to their own ranges. A mark moves only the pooled ones. No sequence moves backwards, so
@@ -36,7 +41,7 @@ export function createSequenceMover(query: PostgresQuery) {
     const sequences = await queryDatabases<MovableSequence>(query, databases, 'movableSequences');
     const moves = sequences.map((sequence, i) => ({
       ...sequence,
-      start: startOfIdRange(i, sequences.length, idOffset),
+      start: Math.max(startOfIdRange(i, sequences.length, idOffset), reached.get(keyOf(sequence)) ?? 0),
     }));
     moved = [];
     for (const database of databases) {
@@ -63,5 +68,20 @@ export function createSequenceMover(query: PostgresQuery) {
     }
   }
 
-  return { move, switchRanges };
+  /**
+   * Call before a rewind. A member may remember the highest ID that it has seen, and find its database inconsistent if a sequence is
+   * behind that. So the next move continues where the sequence was.
+   */
+  async function rememberPositions(): Promise<void> {
+    for (const [database, own] of groupByKey(moved, (one) => one.database)) {
+      const relations = own.map(({ relation }) => relation);
+      const values = await query<{ relation: number; last: string | null }>(database, 'lastValues', relations);
+      for (const { relation, last } of values) {
+        const key = keyOf({ database, relation });
+        reached.set(key, Math.max(reached.get(key) ?? 0, Number(last)));
+      }
+    }
+  }
+
+  return { move, switchRanges, rememberPositions };
 }

@@ -306,6 +306,8 @@ export const POSTGRES_SQL = {
   /** Both return the value that each sequence would have given next. */
   moveSequences: `SELECT sequence AS relation, nextval(sequence) AS next, setval(sequence, start)
     FROM unnest($1::oid[], $2::int[]) AS moves (sequence, start) WHERE coalesce(pg_sequence_last_value(sequence), 0) < start`,
+  lastValues:
+    'SELECT seqrelid AS relation, pg_sequence_last_value(seqrelid) AS last FROM pg_sequence WHERE seqrelid = ANY ($1::oid[])',
   placeSequence: 'SELECT nextval($1::oid) AS next, setval($1::oid, $2, false)',
   watch: `SELECT ${OWN}_watch($1, true)`,
   changes: `SELECT

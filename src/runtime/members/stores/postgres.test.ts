@@ -344,5 +344,5 @@ testServer('starts moved sequences at an offset, and never moves one back', asyn
   expect(await next()).toEqual([10_003_001, 20_003_050]);
   await store.rewind(1);
   await store.save(undefined, 2000);
-  expect(await next()).toEqual([10_002_001, 20_003_100]);
+  expect(await next()).toEqual([10_003_002, 20_003_100]);
 });

@@ -80,6 +80,7 @@ export function createPostgresStore(url: string): Store {
     async restore({ level, isMark, unmoved }) {
       stack.length = level + 1;
       await requireSameDatabases();
+      if (isMark) await sequences.rememberPositions();
       await queryEach(isMark ? 'rewind' : 'restore', level);
       if (!isMark) await sequences.switchRanges(unmoved);
     },
