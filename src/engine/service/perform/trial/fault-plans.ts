@@ -65,27 +65,23 @@ export function planFaults(
 }
 
 /**
- * Returns the steps at which a lost reply adds little, because it ends the connection and so rolls back the same transaction wherever it
- * strikes. Of the statements between two other steps, such as BEGIN and a call, the first and the last read and write are kept. They show
- * a driver that reconnects and carries on. One BEGIN is enough, and so is one end of a transaction that has written nothing.
+ * Returns the steps at which a lost reply adds little. Each statement may have its own handler, which swallows the error and carries on
+ * with a new connection. But a read that a transaction repeats probably comes from the same code, and so does every BEGIN, and the end of
+ * every transaction that has written nothing.
  */
 function listRedundantLosses(studied: StudiedRequest): WireStep[] {
-  const isBoundary = ({ exchange }: WireStep) => exchange.role === 'transaction';
-  const boundaries = studied.steps.filter((step) => isBoundary(step) && step.accesses.length === 0);
-  const alikeBoundaries = groupByKey(boundaries, ({ route, label }) => `${route} ${label}`);
-  const stretches: WireStep[][] = [];
-  let previousEnd: WireStep | undefined;
-  for (const step of studied.steps) {
-    const end = isBoundary(step) || step.effect === 'lasting' ? undefined : findTransactionEnd(studied, step);
-    if (end !== undefined && end !== previousEnd) stretches.push([]);
-    if (end !== undefined) stretches.at(-1)!.push(step);
-    previousEnd = end;
-  }
-  const alikeStatements = stretches.flatMap((stretch) => [...groupByKey(stretch, ({ isRead }) => isRead).values()]);
-  return [
-    ...[...alikeBoundaries.values()].flatMap((same) => same.slice(1)),
-    ...alikeStatements.flatMap((same) => same.slice(1, -1)),
-  ];
+  const { steps } = studied;
+  const boundaries = steps.filter(({ exchange, accesses }) => exchange.role === 'transaction' && accesses.length === 0);
+  const endOf = (step: WireStep) => findTransactionEnd(studied, step);
+  const readsByTransaction = groupByKey(
+    steps.filter((step) => step.isRead && endOf(step) !== undefined),
+    endOf,
+  );
+  return [boundaries, ...readsByTransaction.values()].flatMap((some) =>
+    [...groupByKey(some, ({ route, exchange }) => `${route} ${exchange.message}`).values()].flatMap((same) =>
+      same.slice(1),
+    ),
+  );
 }
 
 type StepTestKind = 'crash' | 'lose-reply' | 'lose-request';

@@ -290,15 +290,37 @@ test('a request that its client gives up during a hold may stay half done, if se
   expect(compareFakeService(abandoning(add), race)).toMatchObject({ rule: 'no-serial-order', paths: ['paid'] });
 });
 
+test('a request that carries on after its client has given up must not overwrite the work of the other', () => {
+  const service: FakeService = {
+    protocol: 'postgresql',
+    *pay() {
+      yield* set('total', 100 + (yield* get('lines')));
+    },
+    *cancel({ spawn }) {
+      function* addLine(): FakeTask {
+        yield* sleep(1900);
+        yield* set('total', 100 + (yield* add('lines', 1)));
+      }
+      yield* set('cancelled', 1);
+      spawn(addLine());
+    },
+  };
+  const race = createFakeScenario(['pay', 'cancel'], { wait: '3s' });
+  expect(compareFakeService(service, race)).toMatchObject({ rule: 'no-serial-order', paths: ['total.value'] });
+});
+
 describe('lost replies within a transaction', () => {
-  const keys = ['a', 'b', 'c', 'd'];
   function listLosses(settings = {}): string[] {
     const service: FakeService = {
       protocol: 'postgresql',
       *pay() {
         yield* addInTransaction([], 1);
         yield* addInTransaction([], 1);
-        yield* addInTransaction(keys, 1);
+        const transaction = addInTransaction(['a', 'b', 'c'], 1);
+        for (let next = transaction.next(); !next.done; next = transaction.next()) {
+          yield next.value;
+          if (Object(next.value).command !== 'COMMIT') yield* get('a');
+        }
       },
     };
     const { log } = runFakeService(service, createFakeScenario(['pay'], settings));
@@ -306,12 +328,12 @@ describe('lost replies within a transaction', () => {
     return names.flatMap((name) => /^lost reply to (?!POST)(.*)/.exec(name)?.[1] ?? []);
   }
 
-  test('are tried at its first and last write, and at one BEGIN and one empty COMMIT', () => {
-    expect(listLosses()).toEqual(['BEGIN', 'COMMIT', 'INCRBY a', 'INCRBY d', 'COMMIT #3']);
+  test('are tried at every write, and once at a repeated read, BEGIN and empty COMMIT', () => {
+    expect(listLosses()).toEqual(['BEGIN', 'COMMIT', 'GET a', 'INCRBY a', 'INCRBY b', 'INCRBY c', 'COMMIT #3']);
   });
 
   test('are all tried with a limit of the user', () => {
-    expect(listLosses({ maxSteps: 150 })).toHaveLength(10);
+    expect(listLosses({ maxSteps: 150 })).toHaveLength(13);
   });
 });
 

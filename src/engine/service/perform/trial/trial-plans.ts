@@ -214,15 +214,16 @@ function planHoldsOf(
   }
   // A delay waits for the other request's background work, and the held request keeps its locks meanwhile. If both clients gave up
   // during it, a server that cancels abandoned requests would do nothing at all. So the delay is shortened, and is also tried in full
-  // only if that work comes later, and matters at this step.
+  // only if that work comes later.
   function toPatientTest(hold: PlannedHold, place: string, { atReply = false } = {}): PlannedTest {
     const full = toTest(hold, place, { atReply });
     const limitMs = (PATIENT_HOLD * scenario.limits.timeout) / 1e6;
     const isTooLong = hold.kind === 'delay' && hold.step.afterReplyMs < 0 && hold.limitMs > limitMs;
     if (!isTooLong) return full;
     const shortened = toTest({ ...hold, limitMs }, place, { atReply });
-    if (meetsLateWork(held, hold.step, other, limitMs))
-      shortened.plans.push({ ...full.plans[0], outlastsClients: true });
+    const isRedundant = scenario.trials!.maxSteps === undefined && !meetsLateWork(held, hold.step, other, limitMs);
+    if (other.steps.some(({ lagMs }) => lagMs > limitMs))
+      shortened.plans.push({ ...full.plans[0], outlastsClients: true, isRedundant });
     return shortened;
   }
   const possibleHolds = planHoldsAt();
@@ -245,7 +246,7 @@ function planHoldsOf(
     // A user who sets a limit gets every hold within it.
     const savings = maxSteps === undefined && {
       isMinor: hold.step.isRead,
-      isRedundant: redundant.includes(hold.step),
+      ...(redundant.includes(hold.step) && { isRedundant: true }),
       transactionEnd: findTransactionEnd(held, hold.step),
     };
     return withFlags([toPatientTest(hold, labelOf(hold.step))], savings || {});
