@@ -17,7 +17,8 @@
  *
  * A finding whose cause an earlier scenario has confirmed is not run again. See causes.ts.
  *
- * An exit or a failed assertion may even be a member's reaction to a restored store. It is confirmed with fresh members for each trial.
+ * An exit or a failed assertion may even be a member's reaction to a restored store. It is confirmed with fresh members for each trial,
+ * unless an earlier scenario has confirmed the same one.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';

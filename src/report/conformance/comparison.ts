@@ -2,10 +2,12 @@ import { COMPARISON_NOTES } from '../../../checkers/compare/checker.js';
 import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
+import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
 import { type ComparisonFacts, SERVER_ERROR_NOTES } from '../../../checkers/core/verdict.js';
 import { type CompareSettings, findWaiver, matchesIgnored } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { sum } from '../../support/numbers.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { ServerError } from '../explanation/server-errors.js';
@@ -22,6 +24,8 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   trials: number;
   serialRuns: number;
   findings: SuiteFinding[];
+  /** The violations of other checks during the trials, such as an exit. Absent if there are none. */
+  otherFindings?: string[];
   /** Sentences on the failures that did not repeat on new members, and therefore do not count. */
   unrepeated: string[];
   /** One trial for each pair or operation with a warning about a server error. */
@@ -65,11 +69,17 @@ export function summarizeComparison(
     (kind) => [kind, collect((facts) => facts.notes[kind] ?? [])] as const,
   );
   const errors = runs.flatMap(({ report }) => report.serverErrors ?? []);
+  const otherFindings = listFindingIds(
+    runs.flatMap(({ report, interrupted }) =>
+      interrupted || !isWholeSuite ? [] : report.checks.filter(({ checker }) => checker !== 'compare'),
+    ),
+  );
   return {
     isWholeSuite,
     trials: sum(coverages.map(({ counts }) => counts.trials ?? 0)),
     serialRuns: sum(coverages.map(({ counts }) => (counts.serialRuns ?? 0) - (counts.borrowedRuns ?? 0))),
     findings: listSuiteFindings(runs),
+    ...(otherFindings.length > 0 && { otherFindings }),
     unrepeated: runs.flatMap(({ number, report: { obligations = [] } }) =>
       obligations.flatMap((one) =>
         isNote(one) && one.what === FINDING_REPEATS.met().what ? `In scenario ${number}, ${one.why}` : [],
@@ -115,10 +125,12 @@ function listSuiteFindings(runs: readonly ConformanceRun[]): SuiteFinding[] {
 }
 
 /** Returns a sentence with a trailing space, or '' if there is no finding. */
-export function countCauses({ findings }: ComparisonSummary): string {
-  const count = findings.at(-1)?.cause ?? 0;
+export function countCauses({ findings, otherFindings = [] }: ComparisonSummary): string {
+  const count = (findings.at(-1)?.cause ?? 0) + otherFindings.length;
+  const total = findings.length + otherFindings.length;
   if (count === 0) return '';
-  return `Found ${pluralize(count, 'cause')}${findings.length > count ? ` of ${findings.length} findings` : ''}. `;
+  const others = otherFindings.length > 0 ? `, including ${joinWithAnd(otherFindings)}` : '';
+  return `Found ${pluralize(count, 'cause')}${total > count ? ` of ${total} findings` : ''}${others}. `;
 }
 
 /** The scenario is named only if its title adds something to the subject, as `compare book + book, near a limit` does. */

@@ -97,6 +97,7 @@ testWith(QUOTES)('an exit is confirmed once, whichever update shows it', async (
   const flags = ['--config', 'mode=exits', '--only', 'fault'];
   const { code, confirmations, text } = await conformWith(join(dirname(QUOTES), 'losses.yaml'), ...flags);
   expect([code, confirmations, text.match(/"because": "protocol\/died/g)?.length]).toEqual([1, 1, 2]);
+  expect(text).toMatch(/"otherFindings": \[\s*"protocol\/died[^\n]*"\s*\]/);
 });
 
 testWith(QUOTES)('a finding of the first races is confirmed once, and counts in the whole suite', async () => {
