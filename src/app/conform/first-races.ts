@@ -25,6 +25,11 @@ export interface SuiteContext {
 
 export type FirstRaces = ReturnType<typeof createFirstRaces>;
 
+interface FirstRace {
+  scenario: Scenario;
+  run: FinishedRun;
+}
+
 /** Further traces may show slightly later work, and so lengthen a scenario's wait. Its margin covers this many ns. */
 const WAIT_TOLERANCE = 50e6;
 
@@ -33,7 +38,7 @@ const hasVerdict = ({ code }: FinishedRun) => code === EXIT.asExpected || code =
 
 export function createFirstRaces(suiteContext: SuiteContext) {
   const { context, hooks, sessions, signal, deadline } = suiteContext;
-  const finished: { scenario: Scenario; run: FinishedRun }[] = [];
+  const finished: FirstRace[] = [];
 
   /** Stops at the first scenario that does not pass, because the order of the others depends on its finding. Returns false if none may follow. */
   async function run(scenarios: readonly Scenario[], request: RunRequest): Promise<boolean> {
@@ -57,7 +62,7 @@ export function createFirstRaces(suiteContext: SuiteContext) {
 
   /** Returns the run that stands for a scenario of the whole suite, if there is one. */
   function find(scenario: Scenario): FinishedRun | undefined {
-    return finished.find((early) => canReplace(early.scenario, scenario))?.run;
+    return finished.find((early) => canReplace(early.scenario, scenario) && hasWaitedEnough(early, scenario))?.run;
   }
 
   function wasReported(scenario: Scenario): boolean {
@@ -77,9 +82,14 @@ function canReplace(early: Scenario, final: Scenario): boolean {
   return (
     early.file === final.file &&
     earlier.rest === later.rest &&
-    later.races.every((race) => earlier.races.includes(race)) &&
-    final.trials!.wait! <= early.trials!.wait! + WAIT_TOLERANCE
+    later.races.every((race) => earlier.races.includes(race))
   );
+}
+
+/** A finding has been watched for long before it was confirmed. It is enough, unless a baseline needs all findings. */
+function hasWaitedEnough({ scenario: { trials }, run }: FirstRace, final: Scenario): boolean {
+  const isSettled = trials!.brief === true && run.report.findingFile !== undefined;
+  return isSettled || final.trials!.wait! <= trials!.wait! + WAIT_TOLERANCE;
 }
 
 /** Simulates the first requests of the shared members a second time, unless that has been done. Returns both histories. */
