@@ -153,6 +153,7 @@ function listPartlyCompared({ eventIndices, serial }: TrialResults): string[] {
   );
   return [
     ...serial.erratic.map((path) => `${path}, which differs between equal serial runs`),
+    ...serial.visits.map((path) => `the record of visits in ${path}`),
     ...new Set(serial.noise.choices.map(({ path }) => `the random choice in ${path}`)),
     ...(setsExpiry ? ['how long a key lasts before it expires'] : []),
   ];

@@ -2,11 +2,12 @@ import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/histor
 import { groupByKey } from '../../src/support/collections.js';
 import { isResidue } from './judgments/residue.js';
 import { isSecondSuccessHarmful } from './judgments/two-successes.js';
+import { LINK_TABLE } from './noise/id-links.js';
 import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { keyOfOrder } from './state/run-index.js';
-import { listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
+import { listChangedPaths, listRowsOfState, subtractStates, toNetState } from './state/states.js';
 
 /**
  * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state
@@ -72,11 +73,22 @@ function listCompleteOrders(requests: readonly TrialRequest[]): TrialRequest[][]
 
 /**
  * Returns whether a request of this trial may stay half done until it is sent again. That is so after a fault. A hold that outlasts its
- * client is like a fault, because a server may abandon the request when the connection closes.
+ * client is like a fault, if the server abandons the request when the connection closes. The trial then has all work of the other request,
+ * and only a part of what the abandoned one does alone.
  */
-export function mayNeedRetry(requests: readonly TrialRequest[]): boolean {
-  const failed = requests.filter((request) => !isAcknowledged(request));
-  return requests.length === 1 || (failed.length === 1 && failed[0].outcome === 'timeout');
+export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
+  if (trial.requests.length === 1) return true;
+  const abandoned = trial.requests.find(({ outcome }) => outcome === 'timeout');
+  const other = trial.requests.find(isAcknowledged);
+  const [whole] = abandoned ? serial.find([abandoned]).map(serial.stateOf) : [];
+  if (whole === undefined || other === undefined) return false;
+  const omitLinks = (rows: readonly ChangedRow[]) =>
+    toNetState(rows.filter(({ table }) => !table.startsWith(LINK_TABLE)));
+  return serial.find([other]).some((run) => {
+    const done = omitLinks(serial.differenceOf(trial, run));
+    const isUsual = [...done].every(([row, { count }]) => whole.get(row)?.count === count);
+    return isUsual && done.size < omitLinks(listRowsOfState(whole)).size;
+  });
 }
 
 /** A serial run that has the same state as a trial. */
@@ -133,7 +145,7 @@ function classifyWrongState(observations: readonly TrialEvent[], serial: SerialR
   const isRace = requests.length > 1;
   const resent = observations.find(isAfterResend);
   const isCompleted = resent !== undefined && findMatches(resent, serial, listCompleteOrders(requests)).length > 0;
-  if (isCompleted && mayNeedRetry(requests)) return 'needs-retry';
+  if (isCompleted && mayNeedRetry(findFinalObservation(observations), serial)) return 'needs-retry';
   if (findMissingResidue(findFinalObservation(observations), serial)) return 'lost-trace';
   if (!leavesHarmlessResidue(observations, serial)) return isRace ? 'no-serial-order' : 'not-atomic';
   const hasServerError = requests.some(({ outcome }) => outcome === 'error');

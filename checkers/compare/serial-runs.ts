@@ -11,7 +11,7 @@ import {
 import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { listCompensations, listNeedlessCompensations } from './judgments/compensations.js';
-import { omitHarmlessRows } from './judgments/differences.js';
+import { listStartRows, omitHarmlessRows } from './judgments/differences.js';
 import { learnBookkeeping } from './noise/bookkeeping.js';
 import { type ComparedRows, isStoredRow, learnComparedRows } from './noise/compared-rows.js';
 import { learnCounterDuplicates } from './noise/counter-duplicates.js';
@@ -75,6 +75,8 @@ export interface SerialRuns {
   isAlwaysChanged(path: string): boolean;
   /** The tables and columns that change without any update. */
   bookkeeping: string[];
+  /** Those that record the client's address and the time. */
+  visits: readonly string[];
   /** Returns the columns that an update changes although a timer does too, if at least this many runs of each show it. */
   listContested(minRuns: number): string[];
   /** The columns that have a mask. */
@@ -138,6 +140,11 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
   const { rowsOf, mask, routes } = compared;
   const caches = findCaches(index, readRows, hasUpdate);
   const stateOf = createStateReader(index, compared, caches);
+  const startRows = listStartRows(
+    index.restarted.map(stateOf),
+    index.restarted.length > 0 ? index.all.map(stateOf) : [],
+  );
+  const tolerances = { caches, repeatable, startRows };
   const backToBack = events.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
   const succeededOrders = new Set(backToBack.map(({ requests }) => keyOfOrder(requests)));
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
@@ -168,7 +175,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     differenceOf(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
       const needless = listNeedlessCompensations(trial, run, difference, listUnexpectedRoutes(trial));
-      return omitHarmlessRows(difference, trial, run, { caches, mayCompensate, repeatable }).concat(
+      return omitHarmlessRows(difference, trial, run, { ...tolerances, mayCompensate }).concat(
         listRowsOfState(toNetState(needless, mask)),
       );
     },
@@ -176,7 +183,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     listCompensatingRoutes(trial, run) {
       const difference = subtractStates(stateOf(trial), stateOf(run));
       // Everything but compensations is excused here, so that the surplus calls remain. The calls that undo them are then looked up.
-      const unexcused = omitHarmlessRows(difference, trial, run, { caches, mayCompensate: () => false, repeatable });
+      const unexcused = omitHarmlessRows(difference, trial, run, { ...tolerances, mayCompensate: () => false });
       const surplus = unexcused.filter(({ source, sign }) => source.kind === 'call' && sign > 0);
       const surplusRoutes = [...new Set(surplus.map(({ table }) => table))];
       return surplusRoutes
@@ -190,7 +197,8 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
       return toNetState(omitPaths(flattenChanges(changes), isBookkeeping)).size > 0;
     },
     unsteady: index.settled.map((runs) => findUnsteadiness(runs, maskedStateOf)).find(Boolean),
-    bookkeeping: [...bookkeeping.paths],
+    bookkeeping: [...bookkeeping.paths].filter((path) => !bookkeeping.visits.includes(path)),
+    visits: bookkeeping.visits,
     isUsed: bookkeeping.isUsed,
     isAlwaysChanged: bookkeeping.isAlwaysChanged,
     listContested: bookkeeping.listContested,

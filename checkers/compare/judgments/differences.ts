@@ -2,7 +2,7 @@ import { matchesIgnored, type TrialEvent } from '../../../src/history/trials.js'
 import { groupByKey } from '../../../src/support/collections.js';
 import { LINK_TABLE } from '../noise/id-links.js';
 import type { ChangedRow } from '../state/rows.js';
-import { listChangedCells } from '../state/states.js';
+import { listChangedCells, listRowsOfState, type NetState, toNetState } from '../state/states.js';
 import { listCompensations } from './compensations.js';
 
 /**
@@ -13,6 +13,7 @@ import { listCompensations } from './compensations.js';
  * - A statement with SKIP LOCKED has taken another free row, such as seat 2 instead of seat 1.
  * - A fault has repeated a call to a stub, and `compare.repeatable` allows that.
  * - A surplus call to a stub was undone by a later call, as a charge is by a refund.
+ * - A start has appended its own rows to a log of the requests.
  * - Two rows have different correlation IDs, because two attempts wrote them. Their link is *weak*: the ID is the key of neither.
  *
  * Keys and calls are represented as rows too. Their `table` is the pattern of the key, such as `cart:*`, or the route of the call,
@@ -26,6 +27,19 @@ export interface Tolerances {
   mayCompensate(route: string): boolean;
   /** The entries of `compare.repeatable`. */
   repeatable: readonly string[];
+  /** The result of `listStartRows`. */
+  startRows: NetState;
+}
+
+/**
+ * Returns the rows that a restart without a request has appended to tables to which the serial runs only append too, such as a log of cache
+ * invalidations. A row that a serial run writes as well is no part of that, because the start may be repeating a request's work.
+ */
+export function listStartRows(restarts: readonly NetState[], serialRuns: readonly NetState[]): NetState {
+  const removed = [...restarts, ...serialRuns].flatMap(listRowsOfState).filter(({ sign }) => sign < 0);
+  const isOwnEntry = (text: string, { table }: ChangedRow) =>
+    !removed.some((row) => row.table === table) && !serialRuns.some((state) => state.has(text));
+  return new Map(restarts.flatMap((state) => [...state].filter(([text, { row }]) => isOwnEntry(text, row))));
 }
 
 /**
@@ -36,7 +50,7 @@ export function omitHarmlessRows(
   difference: readonly ChangedRow[],
   trial: TrialEvent,
   run: TrialEvent,
-  { caches, mayCompensate, repeatable }: Tolerances,
+  { caches, mayCompensate, repeatable, startRows }: Tolerances,
 ): ChangedRow[] {
   // Only a fault excuses a repeated call. A trial with one request has a fault, and one with two is a race. The serial run must
   // have called the route too, because the trial's call would otherwise be no repetition.
@@ -44,7 +58,10 @@ export function omitHarmlessRows(
     trial.requests.length === 1 &&
     run.changes.some(({ name }) => name === route) &&
     repeatable.some((pattern) => matchesIgnored(pattern, route));
-  const rows = [...groupByKey(difference, ({ table }) => table)].flatMap(([table, tableRows]) => {
+  const isOfStart = (row: ChangedRow) =>
+    row.sign > 0 && [...toNetState([row]).keys()].every((text) => startRows.has(text));
+  const unexplained = startRows.size > 0 ? difference.filter((row) => !isOfStart(row)) : difference;
+  const rows = [...groupByKey(unexplained, ({ table }) => table)].flatMap(([table, tableRows]) => {
     if (caches.has(table) && tableRows.every(({ sign }) => sign < 0)) return [];
     // `skipsLocked` lists the tables that the trial has read with SKIP LOCKED.
     const skipsLockedRows = trial.skipsLocked?.some((name) => isSameTable(name, table));

@@ -40,6 +40,10 @@ const FAULTS = createFakeScenario(['pay']);
 const MINUTE_MS = 60e3;
 const HOUR_MS = 60 * MINUTE_MS;
 
+function* appendRow(key: string, row: StoredRow): FakeTask {
+  yield { command: 'RPUSH', key, value: 0, row };
+}
+
 function fake(scenario: Scenario, pay: FakeService['pay']): Check {
   return () => compareFakeService({ pay }, scenario);
 }
@@ -100,6 +104,11 @@ const failingOpen = (scenario: Scenario, ttlMs?: number) =>
     yield* exactlyOnce(add('balance', 5));
   });
 
+function loggingAtStart(text: string): Check {
+  const append = (what: string) => exactlyOnce(appendRow('log', { what }));
+  return () => compareFakeService({ pay: () => append('paid'), start: () => append(text) }, FAULTS);
+}
+
 const claiming = (holderOf: (member: FakeMember) => number) =>
   fake(RACE, function* (member) {
     if (yield* get('seat')) return 409;
@@ -125,6 +134,12 @@ const update = (name: string, before: StoredRow, after: StoredRow): StoreChange 
   removed: [{ id: 1, ...before }],
 });
 const credit = (amount: number) => update('accounts', { credit: 0 }, { credit: amount });
+
+/** A fault loses a row that has the client's address, the time and these cells. */
+function losingRow(cells: StoredRow): Check {
+  const visit = insert('visits', { ip: '127.0.0.1', seen: '2024-01-01T00:00:00Z', ...cells });
+  return paying(() => [credit(5), visit], credit(5));
+}
 
 /** In serial runs, `pay` makes the changes that `usual` returns for the run's number. After a fault, it has made `changes`. */
 function paying(usual: (number: number) => StoreChange[], ...changes: StoreChange[]): Check {
@@ -275,9 +290,11 @@ const CASES: Record<JudgmentName, Case> = {
   'future-time': { spared: renewing(4 * MINUTE_MS), accused: renewing(6 * MINUTE_MS) },
   'missing-cache-entry': { spared: leavingInCache(), accused: leavingInCache(addKey('cache', { value: 'stale' })) },
   'skip-locked': { spared: takingSeats('FOR UPDATE SKIP LOCKED', 1, 3), accused: takingSeats('FOR UPDATE', 1, 3) },
+  'start-entry': { spared: loggingAtStart('started'), accused: loggingAtStart('paid') },
   'stream-duplicate': { spared: publishingTwice('stream'), accused: publishingTwice('table') },
   'needs-retry': { spared: charging(FAULTS, 'order-1'), noted: 'pay + fault', accused: charging(FAULTS) },
   'attempt-trace': { spared: countingAttempts(HOUR_MS), noted: 'pay + fault in hits', accused: countingAttempts() },
+  visit: { spared: losingRow({}), accused: losingRow({ amount: 5 }) },
   'lost-trace': {
     spared: failingOpen(FAULTS, HOUR_MS),
     noted: 'pay + fault in hits',
@@ -299,6 +316,33 @@ const CASES: Record<JudgmentName, Case> = {
   },
   'leased-job': { spared: leavingJobIn('unacked_index'), verdict: 'unknown', accused: leavingJobIn('processing') },
 };
+
+test.each([
+  ['is lost', {}, 'pass'],
+  ['is lost with a change of state', { state: 'paid' }, 'fail'],
+])("the address in a user's row %s", (_name, cells, verdict) => {
+  const seen = update('users', { name: 'ann', state: 'new' }, { name: 'ann', state: 'new', ip: '::1', ...cells });
+  expect(paying(() => [credit(5), seen], credit(5))().verdict).toBe(verdict);
+});
+
+test('a visit is recognized beside a change of a similar row', () => {
+  const device = (name: string, cells = {}) => ({ name, ...cells });
+  const SEEN = { ip: '::1', seen: '2024-01-01T00:00:00Z' };
+  const renamed = {
+    ...insert('devices', device('laptop', { ...SEEN, label: 'home' })),
+    removed: [device('laptop', SEEN)],
+  };
+  const visited = {
+    ...renamed,
+    added: [...renamed.added, device('phone', SEEN)],
+    removed: [...renamed.removed, device('phone')],
+  };
+  expect(paying(() => [visited], renamed)().verdict).toBe('pass');
+});
+
+test('a visit that is all of the work is compared', () => {
+  expect(paying(() => [insert('visits', { ip: '127.0.0.1' })])().verdict).toBe('fail');
+});
 
 test('a redirect that does not show where it leads is no evidence of a lost write', () => {
   expect(redirectingAfterErrorTo('/sorry', () => null)().verdict).toBe('pass');

@@ -84,6 +84,11 @@ export const JUDGMENTS = {
     spares: 'Two buyers take any free seat',
     hides: 'A queue that must keep its order',
   },
+  'start-entry': {
+    rule: 'A trial may have the rows that a restart without a request appends to a table, if requests only append other rows to it',
+    spares: 'A start invalidates caches through a log',
+    hides: 'A fee that each start records again',
+  },
   'stream-duplicate': {
     rule: 'Equal messages in a stream count once',
     spares: 'An outbox publishes again after a crash',
@@ -100,6 +105,11 @@ export const JUDGMENTS = {
     spares: 'A last-seen time, or a rate limiter',
     hides: 'Paid credits in a key that expires',
     note: 'an attempt that failed left a time or an expiring count there, and a further attempt did all of the work (compare.strict: true fails that)',
+  },
+  visit: {
+    rule: "A row or a change with only the client's address, past times and values from `given` is not compared, if the request also writes something else",
+    spares: 'A log of addresses that is saved every few seconds',
+    hides: 'A lost record of consent',
   },
   'lost-trace': {
     rule: 'A request may succeed although such a write was lost, if it was waiting for that write',
@@ -123,7 +133,7 @@ export const JUDGMENTS = {
     hides: 'A success with a warning, whose write is lost',
   },
   'other-redirect': {
-    rule: 'After a fault, a redirect is a refusal unless its recorded reply shows that it leads where it does in the serial runs',
+    rule: 'After a fault, a redirect is a refusal unless its recorded reply shows that it leads where it does in the serial runs, or the state agrees',
     spares: 'A form that redirects to an error page',
     hides:
       'A lost write behind a second page of success, or behind an empty redirect whose `Location` no reference names',

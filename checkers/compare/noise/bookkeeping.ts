@@ -5,6 +5,7 @@ import { sum } from '../../../src/support/numbers.js';
 import { type ChangedRow, nameKeyTable, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
 import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
+import { listVisitPaths } from './visits.js';
 import { isWrittenTime, readAmount } from './words.js';
 
 /**
@@ -19,7 +20,7 @@ import { isWrittenTime, readAmount } from './words.js';
  * changes cannot be told apart. Such a column is *contested*, and leaves the result undecided.
  *
  * A time of last use is bookkeeping too, if the service renews it only now and then, such as once a minute. So is the data of a rare timer,
- * which the engine finds and records as `noise.timed`.
+ * which the engine finds and records as `noise.timed`, and so is the record of a visit (see visits.ts).
  *
  * A path is the name of a table, or of a column as in `users.last_seen_at`. A run is a `TrialEvent` here, which is one reading of
  * the stores. It is `settled` if it was made when the background work had ended, and `late` if it was made after a long wait.
@@ -27,6 +28,8 @@ import { isWrittenTime, readAmount } from './words.js';
 export interface Bookkeeping {
   /** The tables and columns that are bookkeeping. */
   paths: ReadonlySet<string>;
+  /** Those of them that record a visit. */
+  visits: readonly string[];
   /** Returns whether the serial runs have changed a table, apart from their bookkeeping, or the scenario lists it under `keeps`. */
   isUsed(table: string): boolean;
   /** Returns whether some update changes this path whenever it is sent alone. */
@@ -73,6 +76,10 @@ export function learnBookkeeping(
     if (!loneUpdates.some((runs) => changesDifferently(runs, readGroups, path, rowsOf))) paths.add(path);
   }
   for (const runs of index.settled) for (const path of listThrottledTimes(runs, rowsOf)) paths.add(path);
+  const visits = [...new Set(loneUpdates.flat().flatMap((run) => listVisitPaths(run, rowsOf(run))))].filter(
+    (path) => !paths.has(path),
+  );
+  for (const path of visits) paths.add(path);
   const runsWithoutRequests = index.settled.find(([run]) => run.requests.length === 0) ?? [];
   const timerPaths = suspects.flatMap(({ path, runs }) => (runs === runsWithoutRequests ? path : []));
   const listContested = (minRuns: number) => {
@@ -98,7 +105,7 @@ export function learnBookkeeping(
     const changesWhileIdle = orders.some((requests) => requests.length === 0);
     return changesWhileIdle ? [] : [...new Set(orders.map(([read]) => read.operation))];
   }
-  return { paths, isUsed, isAlwaysChanged, listContested, listReads };
+  return { paths, visits, isUsed, isAlwaysChanged, listContested, listReads };
 }
 
 /** `runs` have all sent the same read, or no request. Returns the paths that each of them changes, except for real data. */

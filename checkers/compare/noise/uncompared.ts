@@ -26,6 +26,8 @@ export const UNCOMPARED_REASONS = [
   'ignored',
   /** A known job queue stores it for itself. */
   'queue',
+  /** It records the client's address and the time. */
+  'visit',
   /** It changes without any request. */
   'idle',
   /** A read changes it, and no update changes it in another way. */
@@ -65,6 +67,7 @@ export function listUncomparedPaths(
     contested: bookkeeping.listContested(RUNS_TO_CONTEST),
     ignored: ignore,
     queue: queues.flatMap(({ paths }) => paths),
+    visit: bookkeeping.visits,
     idle: [...bookkeeping.paths].filter((path) => bookkeeping.listReads(path).length === 0),
     read: [...bookkeeping.paths],
     duration: compared.durations,

@@ -12,6 +12,7 @@ const STILL_OPEN = 'The comparison needs more runs or a change for these values:
 const DESCRIPTIONS: Record<PreviewedPath['reason'], [heading: string, label: string]> = {
   ignored: [NOT_COMPARED, 'named by compare.ignore'],
   queue: [NOT_COMPARED, 'the records of the job queue'],
+  visit: [NOT_COMPARED, "the client's address, and the time of its visit"],
   idle: [NOT_COMPARED, 'changed by idle members'],
   read: [NOT_COMPARED, 'changed by'],
   duration: [NOT_COMPARED, 'durations, which grow with the delay of the network'],
