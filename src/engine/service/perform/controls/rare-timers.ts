@@ -1,3 +1,4 @@
+import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { ChangedRow } from '../../../../../checkers/compare/state/rows.js';
 import {
   listChangedPaths,
@@ -10,7 +11,7 @@ import { listTrialRequests } from '../../../scenario/scenario.js';
 import { limitTimerWatch } from '../../waits.js';
 import type { TrialTask } from '../trial/task.js';
 import { addNoise, findSerialRuns, keyOfSerialRun, type Order, type Round, tracesOf } from './round.js';
-import { performSample } from './samples.js';
+import { performSample, takeSample } from './samples.js';
 
 /**
  * Finds the work of a timer that idle members do not show. A job may count the recent visitors every five minutes, or run only once, soon
@@ -70,15 +71,14 @@ function* markTimerWork(
   let suspects = unusual.filter((path) => isRare(path) || derived.includes(path));
   for (let count = 0; count < PATIENT_RUNS && suspects.length > 0; count++) {
     const changed: string[] = [];
-    for (const one of orders)
-      changed.push(...listPaths((yield* performSample(round, one, runner.pace.long)).sample.rows));
+    for (const one of orders) changed.push(...listPaths((yield* takeSample(round, one, runner.pace.long)).rows));
     addNoise(round, { timed: suspects.filter((path) => !changed.includes(path)) });
     suspects = suspects.filter((path) => changed.includes(path));
   }
 }
 
 /**
- * Returns what timers add in the minutes after each of these requests, which only simulated time can afford to watch. That counts only
+ * Returns what timers add to the stores in the minutes after each of these requests, which only simulated time can afford to watch. That counts only
  * if the request's own data stays as it was, and so can still be compared. A relay that empties an outbox is part of the request's work.
  */
 function* listDerivedPaths(round: Round, requests: Order): TrialTask<string[]> {
@@ -89,9 +89,14 @@ function* listDerivedPaths(round: Round, requests: Order): TrialTask<string[]> {
     const [usual] = listSettledRuns(round, [request]);
     if (usual === undefined || !serial.hasEffect(usual) || derivedPaths.has(request.operation)) continue;
     const { run } = yield* performSample(round, [request], limitTimerWatch(tracesOf(round, [])[0]));
+    // A token may have expired during the watch of the previous request.
+    if (!run.requests.every(isAcknowledged)) continue;
     const later = subtractStates(serial.stateOf(run), serial.stateOf(usual));
     const isIntact = later.every(({ sign, table }) => sign > 0 || !serial.isAlwaysChanged(table));
-    derivedPaths.set(request.operation, isIntact ? listPaths(later) : []);
+    derivedPaths.set(
+      request.operation,
+      isIntact ? listPaths(later.filter(({ source }) => source.kind !== 'call')) : [],
+    );
   }
   return requests.flatMap(({ operation }) => derivedPaths.get(operation) ?? []);
 }

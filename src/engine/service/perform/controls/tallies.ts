@@ -18,7 +18,7 @@ import type { CrossTrialState } from '../trial/cross-trial-state.js';
 /** Call for the first observation of each run. */
 export function followTallies({ tallies }: CrossTrialState, serial: SerialRuns, run: TrialEvent): void {
   for (const [path, tally] of tallies) {
-    const written = listWrittenCells(serial, run, path);
+    const written = listCells(serial, run, path, 1);
     if (written.length === 0) continue;
     const highest = Math.max(...written.map(({ value }) => Number(value)));
     if (tally.latest !== undefined) tally.advances.set(run.number, highest - tally.latest);
@@ -26,10 +26,11 @@ export function followTallies({ tallies }: CrossTrialState, serial: SerialRuns, 
   }
 }
 
-function listWrittenCells(serial: SerialRuns, run: TrialEvent, path: string) {
+/** Returns the values that a run has written to a column, or with the sign -1, those that it has overwritten. */
+function listCells(serial: SerialRuns, run: TrialEvent, path: string, sign: number) {
   return serial
     .rowsOf(run)
-    .flatMap((row) => (row.sign > 0 ? row.cells.filter((cell) => pathOfCell(row, cell) === path) : []));
+    .flatMap((row) => (row.sign === sign ? row.cells.filter((cell) => pathOfCell(row, cell) === path) : []));
 }
 
 /** Returns the tallies that a race has advanced less than every serial run of its requests has. With no such run, that cannot be ruled out. */
@@ -38,8 +39,10 @@ export function listShortTallies({ tallies }: CrossTrialState, serial: SerialRun
   if (served.length < 2) return [];
   const serialRuns = [served, served.toReversed()].flatMap((order) => serial.find(order));
   return [...tallies].flatMap(([path, { advances }]) => {
-    // If only the race stores the tally, its state differs despite the mask.
-    if (serialRuns.length > 0 && serialRuns.every((run) => listWrittenCells(serial, run, path).length === 0)) return [];
+    // If only the race stores the tally, and in a new row, its state differs despite the mask.
+    const isOnlyInRace =
+      serialRuns.length > 0 && serialRuns.every((run) => listCells(serial, run, path, 1).length === 0);
+    if (isOnlyInRace && listCells(serial, race, path, -1).length === 0) return [];
     const usual = Math.min(...serialRuns.map(({ number }) => advances.get(number) ?? Infinity));
     return (advances.get(race.number) ?? Infinity) < usual ? path : [];
   });

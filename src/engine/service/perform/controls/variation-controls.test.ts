@@ -178,15 +178,18 @@ test('a stored idempotency key needs no fresh start, whichever client has sent i
   expect(shared.notices).toEqual([]);
 });
 
-test('a copy of the latest number that another request has taken needs no fresh members', () => {
+test.each([
+  ['ID that another request has taken needs no', 20_000_000, /^pass$/],
+  ['count of another request needs', 1000, /fresh members/],
+])('a copy of the latest %s fresh members', (_name, first, text) => {
   const service: FakeService = {
     *pay({ memory }) {
-      memory.position = (memory.position ?? 1000) + 1;
+      memory.position = (memory.position ?? first) + 1;
       yield* add('total', 5);
     },
     *cancel({ memory }) {
-      yield* set('purged-up-to', memory.position ?? 1000);
+      yield* set('purged-up-to', memory.position ?? first);
     },
   };
-  expect(compareFakeService(service, createFakeScenario(['cancel', 'pay'])).text).toBe('pass');
+  expect(compareFakeService(service, createFakeScenario(['cancel', 'pay'])).text).toMatch(text);
 });

@@ -27,7 +27,7 @@ import {
  *   4711 0815 9001      random    The mask stays.
  *   ann bob bob ann     random    They repeat, so the checker has no mask. The history records the choice for it.
  *   INV-1 INV-2 INV-3   counter   The history records the counter, and the checker accepts gaps, but no duplicates.
- *   6 6 6, and then 7   counter   The same, if each request of another operation raises it, as with the latest position in a log.
+ *   6 6 6, and then 7   counter   The same, if it is the latest ID that another operation has taken from a sequence.
  *   7 8 9, in one row   tally     The same, and the engine checks that each race counts as far as a serial run. See tallies.ts.
  *   1010 1020 1030      unknown   Two fresh starts decide whether the mask may stay.
  *   busy done done      unknown   There is no mask, so the caller ends the round, and tries longer waits or fresh members.
@@ -189,7 +189,10 @@ function mayBeTally({ runner }: Round, samples: readonly Sample[], path: string)
 
 const RUNS_FOR_COPIED_COUNTER = 3;
 
-/** Returns whether a new row gets the latest number of a counter that the other request of a race advances, and a member remembers. */
+/**
+ * Returns whether a new row gets the latest ID that the other request of a race has taken from a sequence, and that a member remembers.
+ * Sequences have been moved to eight digits. A smaller number may be a count of items, which must be compared.
+ */
 function* copiesCounter(round: Round, order: Order, path: string): TrialTask<boolean> {
   const { races } = round.runner.ports.run.scenario.trials!;
   const other = races.flat().find(({ operation, follows }) => !follows && operation !== order[0]?.operation);
@@ -197,7 +200,8 @@ function* copiesCounter(round: Round, order: Order, path: string): TrialTask<boo
   const samples: Sample[] = [];
   while (samples.length < RUNS_FOR_COPIED_COUNTER)
     samples.push((yield* performSample(round, [other, ...order])).sample);
-  return listValues(samples[0], path, -1).length === 0 && countsUpEvenly(samples, path, 1);
+  const areIds = listSeries(samples, path).every((series) => series.every(({ word }) => /^\d{8}$/.test(word)));
+  return areIds && listValues(samples[0], path, -1).length === 0 && countsUpEvenly(samples, path, 1);
 }
 
 /** Returns whether a counter gives each new row the next number. */

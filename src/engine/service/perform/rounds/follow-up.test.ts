@@ -185,3 +185,16 @@ describe('a job that a crash has left in a known queue', () => {
     expect(run(redelivering(set, 1e9))).toMatch(/^pass; .*a job was left there/);
   });
 });
+
+test('a member that faults have damaged is restarted once, instead of for each trial', () => {
+  const leaking: FakeService = {
+    *pay({ memory }) {
+      const leaked = memory.leaked ?? 0;
+      memory.leaked = leaked + 1;
+      for (const key of ['a', 'b', 'c']) yield* get(key);
+      memory.leaked = leaked;
+      yield* set('task', leaked < 2 ? 1 : 2);
+    },
+  };
+  expect(run(leaking)).toMatch(/^pass(?!.*fresh members).*recovers from several faults without a restart/);
+});

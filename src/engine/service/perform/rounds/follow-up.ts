@@ -13,19 +13,20 @@ import { mayDifferInDuration } from '../../../../../checkers/compare/noise/durat
 import { keyOfJobs } from '../../../../../checkers/compare/queues/queue-data.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { ChangedRow } from '../../../../../checkers/compare/state/rows.js';
-import { listChangedPaths } from '../../../../../checkers/compare/state/states.js';
-import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
+import { listChangedPaths, toNetState } from '../../../../../checkers/compare/state/states.js';
+import type { TrialEvent } from '../../../../history/trials.js';
+import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
-import type { OperationStep } from '../../../scenario/scenario.js';
 import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
 import { findRareTimersInTrial } from '../controls/rare-timers.js';
 import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
 import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { findStoredCounters } from '../controls/stored-counters.js';
-import { runBackToBack, runRestart, runSerially, sendUntilServed } from '../trial/reference-trials.js';
+import { runBackToBack, runRestart, sendUntilServed } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import type { TrialPlan } from '../trial/trial-plans.js';
 import type { PerformedTrial } from '../trial/trial-runner.js';
+import { awaitRecovery, TRIAL_ATTEMPTS } from './recovery.js';
 
 /**
  * What follows a trial. If it differs from every serial run, `investigate` looks for a harmless explanation before that counts as a
@@ -47,9 +48,6 @@ import type { PerformedTrial } from '../trial/trial-runner.js';
  *   pace.long               35 s     bounds the watch after a race or a serial run, and outlasts most locks and retries
  *   pace.watch              90 s     bounds the watch after a fault
  */
-
-/** How often something that depends on timing is tried. For example, a background poll can make a fault miss its step. */
-export const TRIAL_ATTEMPTS = 3;
 
 /** A trial that differs from the serial runs. Durations are in ns. */
 interface Investigation {
@@ -150,13 +148,13 @@ function limitJobWatch(round: Round, observations: TrialEvent[]): number {
 
 /**
  * A client that got no acknowledgement may complete its request by sending it again. After a race, that is tried only if the
- * client has given up, or the difference is residue: a timestamp or a counter that the failed attempt has left.
+ * server may have abandoned it, or the difference is residue: a timestamp or a counter that the failed attempt has left.
  */
 function* sendAgain(round: Round, { trial, observations, plan }: Investigation): TrialTask {
   const latest = observations.at(-1)!;
   const unacknowledged = plan.requests.filter((_, i) => !isAcknowledged(latest.requests[i]));
   if (unacknowledged.length === 0) return;
-  if (!mayNeedRetry(latest.requests) && findResidue(latest, round.serial) === undefined) return;
+  if (!mayNeedRetry(latest, round.serial) && findResidue(latest, round.serial) === undefined) return;
   for (const request of unacknowledged) {
     yield* sendUntilServed(round.runner, request);
     yield* round.runner.settle();
@@ -165,14 +163,26 @@ function* sendAgain(round: Round, { trial, observations, plan }: Investigation):
 }
 
 /**
- * Every start of a member may write something, such as its registration, to a table that no request uses. So if such a table differs
- * after a crash, the crash is repeated without a request, which shows the checker what the restart alone writes.
+ * Every start of a member may write something, such as its registration, to a table that no request uses, or append to a log. So if such a
+ * table differs after a crash, or has a row that is not the request's, the crash is repeated without a request, which shows the checker what the restart alone writes.
  */
 function* restartWithoutRequest(round: Round, { observations, plan }: Investigation): TrialTask {
   const isUnused = (table: string) => !round.serial.isUsed(table);
   const hasCrash = plan.fault?.kind === 'crash' || plan.crashesSender;
-  if (hasCrash && listDifferingTables(observations, round.serial).some(isUnused))
+  if (
+    hasCrash &&
+    (listDifferingTables(observations, round.serial).some(isUnused) || hasForeignRow(round, observations))
+  )
     yield* observeTrial(round, yield* runRestart(round.runner), 'restarted');
+}
+
+/** Returns whether a trial differs in some table only by additional rows, which its request does not write when it runs alone. */
+function hasForeignRow({ serial }: Round, observations: TrialEvent[]): boolean {
+  const usual = serial.find(observations[0].requests).map(serial.stateOf);
+  const tables = groupByKey(listNearestRuns(observations, serial)[0]?.rows ?? [], ({ table }) => table);
+  return [...tables.values()].some((rows) =>
+    [...toNetState(rows)].every(([text, { count }]) => count > 0 && !usual.some((state) => state.has(text))),
+  );
 }
 
 /** A slow timer may have fired during the trial or a serial run. So the idle members are watched for changes to the differing data. */
@@ -282,40 +292,4 @@ function* repeatSerialRunsPatiently(
 /** A timer may have fired during the trial, and changed data only because of the request, which idle members do not show. */
 function ruleOutRareTimers(round: Round, { observations, plan }: Investigation): TrialTask {
   return findRareTimersInTrial(round, plan.requests, observations);
-}
-
-const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error' || outcome === 'timeout';
-
-/**
- * Repeats the request of a trial with a fault until it works again. The first attempts may use a dead connection or a cold cache, so
- * none of them is compared. Returns the last request if the service still fails after `limits.patience`, and otherwise undefined.
- */
-export function* awaitRecovery(round: Round, { requests }: TrialPlan): TrialTask<TrialRequest | undefined> {
-  if (requests.length > 1) return undefined;
-  const { runner } = round;
-  let waited = 0;
-  for (let attempt = 1; ; attempt++) {
-    // A reset to fresh members would hide the damage, so in that mode the request is repeated without one.
-    const request = round.usesFreshMembers
-      ? yield* sendUntilServed(runner, requests[0])
-      : (yield* runSerially(runner, requests)).requests[0];
-    if (isAcknowledged(request)) return undefined;
-    if (attempt < TRIAL_ATTEMPTS) continue;
-    // A refusal may only mean that a session was lost, so it counts as recovered. Only errors and timeouts do not.
-    if (!hasFailed(request)) return undefined;
-    if (waited >= runner.pace.patience) return request;
-    const wait = Math.max(runner.pace.firstRecheck, waited);
-    waited += wait;
-    yield* runner.settle(wait);
-  }
-}
-
-/**
- * Returns whether `awaitRecovery` can be used for this request. With fresh members, it repeats the request without a reset. That
- * proves nothing if a repetition fails even without a fault, so the request is sent twice here to find out.
- */
-export function* canTestRecovery(round: Round, request: OperationStep): TrialTask<boolean> {
-  if (!round.usesFreshMembers) return true;
-  const { requests } = yield* runSerially(round.runner, [request, request]);
-  return !requests.some(hasFailed);
 }

@@ -22,7 +22,7 @@ import { runSerially } from '../trial/reference-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { AT_ONCE, planRace, type StudiedRequest } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
-import { canTestRecovery } from './follow-up.js';
+import { canTestRecovery } from './recovery.js';
 import { createTestRunner, hasWaiver, subjectOf, type TestRunner } from './test-runner.js';
 
 /**

@@ -37,7 +37,7 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *   `given` has failed when it was repeated                      all but fresh
  *   no request changed a store, and there is a final read        all but fresh
  *
- * If most earlier scenarios of an operation have needed `longer` or `slow`, those attempts come first.
+ * If most earlier scenarios of an operation have needed `longer` or `slow`, its scenarios begin with that wait.
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
@@ -94,8 +94,7 @@ export function createTrials(ports: TrialPorts, crossTrial: CrossTrialState) {
     const firstNumber = crossTrial.trialCount + 1;
     const problem = yield* tryAttempts(runner, attempts, progress);
     const { attempt, round, restoreError, lastTest } = progress;
-    for (const name of listOperations(run.scenario))
-      crossTrial.slowScenarios.set(name, (crossTrial.slowScenarios.get(name) ?? 0) + (waitsLonger(attempt) ? 1 : -1));
+    if (attempts[0].wait === pace.wait) rememberWait(crossTrial, run.scenario, attempt);
     const fromEarlierScenarios = crossTrial.usedSerialRuns.filter(
       ({ observation }) => observation.number < firstNumber,
     );
@@ -133,17 +132,26 @@ function listOperations({ trials }: Scenario): string[] {
   return [...new Set([...trials!.races.flat(), ...trials!.breaks].map(({ operation }) => operation))];
 }
 
+function rememberWait({ neededWaits }: CrossTrialState, scenario: Scenario, attempt: Attempt): void {
+  for (const name of listOperations(scenario)) {
+    const { lead, wait } = neededWaits.get(name) ?? { lead: 0, wait: 0 };
+    neededWaits.set(name, waitsLonger(attempt) ? { lead: lead + 1, wait: attempt.wait } : { lead: lead - 1, wait });
+  }
+}
+
 /**
  * Lists the attempts that apply to this scenario. All use fresh members if no store can be saved, if the scenario asks for that, or if it
  * has `readsAfter`: reads that show the members' memory, which a restore does not reset.
  */
 function listAttempts(
   { run: { scenario }, prepareAnew }: TrialPorts,
-  { givenLimits, slowScenarios }: CrossTrialState,
-  { wait, batch, slowWait }: TrialPace,
+  { givenLimits, neededWaits }: CrossTrialState,
+  { wait: statedWait, batch, slowWait }: TrialPace,
 ): Attempt[] {
   const { fresh, readsAfter } = scenario.trials!;
   const usesFreshMembers = !hasSavedStore(scenario) || fresh === true || readsAfter !== undefined;
+  const known = listOperations(scenario).flatMap((name) => neededWaits.get(name) ?? []);
+  const wait = Math.max(statedWait, ...known.flatMap((one) => (one.lead >= SLOW_LEAD ? one.wait : [])));
   const canRepeatGiven = !givenLimits.isUnrepeatable && !usesFreshMembers;
   const attempts: Attempt[] = [{ name: 'usual', usesFreshMembers, wait }];
   if (canRepeatGiven && prepareAnew) attempts.push({ name: 'anew', usesFreshMembers, wait });
@@ -151,8 +159,6 @@ function listAttempts(
   if (canRepeatGiven && scenario.given?.length)
     attempts.push({ name: 'given', usesFreshMembers, repeatsGiven: true, wait });
   if (slowWait > wait) attempts.push({ name: 'slow', usesFreshMembers, wait: slowWait });
-  if (listOperations(scenario).some((name) => (slowScenarios.get(name) ?? 0) >= SLOW_LEAD))
-    attempts.sort((a, b) => Number(waitsLonger(b)) - Number(waitsLonger(a)));
   if (!usesFreshMembers) attempts.push({ name: 'fresh', usesFreshMembers: true, wait });
   return attempts;
 }

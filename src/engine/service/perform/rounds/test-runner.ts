@@ -25,7 +25,8 @@ import { runPlan, wasSecondBlocked } from '../trial/planned-trials.js';
 import type { TrialTask } from '../trial/task.js';
 import { isStillPlanned, type PlannedTest, type TrialPlan } from '../trial/trial-plans.js';
 import { TrialError } from '../trial/trial-ports.js';
-import { awaitRecovery, investigate, isFailingTrial, TRIAL_ATTEMPTS } from './follow-up.js';
+import { investigate, isFailingTrial } from './follow-up.js';
+import { awaitRecovery, TRIAL_ATTEMPTS } from './recovery.js';
 
 /**
  * Runs the tests of a round. A test is a named race or fault, such as "book held at UPDATE seats", with one trial for each of its plans.

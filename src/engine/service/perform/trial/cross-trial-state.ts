@@ -44,8 +44,8 @@ export interface CrossTrialState {
   tallies: Map<string, Tally>;
   /** The columns that have differed between two fresh starts. */
   columnsDifferingBetweenStarts: Set<string>;
-  /** For each operation, how many more of its scenarios have needed a longer wait than have not. See run-trials.ts. */
-  slowScenarios: Map<string, number>;
+  /** For each operation, the latest longer `wait` that a scenario has needed, and how many more have needed one than have not. */
+  neededWaits: Map<string, { wait: number; lead: number }>;
   /** The places and states (`keyOfJobs`) in which a job has outlasted a whole watch. */
   stuckJobs: Set<string>;
   /** How often the trials have prepared their state again from before `given`, on the same members or on fresh ones. */
@@ -120,7 +120,7 @@ export function createCrossTrialState(
     generatedColumns: new Map(),
     columnsDifferingBetweenStarts: new Set(),
     tallies: new Map(),
-    slowScenarios: new Map(),
+    neededWaits: new Map(),
     stuckJobs: new Set(),
     preparations: 0,
     sources: new Map(),

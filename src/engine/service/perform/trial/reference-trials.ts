@@ -192,11 +192,11 @@ export function* runSlowed(
   return { ...trial, requests };
 }
 
-/** Crashes and restarts the member that the latest fault hit, without a request. That shows what it writes whenever it starts. */
-export function* runRestart(runner: TrialRunner): TrialTask<PerformedTrial> {
+/** Crashes and restarts a member, by default the one that the latest fault hit, without a request. That shows what it writes whenever it starts. */
+export function* runRestart(runner: TrialRunner, member = runner.lastVictim!): TrialTask<PerformedTrial> {
   const { context } = runner.ports;
   const trial = yield* runner.begin();
-  const crash = runner.addFault(planCrashOf(runner.lastVictim!));
+  const crash = runner.addFault(planCrashOf(member));
   for (const change of ['begin', 'end'] as const) {
     context.toggleFault(change, crash);
     yield* awaitCallback(context.awaitFaults);
