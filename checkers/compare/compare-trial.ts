@@ -7,7 +7,7 @@ import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { keyOfOrder } from './state/run-index.js';
-import { listChangedPaths, listRowsOfState, subtractStates, toNetState } from './state/states.js';
+import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
 
 /**
  * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state
@@ -82,13 +82,19 @@ export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
   const other = trial.requests.find(isAcknowledged);
   const [whole] = abandoned ? serial.find([abandoned]).map(serial.stateOf) : [];
   if (whole === undefined || other === undefined) return false;
-  const omitLinks = (rows: readonly ChangedRow[]) =>
-    toNetState(rows.filter(({ table }) => !table.startsWith(LINK_TABLE)));
+  const usual = listCellChanges(listRowsOfState(whole));
   return serial.find([other]).some((run) => {
-    const done = omitLinks(serial.differenceOf(trial, run));
-    const isUsual = [...done].every(([row, { count }]) => whole.get(row)?.count === count);
-    return isUsual && done.size < omitLinks(listRowsOfState(whole)).size;
+    const done = listCellChanges(serial.differenceOf(trial, run));
+    return done.length < usual.length && done.every((change) => usual.includes(change));
   });
+}
+
+/** Returns a text for each net change of a cell. Whole rows would differ if both requests change one of them. */
+function listCellChanges(rows: readonly ChangedRow[]): string[] {
+  const real = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
+  return [...groupByKey(real, ({ table }) => table)].flatMap(([table, own]) =>
+    listChangedCells(own).map(({ column, value, count }) => JSON.stringify([table, column, value, count])),
+  );
 }
 
 /** A serial run that has the same state as a trial. */

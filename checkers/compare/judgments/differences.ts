@@ -37,8 +37,10 @@ export interface Tolerances {
  */
 export function listStartRows(restarts: readonly NetState[], serialRuns: readonly NetState[]): NetState {
   const removed = [...restarts, ...serialRuns].flatMap(listRowsOfState).filter(({ sign }) => sign < 0);
-  const isOwnEntry = (text: string, { table }: ChangedRow) =>
-    !removed.some((row) => row.table === table) && !serialRuns.some((state) => state.has(text));
+  const isOwnEntry = (text: string, { table, source }: ChangedRow) =>
+    source.kind !== 'call' &&
+    !removed.some((row) => row.table === table) &&
+    !serialRuns.some((state) => state.has(text));
   return new Map(restarts.flatMap((state) => [...state].filter(([text, { row }]) => isOwnEntry(text, row))));
 }
 
@@ -58,9 +60,7 @@ export function omitHarmlessRows(
     trial.requests.length === 1 &&
     run.changes.some(({ name }) => name === route) &&
     repeatable.some((pattern) => matchesIgnored(pattern, route));
-  const isOfStart = (row: ChangedRow) =>
-    row.sign > 0 && [...toNetState([row]).keys()].every((text) => startRows.has(text));
-  const unexplained = startRows.size > 0 ? difference.filter((row) => !isOfStart(row)) : difference;
+  const unexplained = omitStartRows(difference, startRows);
   const rows = [...groupByKey(unexplained, ({ table }) => table)].flatMap(([table, tableRows]) => {
     if (caches.has(table) && tableRows.every(({ sign }) => sign < 0)) return [];
     // `skipsLocked` lists the tables that the trial has read with SKIP LOCKED.
@@ -79,6 +79,15 @@ export function omitHarmlessRows(
   // After a fault, or once a request has been sent again, two attempts may have written the rows, each with its own correlation ID.
   const mayHaveTwoAttempts = trial.requests.length === 1 || trial.stage === 'resent';
   return rows.filter(({ isWeakLink }) => !(isWeakLink && mayHaveTwoAttempts));
+}
+
+/** Each row of a start excuses one surplus row. */
+function omitStartRows(difference: readonly ChangedRow[], startRows: NetState): readonly ChangedRow[] {
+  if (startRows.size === 0) return difference;
+  return [...toNetState(difference)].flatMap(([text, { row, count }]) => {
+    const length = count > 0 ? Math.max(0, count - (startRows.get(text)?.count ?? 0)) : -count;
+    return Array.from({ length }, () => ({ ...row, sign: Math.sign(count) }));
+  });
 }
 
 /** A statement may name a table with or without its schema, and in any case. */

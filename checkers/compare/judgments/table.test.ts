@@ -340,6 +340,11 @@ test('a visit is recognized beside a change of a similar row', () => {
   expect(paying(() => [visited], renamed)().verdict).toBe('pass');
 });
 
+test('a first time in a row with an old address is no visit', () => {
+  const shipped = update('orders', { ip: '::1' }, { ip: '::1', shipped: '2024-01-01T00:00:00Z' });
+  expect(paying(() => [shipped, insert('parcels', { size: 1 })], shipped)().verdict).toBe('fail');
+});
+
 test('a visit that is all of the work is compared', () => {
   expect(paying(() => [insert('visits', { ip: '127.0.0.1' })])().verdict).toBe('fail');
 });

@@ -76,9 +76,7 @@ export function learnBookkeeping(
     if (!loneUpdates.some((runs) => changesDifferently(runs, readGroups, path, rowsOf))) paths.add(path);
   }
   for (const runs of index.settled) for (const path of listThrottledTimes(runs, rowsOf)) paths.add(path);
-  const visits = [...new Set(loneUpdates.flat().flatMap((run) => listVisitPaths(run, rowsOf(run))))].filter(
-    (path) => !paths.has(path),
-  );
+  const visits = listVisitPaths(loneUpdates.flat(), rowsOf).filter((path) => !paths.has(path));
   for (const path of visits) paths.add(path);
   const runsWithoutRequests = index.settled.find(([run]) => run.requests.length === 0) ?? [];
   const timerPaths = suspects.flatMap(({ path, runs }) => (runs === runsWithoutRequests ? path : []));

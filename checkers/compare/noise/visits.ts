@@ -2,7 +2,7 @@ import { parseStoredTime } from '../../../src/history/store-changes.js';
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
-import { listRowsOfState, toNetState } from '../state/states.js';
+import { listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
 
 /**
  * A visit is a record of who has called, from where and when, such as `{user: 'ann', ip: '127.0.0.1', last_seen: 1704067205}`. A service
@@ -18,9 +18,26 @@ const ROUNDING_MS = 1000;
 
 const isAddress = ({ value }: Cell) => CLIENT_ADDRESS.test(String(value));
 
-/** Returns the tables and columns in which a serial run of one update has recorded a visit, unless that was all of its work. */
-export function listVisitPaths(run: TrialEvent, changes: readonly ChangedRow[]): string[] {
-  const rows = listRowsOfState(toNetState(changes));
+/**
+ * Returns the tables and columns in which these serial runs of single updates record visits. That must not be all of an update's work, and
+ * no update may store anything else there.
+ */
+export function listVisitPaths(
+  runs: readonly TrialEvent[],
+  rowsOf: (run: TrialEvent) => readonly ChangedRow[],
+): string[] {
+  const studied = runs.map((run) => {
+    const rows = listRowsOfState(toNetState(rowsOf(run)));
+    const visits = findVisits(run, rows);
+    const work = listRowsOfState(toNetState(omitPaths(rows, (path) => visits.includes(path))));
+    return { visits, work: listChangedPaths(work).map(({ path }) => path) };
+  });
+  const data = studied.flatMap(({ work }) => work);
+  const visits = studied.flatMap((one) => (one.work.length > 0 ? one.visits : []));
+  return [...new Set(visits)].filter((path) => !data.some((other) => other === path || other.startsWith(`${path}.`)));
+}
+
+function findVisits(run: TrialEvent, rows: readonly ChangedRow[]): string[] {
   // A time in the future, such as `paid_until`, is data.
   const isPastTime = ({ value }: Cell) => Number(parseStoredTime(value)) <= (run.clock?.[1] ?? Infinity) + ROUNDING_MS;
   const isWhereOrWhen = (cell: Cell) => isAddress(cell) || isPastTime(cell) || cell.value === '';
@@ -28,17 +45,20 @@ export function listVisitPaths(run: TrialEvent, changes: readonly ChangedRow[]):
     row.cells.some(isAddress) &&
     row.cells.every((cell) => isWhereOrWhen(cell) || run.givenColumns?.includes(pathOfCell(row, cell)));
 
-  const paths = [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
+  return [...groupByKey(rows, ({ table }) => table)].flatMap(([table, own]) => {
     if (own.every(isVisit)) return table;
     // The visit may be a few columns of an existing row, such as the user's.
     const old = own.filter(({ sign }) => sign < 0);
     return own.flatMap((row) => {
       if (row.sign < 0 || !row.cells.some(isAddress)) return [];
-      const changed = old.map((other) => listOtherCells(row, other)).find((cells) => cells.every(isWhereOrWhen));
-      return changed?.map((cell) => pathOfCell(row, cell)) ?? [];
+      const before = old.find((other) => listOtherCells(row, other).every(isWhereOrWhen));
+      if (before === undefined) return [];
+      const changed = listOtherCells(row, before);
+      // Without a new address, a visit only renews a time. One that was empty, such as `shipped_at`, is data.
+      const isRenewed = ({ column }: Cell) => before.cells.some((cell) => cell.column === column);
+      return changed.some(isAddress) || changed.every(isRenewed) ? changed.map((cell) => pathOfCell(row, cell)) : [];
     });
   });
-  return toNetState(omitPaths(rows, (path) => paths.includes(path))).size > 0 ? paths : [];
 }
 
 function listOtherCells(row: ChangedRow, other: ChangedRow): Cell[] {

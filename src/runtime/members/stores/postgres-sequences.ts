@@ -26,12 +26,18 @@ interface MovedSequence extends Omit<MovableSequence, 'isPooled'> {
   otherNext: string;
 }
 
-const keyOf = ({ database, relation }: Pick<MovedSequence, 'database' | 'relation'>) => `${relation} ${database}`;
+type SequenceId = Pick<MovedSequence, 'database' | 'relation'>;
+
+const keyOf = ({ database, relation }: SequenceId) => `${relation} ${database}`;
 
 export function createSequenceMover(query: PostgresQuery) {
   let moved: MovedSequence[] = [];
   /** How far each sequence had come in its own range before it was rewound, by database and OID. */
   const reached = new Map<string, number>();
+
+  function noteReached(sequence: SequenceId, value: string | null): void {
+    reached.set(keyOf(sequence), Math.max(reached.get(keyOf(sequence)) ?? 0, Number(value)));
+  }
 
   /**
    * Moves the sequences of these databases to their own ranges. A mark moves only the pooled ones. No sequence moves backwards, so
@@ -64,6 +70,7 @@ export function createSequenceMover(query: PostgresQuery) {
       if (needsOriginalRange === sequence.isInOriginalRange) continue;
       const { database, relation, otherNext } = sequence;
       const [previous] = await query<{ next: string }>(database, 'placeSequence', relation, otherNext);
+      if (needsOriginalRange) noteReached(sequence, previous!.next);
       Object.assign(sequence, { isInOriginalRange: needsOriginalRange, otherNext: previous!.next });
     }
   }
@@ -76,10 +83,7 @@ export function createSequenceMover(query: PostgresQuery) {
     for (const [database, own] of groupByKey(moved, (one) => one.database)) {
       const relations = own.map(({ relation }) => relation);
       const values = await query<{ relation: number; last: string | null }>(database, 'lastValues', relations);
-      for (const { relation, last } of values) {
-        const key = keyOf({ database, relation });
-        reached.set(key, Math.max(reached.get(key) ?? 0, Number(last)));
-      }
+      for (const { relation, last } of values) noteReached({ database, relation }, last);
     }
   }
 

@@ -196,5 +196,18 @@ test('a member that faults have damaged is restarted once, instead of for each t
       yield* set('task', leaked < 2 ? 1 : 2);
     },
   };
-  expect(run(leaking)).toMatch(/^pass(?!.*fresh members).*recovers from several faults without a restart/);
+  expect(run(leaking)).toMatch(/^pass(?!.*fresh members).*recovers from its faults without a restart/);
+});
+
+test('a member that no longer saves its work after a fault does not get a restart', () => {
+  const dropping: FakeService = {
+    *pay({ memory }) {
+      if (memory.isBusy) return;
+      memory.isBusy = 1;
+      for (const key of ['a', 'b']) yield* get(key);
+      memory.isBusy = 0;
+      yield* set('task', 1);
+    },
+  };
+  expect(run(dropping)).not.toContain('without a restart');
 });

@@ -37,7 +37,7 @@ import { watchSerialRuns } from './watch-serial-runs.js';
  *   `given` has failed when it was repeated                      all but fresh
  *   no request changed a store, and there is a final read        all but fresh
  *
- * If most earlier scenarios of an operation have needed `longer` or `slow`, its scenarios begin with that wait.
+ * Once most scenarios of an operation have needed `longer` or `slow`, all its later ones begin with that wait.
  *
  * `given` is the list of setup requests, such as a login. The scenario's own steps follow it, and prepare the state for the trials.
  */
