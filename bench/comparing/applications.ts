@@ -16,6 +16,8 @@ const releaseOf = (name: string, version: string): Release => ({
   project: `bench/comparing/applications/${name}`,
 });
 
+const pairsOf = (first: string, others: string) => others.split(' ').map((other) => `${first} + ${other}`);
+
 export const APPLICATIONS: Readonly<Record<string, Application>> = {
   'spring-suite': {
     release: SPRING_SHOP,
@@ -64,12 +66,34 @@ export const APPLICATIONS: Readonly<Record<string, Application>> = {
   },
   vendure: {
     release: releaseOf('vendure', '1.5.1'),
-    causes: { 'an order is read, changed and saved without a lock': ['addItem + addItem'] },
+    causes: {
+      'an order is read, changed and saved without a lock': [
+        ...pairsOf('addItem', 'addItem adjustLine applyCoupon checkout removeLine setAddress setShipping'),
+        ...pairsOf('adjustLine', 'adjustLine applyCoupon checkout setAddress setShipping'),
+        ...pairsOf('applyCoupon', 'applyCoupon checkout pay removeLine setAddress setShipping'),
+        ...pairsOf('checkout', 'checkout removeLine setAddress setShipping'),
+        ...pairsOf('pay', 'pay setAddress'),
+        ...pairsOf('removeLine', 'removeLine setAddress setShipping'),
+        ...pairsOf('setAddress', 'setShipping'),
+        ...pairsOf('setShipping', 'setShipping'),
+      ],
+    },
   },
   synapse: {
     release: releaseOf('synapse', '1.108.0'),
     causes: {
-      'a change of a device removes only the older announcements that exist by then': ['renameDevice + renameDevice'],
+      'a change of a device removes only the older announcements that exist by then': [
+        'renameDevice + renameDevice',
+        ...pairsOf('deleteDevice', 'deleteDevice renameDevice'),
+      ],
+      'a device, its tokens, its keys and its messages are deleted in separate transactions': pairsOf(
+        'deleteDevice',
+        'fault login sendToDevice uploadKeys',
+      ),
+      'the conversion of announcements is not retried after an error': ['renameDevice + fault'],
+      'a key is claimed before its cache is invalidated': ['claimKey + fault'],
+      'a failed request leaves its session for the password check': ['uploadCrossSigning + fault'],
+      'the position of a stream is saved after its message': ['sendToDevice + fault'],
     },
   },
 };
