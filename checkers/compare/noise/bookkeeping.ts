@@ -4,7 +4,7 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
 import { type ChangedRow, nameKeyTable, omitPaths, pathOfCell } from '../state/rows.js';
 import type { RunIndex } from '../state/run-index.js';
-import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
+import { listChangedCells, listChangedPaths, listNetPaths, listRowsOfState, toNetState } from '../state/states.js';
 import { listVisitPaths } from './visits.js';
 import { isWrittenTime, readAmount } from './words.js';
 
@@ -96,7 +96,8 @@ export function learnBookkeeping(
 
   const isAlwaysChanged = createAlwaysChangedTest(loneUpdates, rowsOf);
   // During a long wait, a timer may also let the requests' own data expire. That data is still compared.
-  for (const run of index.idle) for (const path of listPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
+  for (const run of index.idle)
+    for (const path of listNetPaths(rowsOf(run))) if (!isAlwaysChanged(path)) paths.add(path);
   for (const path of index.noise.timed ?? []) if (!isAlwaysChanged(path)) paths.add(path);
   function listReads(path: string): string[] {
     const orders = suspects.filter((suspect) => suspect.path === path).map(({ runs }) => runs[0].requests);
@@ -183,7 +184,7 @@ function changesDifferently(
 /** Returns the columns in which some of these equal runs replace an old time by the current one, and the others change nothing. */
 function listThrottledTimes(runs: readonly TrialEvent[], rowsOf: RowsOf): string[] {
   if (runs.length < 2) return [];
-  const pathsByRun = runs.map((run) => listPaths(rowsOf(run)));
+  const pathsByRun = runs.map((run) => listNetPaths(rowsOf(run)));
   const irregular = [...new Set(pathsByRun.flat())].filter((path) => !pathsByRun.every((own) => own.includes(path)));
   function renewsTime(run: TrialEvent, path: string): boolean {
     const cells = listChangedCells(selectColumn(rowsOf(run), path));
@@ -244,7 +245,7 @@ function createAlwaysChangedTest(loneUpdates: readonly TrialEvent[][], rowsOf: R
   let pathsByUpdate: string[][][] | undefined;
   return (path) => {
     const overlaps = (other: string) => other === path || path.startsWith(`${other}.`) || other.startsWith(`${path}.`);
-    pathsByUpdate ??= loneUpdates.map((runs) => runs.map((run) => listPaths(rowsOf(run))));
+    pathsByUpdate ??= loneUpdates.map((runs) => runs.map((run) => listNetPaths(rowsOf(run))));
     return pathsByUpdate.some((pathsByRun) => pathsByRun.every((paths) => paths.some(overlaps)));
   };
 }
@@ -252,10 +253,6 @@ function createAlwaysChangedTest(loneUpdates: readonly TrialEvent[][], rowsOf: R
 /** Drops the rows that were removed and added again unchanged. */
 function listNetRows(rows: readonly ChangedRow[]): ChangedRow[] {
   return listRowsOfState(toNetState(rows));
-}
-
-function listPaths(rows: readonly ChangedRow[]): string[] {
-  return listChangedPaths(listNetRows(rows)).map(({ path }) => path);
 }
 
 function countAddedRows(rows: readonly ChangedRow[], table: string): number {

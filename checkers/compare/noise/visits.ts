@@ -2,7 +2,7 @@ import { parseStoredTime } from '../../../src/history/store-changes.js';
 import type { TrialEvent } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { type Cell, type ChangedRow, omitPaths, pathOfCell } from '../state/rows.js';
-import { listChangedPaths, listRowsOfState, toNetState } from '../state/states.js';
+import { listNetPaths, listRowsOfState, toNetState } from '../state/states.js';
 
 /**
  * A visit is a record of who has called, from where and when, such as `{user: 'ann', ip: '127.0.0.1', last_seen: 1704067205}`. A service
@@ -29,8 +29,7 @@ export function listVisitPaths(
   const studied = runs.map((run) => {
     const rows = listRowsOfState(toNetState(rowsOf(run)));
     const visits = findVisits(run, rows);
-    const work = listRowsOfState(toNetState(omitPaths(rows, (path) => visits.includes(path))));
-    return { visits, work: listChangedPaths(work).map(({ path }) => path) };
+    return { visits, work: listNetPaths(omitPaths(rows, (path) => visits.includes(path))) };
   });
   const data = studied.flatMap(({ work }) => work);
   const visits = studied.flatMap((one) => (one.work.length > 0 ? one.visits : []));

@@ -42,6 +42,11 @@ export function subtractStates(state: NetState, other: NetState): ChangedRow[] {
   });
 }
 
+/** Returns the tables and columns that these rows change, apart from the rows that were removed and added again unchanged. */
+export function listNetPaths(rows: readonly ChangedRow[]): string[] {
+  return listChangedPaths(listRowsOfState(toNetState(rows))).map(({ path }) => path);
+}
+
 /** Returns the surplus rows of a `difference` that `state` has more than once, as after a check that two requests have both passed. */
 export function listDuplicatedRows(state: NetState, difference: readonly ChangedRow[]): ChangedRow[] {
   return [...toNetState(difference)].flatMap(([text, { row, count }]) =>

@@ -1,11 +1,5 @@
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
-import type { ChangedRow } from '../../../../../checkers/compare/state/rows.js';
-import {
-  listChangedPaths,
-  listRowsOfState,
-  subtractStates,
-  toNetState,
-} from '../../../../../checkers/compare/state/states.js';
+import { listNetPaths, subtractStates } from '../../../../../checkers/compare/state/states.js';
 import type { TrialEvent } from '../../../../history/trials.js';
 import { listTrialRequests } from '../../../scenario/scenario.js';
 import { limitTimerWatch } from '../../waits.js';
@@ -27,9 +21,6 @@ import { performSample, takeSample } from './samples.js';
 /** A timer may fire during one long run too. */
 const PATIENT_RUNS = 2;
 
-const listPaths = (rows: readonly ChangedRow[]) =>
-  listChangedPaths(listRowsOfState(toNetState(rows))).map(({ path }) => path);
-
 const listSettledRuns = (round: Round, order: Order) =>
   findSerialRuns(round, order).filter(({ stage }) => stage === 'settled');
 
@@ -38,7 +29,7 @@ export function* findRareTimers(round: Round, order: Order): TrialTask {
   const { serial } = round;
   const runs = listSettledRuns(round, order);
   if (serial.unsteady === undefined || runs.length < 3) return;
-  const [first, ...later] = runs.map((run) => listPaths(serial.rowsOf(run)));
+  const [first, ...later] = runs.map((run) => listNetPaths(serial.rowsOf(run)));
   const isRare = (path: string) =>
     order.length === 0 || (!first.includes(path) && later.filter((paths) => paths.includes(path)).length === 1);
   yield* markTimerWork(round, order, serial.unsteady.paths, isRare);
@@ -46,7 +37,7 @@ export function* findRareTimers(round: Round, order: Order): TrialTask {
 
 /** Records the data that such a timer has changed during a trial of these requests. */
 export function findRareTimersInTrial(round: Round, requests: Order, observations: readonly TrialEvent[]): TrialTask {
-  const changed = observations.flatMap((one) => listPaths(round.serial.rowsOf(one)));
+  const changed = observations.flatMap((one) => listNetPaths(round.serial.rowsOf(one)));
   return markTimerWork(round, requests, [...new Set(changed)], () => false);
 }
 
@@ -65,13 +56,13 @@ function* markTimerWork(
   const orders = [...byKey.values()].filter((one) => findSerialRuns(round, one).length > 0);
   const isUsual = (path: string) =>
     serial.isAlwaysChanged(path) ||
-    orders.some((one) => listSettledRuns(round, one).every((run) => listPaths(serial.rowsOf(run)).includes(path)));
+    orders.some((one) => listSettledRuns(round, one).every((run) => listNetPaths(serial.rowsOf(run)).includes(path)));
   const unusual = paths.filter((path) => !isUsual(path));
   const derived = unusual.every(isRare) ? [] : yield* listDerivedPaths(round, order);
   let suspects = unusual.filter((path) => isRare(path) || derived.includes(path));
   for (let count = 0; count < PATIENT_RUNS && suspects.length > 0; count++) {
     const changed: string[] = [];
-    for (const one of orders) changed.push(...listPaths((yield* takeSample(round, one, runner.pace.long)).rows));
+    for (const one of orders) changed.push(...listNetPaths((yield* takeSample(round, one, runner.pace.long)).rows));
     addNoise(round, { timed: suspects.filter((path) => !changed.includes(path)) });
     suspects = suspects.filter((path) => changed.includes(path));
   }
@@ -95,7 +86,7 @@ function* listDerivedPaths(round: Round, requests: Order): TrialTask<string[]> {
     const isIntact = later.every(({ sign, table }) => sign > 0 || !serial.isAlwaysChanged(table));
     derivedPaths.set(
       request.operation,
-      isIntact ? listPaths(later.filter(({ source }) => source.kind !== 'call')) : [],
+      isIntact ? listNetPaths(later.filter(({ source }) => source.kind !== 'call')) : [],
     );
   }
   return requests.flatMap(({ operation }) => derivedPaths.get(operation) ?? []);
