@@ -1,5 +1,12 @@
 import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
-import { type FakeService, get, remove, set, sleep } from '../../../../../test/support/fake-service/program.js';
+import {
+  type FakeOperation,
+  type FakeService,
+  get,
+  remove,
+  set,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
 import {
   createFakeScenario,
   describeFakeRun,
@@ -33,7 +40,10 @@ test('a crash that resets a tally does not hide a lost update in a later scenari
   expect(describeFakeRun(compare(createFakeScenario(['pay', CHANGE])))).toMatch(/^fail: compare\/no-serial-order/);
 });
 
-test('a race that alone stores a tally fails without fresh members', () => {
+test.each<[string, FakeOperation[]]>([
+  ['an empty store', []],
+  ['a store that has the tally', ['pay']],
+])('a race that alone leaves a tally fails without fresh members, in %s', (_, after) => {
   const service: FakeService = {
     protocol: 'postgresql',
     *pay({ memory }) {
@@ -48,6 +58,6 @@ test('a race that alone stores a tally fails without fresh members', () => {
   const first = createFakeScenario(['pay', 'pay']);
   const { compare } = shareFakeService(service, first);
   compare(first);
-  const { verdict, log } = compare(createFakeScenario(['pay', 'cancel']));
+  const { verdict, log } = compare(createFakeScenario(['pay', 'cancel'], {}, after));
   expect([verdict.verdict, trialResultsOf(log!).neededFreshMembers]).toEqual(['fail', undefined]);
 });

@@ -39,10 +39,11 @@ export function listShortTallies({ tallies }: CrossTrialState, serial: SerialRun
   if (served.length < 2) return [];
   const serialRuns = [served, served.toReversed()].flatMap((order) => serial.find(order));
   return [...tallies].flatMap(([path, { advances }]) => {
-    // If only the race stores the tally, and in a new row, its state differs despite the mask.
-    const isOnlyInRace =
-      serialRuns.length > 0 && serialRuns.every((run) => listCells(serial, run, path, 1).length === 0);
-    if (isOnlyInRace && listCells(serial, race, path, -1).length === 0) return [];
+    // If only the race stores the tally, and leaves more rows with it, its state differs despite the mask.
+    const count = (run: TrialEvent, sign: number) => listCells(serial, run, path, sign).length;
+    const countGain = (run: TrialEvent) => count(run, 1) - count(run, -1);
+    const lacksRow = (run: TrialEvent) => count(run, 1) === 0 && countGain(run) < countGain(race);
+    if (serialRuns.length > 0 && serialRuns.every(lacksRow)) return [];
     const usual = Math.min(...serialRuns.map(({ number }) => advances.get(number) ?? Infinity));
     return (advances.get(race.number) ?? Infinity) < usual ? path : [];
   });
