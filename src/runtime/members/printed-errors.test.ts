@@ -1,4 +1,4 @@
-import { findRepeatedError } from './printed-errors.js';
+import { createPrintedErrorSearch, findRepeatedError } from './printed-errors.js';
 
 const repeat = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => `[t=0.00000${index}] ${line(index)}\n`).join('');
@@ -20,4 +20,19 @@ test.each([
       repeat(count, () => line),
     ),
   ).toBeUndefined();
+});
+
+test('an exception of shared members explains only the scenario in which it was printed', () => {
+  const findPrintedErrors = createPrintedErrorSearch();
+  let log = '';
+  const review = (added: string) => {
+    log += added;
+    return findPrintedErrors([{ name: 'n1', readPrinted: () => log }]).exceptions?.map(({ message }) => message);
+  };
+  const trace = (message: string) => `Traceback (most recent call last):\n  File "app.py", line 3, in f\n${message}\n`;
+  expect([trace('KeyError: 1'), 'served\n', trace('KeyError: 2')].map(review)).toEqual([
+    ['KeyError: 1'],
+    [],
+    ['KeyError: 2'],
+  ]);
 });

@@ -2,25 +2,30 @@ import { stripVTControlCharacters } from 'node:util';
 import type { MemberOutputGaps, RepeatedError } from '../../history/member-output.js';
 import type { RevisionSettings } from '../../history/revisions.js';
 import { truncateText } from '../../support/format-text.js';
+import { createLogCursor } from '../hosts/process/bounded-log.js';
 import { splitStamp } from '../hosts/sim/lockstep/stamped-log.js';
 import { findPrintedException, LOST_CONNECTION } from './printed-exceptions.js';
 
-/** Searches what members have printed for errors that may explain why a run did not pass. */
+type PrintedErrors = Pick<MemberOutputGaps, 'exceptions' | 'repeatedErrors' | 'falseAssertions'>;
 
-export function findPrintedErrors(
-  members: readonly { name: string; readPrinted(): string }[],
-  revision?: RevisionSettings,
-): Pick<MemberOutputGaps, 'exceptions' | 'repeatedErrors' | 'falseAssertions'> {
-  const logs = members.map((member) => [member.name, member.readPrinted()] as const);
-  const repeatedErrors = logs.flatMap(([name, log]) => findRepeatedError(name, log) ?? []);
-  const falseAssertions = logs.flatMap(([member, log]) => {
-    const line = log.split('\n').find((text) => /"kind": ?"assert"/.test(text) && /"ok": ?false/.test(text));
-    return line === undefined ? [] : { member, line: truncateText(splitStamp(line).text.trim(), MAX_QUOTED_LENGTH) };
-  });
-  return {
-    exceptions: logs.flatMap(([name, log]) => findPrintedException(name, log, revision) ?? []),
-    ...(repeatedErrors.length > 0 && { repeatedErrors }),
-    ...(falseAssertions.length > 0 && { falseAssertions }),
+/**
+ * Returns a function that searches what members have printed for errors that may explain why a run did not pass. Shared members are
+ * searched after each scenario, which an exception from an earlier one does not explain.
+ */
+export function createPrintedErrorSearch(revision?: RevisionSettings) {
+  const takeNew = createLogCursor();
+  return (members: readonly { name: string; readPrinted(): string }[]): PrintedErrors => {
+    const logs = members.map((member) => [member.name, member.readPrinted()] as const);
+    const repeatedErrors = logs.flatMap(([name, log]) => findRepeatedError(name, log) ?? []);
+    const falseAssertions = logs.flatMap(([member, log]) => {
+      const line = log.split('\n').find((text) => /"kind": ?"assert"/.test(text) && /"ok": ?false/.test(text));
+      return line === undefined ? [] : { member, line: truncateText(splitStamp(line).text.trim(), MAX_QUOTED_LENGTH) };
+    });
+    return {
+      exceptions: logs.flatMap(([name, log]) => findPrintedException(name, takeNew(name, log), revision) ?? []),
+      ...(repeatedErrors.length > 0 && { repeatedErrors }),
+      ...(falseAssertions.length > 0 && { falseAssertions }),
+    };
   };
 }
 

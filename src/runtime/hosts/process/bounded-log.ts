@@ -39,3 +39,20 @@ export function createBoundedLog(writeBeginning: (bytes: Buffer) => void): Bound
     },
   };
 }
+
+/** So much of a log's end identifies a position in it. */
+const POSITION_LENGTH = 1000;
+
+/** Returns a function that is given a log again and again, and returns what the log of that name has gained since the last call. */
+export function createLogCursor(): (name: string, log: string) => string {
+  const latest = new Map<string, string>();
+  return (name, log) => {
+    const before = latest.get(name) ?? '';
+    latest.set(name, log);
+    if (log.startsWith(before)) return log.slice(before.length);
+    // Past the size limit, a log loses its middle as it grows.
+    const end = before.slice(-POSITION_LENGTH);
+    const position = log.indexOf(end);
+    return position < 0 ? log : log.slice(position + end.length);
+  };
+}

@@ -12,7 +12,7 @@ import { planMembers } from '../cluster-layout.js';
 import { findEmptyEventFiles } from '../event-files.js';
 import { readNetworkUse } from '../listening-ports.js';
 import { createReplyLosses, type ReplyLosses } from '../lost-replies.js';
-import { findPrintedErrors } from '../printed-errors.js';
+import { createPrintedErrorSearch } from '../printed-errors.js';
 import { findMissingServer, whyOnlySimulated } from '../requirements.js';
 import { adviseOnMemberAddress } from './foreign-servers.js';
 import type { LossyDisk } from './lossy-disk.js';
@@ -59,6 +59,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   /** What each member had written to its disk by its latest power loss. */
   const writtenBytes = new Map<string, number>();
   const printedEvents: MemberLine[] = [];
+  const findPrintedErrors = createPrintedErrorSearch();
   let machines: MemberMachines;
   let adapter: AdapterProcess;
   let disks: Map<string, LossyDisk>;

@@ -18,7 +18,7 @@ import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/m
 import { assembleCluster, listGroupHosts, listTerminalMembers, planMembers } from '../cluster-layout.js';
 import { createEventSplitter, findEmptyEventFiles } from '../event-files.js';
 import { createReplyLosses } from '../lost-replies.js';
-import { findPrintedErrors } from '../printed-errors.js';
+import { createPrintedErrorSearch } from '../printed-errors.js';
 import { adviseOnEarlyExit, explainSilentServers } from '../real/member-server.js';
 import { findMissingServer } from '../requirements.js';
 import { createMemberTerminals } from '../terminal/member-terminals.js';
@@ -74,6 +74,7 @@ export function createClusterSimulator(
     if (call === undefined) memberListener.adapterWrote(line);
     else terminals.serve(call, (reply) => members.sendToAdapter(JSON.stringify(reply)));
   }
+  const findPrintedErrors = createPrintedErrorSearch(options.revision);
   const withTerminal = listTerminalMembers(plan);
   const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
@@ -201,7 +202,7 @@ export function createClusterSimulator(
     findOutputGaps: () => ({
       unmatched: terminals.listUnmatched(),
       emptyFiles: findEmptyEventFiles(all.flatMap((member) => member.listEventFiles())),
-      ...findPrintedErrors(all, options.revision),
+      ...findPrintedErrors(all),
       ...(listDeadEnds().length > 0 && { deadEnds: listDeadEnds() }),
     }),
     listListening: () => all.filter((member) => member.isListening()).map(({ name }) => name),

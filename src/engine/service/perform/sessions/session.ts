@@ -1,3 +1,4 @@
+import { createLogCursor } from '../../../../runtime/hosts/process/bounded-log.js';
 import type { NodeOutput } from '../../../../runtime/hosts/sim/simulator.js';
 import { createDeferred } from '../../../../support/deferred.js';
 import { createRunHeader } from '../../../run/header.js';
@@ -129,15 +130,12 @@ function withoutRequests(scenario: Scenario): Scenario {
 
 /** Returns a function that gives only the output that has been added since its last call. */
 function createOutputCursor(readOutput: () => readonly NodeOutput[]): () => NodeOutput[] {
-  const taken = new Map<string, string>();
+  const takeNew = createLogCursor();
   return () =>
     readOutput().flatMap((one) => {
-      const key = one.file ?? `${one.node} ${one.incarnation}`;
-      const before = taken.get(key) ?? '';
-      taken.set(key, one.text);
-      const text = one.text.startsWith(before) ? one.text.slice(before.length) : one.text;
+      const text = takeNew(one.file ?? `${one.node} ${one.incarnation}`, one.text);
       // A process that has never printed anything keeps its empty entry, as it would in a run of its own.
-      const isAllTaken = before !== '' && text === '';
+      const isAllTaken = one.text !== '' && text === '';
       return isAllTaken ? [] : { ...one, text };
     });
 }
