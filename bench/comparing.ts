@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { SuiteFinding } from '../src/report/conformance/comparison.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
@@ -160,23 +160,25 @@ function measureSpring() {
 }
 
 /** Measures the whole suite of an application, in the folder where it was built. Another checkout runs after this one. */
-function measureApplication({ release, flags = [], causes }: Application, { beside }: ComparingOptions) {
+async function measureApplication({ release, flags = [], causes }: Application, { beside }: ComparingOptions) {
   installRelease(release);
-  const args = [join(folderOf(release), 'system.yaml'), ...flags];
-  return inTempDir((folder) => {
-    const project = { folder, env: process.env };
-    const suite = measureStages(args, project);
-    print(`${formatSuite(suite)} with ${pluralize(suite.findings.at(-1)?.cause ?? 0, 'cause')}`);
-    for (const line of suite.stages) print(line);
-    for (const title of suite.undecided) print(`undecided: ${title}`);
-    const other = beside === undefined ? undefined : measureSuite([...args, ...ONE_JOB], project, beside);
-    if (other !== undefined) {
-      print(`beside: ${formatSuite(other)}`);
-      print(formatTarget((100 * suite.seconds) / other.seconds, TARGETS.percentForApplication, '% of the time beside'));
-    }
-    ensureExitCode(suite, 1);
-    ensureCauses(suite.findings, causes, other?.findings);
-  });
+  const args = ['system.yaml', ...flags];
+  const project = { folder: folderOf(release), env: process.env };
+  // A command would begin with the findings that an earlier one has kept.
+  const removeRuns = () => rmSync(join(project.folder, 'runs'), { recursive: true, force: true });
+  removeRuns();
+  const suite = await inTempDir((folder) => measureStages(args, project, join(folder, 'stages.jsonl')));
+  print(`${formatSuite(suite)} with ${pluralize(suite.findings.at(-1)?.cause ?? 0, 'cause')}`);
+  for (const line of suite.stages) print(line);
+  for (const title of suite.undecided) print(`undecided: ${title}`);
+  ensureExitCode(suite, 1);
+  ensureCauses(suite.findings, causes);
+  if (beside === undefined) return;
+  removeRuns();
+  const other = measureSuite([...args, ...ONE_JOB], project, beside);
+  print(`beside: ${formatSuite(other)}`);
+  print(formatTarget((100 * suite.seconds) / other.seconds, TARGETS.percentForApplication, '% of the time beside'));
+  ensureCauses(suite.findings, causes, other.findings);
 }
 
 /** Every finding must have a known cause, and every cause a finding. So must each real finding of the other checkout. */

@@ -30,9 +30,8 @@ export function measureSuite(args: string[], project: Project, checkout = PACKAG
   return { seconds, status, scenarios: output.runs.length, pairs: pairs.size, findings, undecided };
 }
 
-/** Measures a suite of this checkout with one job, so that all of its stages run in one process. */
-export function measureStages(args: string[], { folder, env }: Project) {
-  const file = join(folder, 'stages.jsonl');
+/** Measures a suite of this checkout with one job, so that all of its stages run in one process. Its samples go to `file`. */
+export function measureStages(args: string[], { folder, env }: Project, file: string) {
   const probe = ['--import', join(PACKAGE_ROOT, 'dist/bench/comparing/stage-probe.js')];
   const suite = measureSuite(
     [...args, '--jobs', '1'],
