@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
-import type { StoreChange } from '../../src/history/store-changes.js';
+import type { StoreChange, StoredRow } from '../../src/history/store-changes.js';
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 
 /**
@@ -84,4 +84,43 @@ test('fails exactly the trials whose state no order of the acknowledged requests
     { seed: 1, numRuns: 300 },
   );
   expect(Math.min(seen.pass, seen.fail)).toBeGreaterThan(30);
+});
+
+describe('a request that has timed out in a race, and that a retry completes', () => {
+  /** The columns of one order that differ from their first values, and the tags of that order. */
+  type Stored = { order?: StoredRow; tags?: string[] };
+  const FIRST = { id: 1, address: 'old', carrier: 'none', revision: 1 };
+  const toChanges = ({ order, tags = [] }: Stored): StoreChange[] => [
+    { name: 'orders', kind: 'table', primaryKey: ['id'], added: [{ ...FIRST, ...order }], removed: [FIRST] },
+    { name: 'tags', kind: 'table', added: tags.map((tag) => ({ order: 1, tag })), removed: [] },
+  ];
+  const check = (slow: Stored, other: Stored, both: Stored, left: Stored) =>
+    checkModelTrial(
+      (order) => ({ changes: toChanges(order.length === 2 ? both : ({ slow, other }[order[0]] ?? {})) }),
+      {
+        order: ['slow', 'other'],
+        outcomes: ['timeout', 'acknowledged'],
+        changes: toChanges(left),
+        resent: toChanges(both),
+      },
+    ).verdict;
+  const [address, carrier] = [{ address: 'new' }, { carrier: 'post' }];
+
+  test('passes if it was abandoned between two similar rows', () => {
+    const tags = ['gift', 'fragile'];
+    expect(check({ tags }, { order: carrier }, { order: carrier, tags }, { order: carrier, tags: ['gift'] })).toBe(
+      'pass',
+    );
+  });
+
+  test('passes if it was abandoned after a change of the row that the other request changes', () => {
+    const [order, tags] = [{ ...address, ...carrier }, ['gift']];
+    expect(check({ order: address, tags }, { order: carrier }, { order, tags }, { order })).toBe('pass');
+  });
+
+  test('fails if it has finished, and lost an update', () => {
+    const revised = (revision: number, order: StoredRow) => ({ order: { ...order, revision } });
+    const both = { ...address, ...carrier };
+    expect(check(revised(2, address), revised(2, carrier), revised(3, both), revised(2, both))).toBe('fail');
+  });
 });

@@ -7,7 +7,7 @@ import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { keyOfOrder } from './state/run-index.js';
-import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates } from './state/states.js';
+import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates, toNetState } from './state/states.js';
 
 /**
  * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state
@@ -82,19 +82,27 @@ export function mayNeedRetry(trial: TrialEvent, serial: SerialRuns): boolean {
   const other = trial.requests.find(isAcknowledged);
   const [whole] = abandoned ? serial.find([abandoned]).map(serial.stateOf) : [];
   if (whole === undefined || other === undefined) return false;
-  const usual = listCellChanges(listRowsOfState(whole));
+  const usual = listChanges(listRowsOfState(whole));
   return serial.find([other]).some((run) => {
-    const done = listCellChanges(serial.differenceOf(trial, run));
-    return done.length < usual.length && done.every((change) => usual.includes(change));
+    const done = listChanges(serial.differenceOf(trial, run));
+    if (done.rows.length < usual.rows.length && done.rows.every((row) => usual.rows.includes(row))) return true;
+    // Whole rows differ if both requests change one of them. A cell that both change alike shows no missing work, but may be a lost update.
+    const present = [...done.cells, ...listChanges(listRowsOfState(serial.stateOf(run))).cells];
+    return (
+      done.cells.every((cell) => usual.cells.includes(cell)) && usual.cells.some((cell) => !present.includes(cell))
+    );
   });
 }
 
-/** Returns a text for each net change of a cell. Whole rows would differ if both requests change one of them. */
-function listCellChanges(rows: readonly ChangedRow[]): string[] {
-  const real = rows.filter(({ table }) => !table.startsWith(LINK_TABLE));
-  return [...groupByKey(real, ({ table }) => table)].flatMap(([table, own]) =>
-    listChangedCells(own).map(({ column, value, count }) => JSON.stringify([table, column, value, count])),
-  );
+/** Returns a text for each net change of a row, and for each of a cell. */
+function listChanges(changed: readonly ChangedRow[]): { rows: string[]; cells: string[] } {
+  const real = changed.filter(({ table }) => !table.startsWith(LINK_TABLE));
+  return {
+    rows: Array.from(toNetState(real), ([text, { count }]) => `${count} ${text}`),
+    cells: [...groupByKey(real, ({ table }) => table)].flatMap(([table, own]) =>
+      listChangedCells(own).map(({ column, value, count }) => JSON.stringify([table, column, value, count])),
+    ),
+  };
 }
 
 /** A serial run that has the same state as a trial. */
