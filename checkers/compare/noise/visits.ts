@@ -19,8 +19,8 @@ const ROUNDING_MS = 1000;
 const isAddress = ({ value }: Cell) => CLIENT_ADDRESS.test(String(value));
 
 /**
- * Returns the tables and columns in which these serial runs of single updates record visits. That must not be all of an update's work, and
- * no update may store anything else there.
+ * Returns the tables and columns in which these serial runs of single updates record visits. Some update must record one beside other
+ * work, and none may store anything else in that column, or in a table of visits.
  */
 export function listVisitPaths(
   runs: readonly TrialEvent[],

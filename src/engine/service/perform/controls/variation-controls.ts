@@ -14,6 +14,7 @@ import {
   listValues,
   looksRandom,
   type Sample,
+  type Series,
 } from './word-series.js';
 
 /**
@@ -140,8 +141,11 @@ function rememberAsGenerated({ runner }: Round, order: Order, path: string): voi
 function isRandom(samples: readonly Sample[], path: string): boolean {
   const series = listSeries(samples, path);
   // If two rows each get a rare value, the second series has it only when both do. That is too seldom to look random by itself.
-  const drawn = new Set(series.filter(looksRandom).flatMap((one) => one.map(({ word }) => word)));
-  return drawn.size > 0 && series.every((one) => hasKnownSource(one) || one.every(({ word }) => drawn.has(word)));
+  const listWords = (one: Series) => one.map(({ index, word }) => `${index} ${word}`);
+  const drawn = new Set(series.filter(looksRandom).flatMap(listWords));
+  return (
+    drawn.size > 0 && series.every((one) => hasKnownSource(one) || listWords(one).every((word) => drawn.has(word)))
+  );
 }
 
 /** A column may have a mask for some of its words, and still differ. */

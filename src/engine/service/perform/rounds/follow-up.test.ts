@@ -199,7 +199,7 @@ test('a member that faults have damaged is restarted once, instead of for each t
   expect(run(leaking)).toMatch(/^pass(?!.*fresh members).*recovers from its faults without a restart/);
 });
 
-test('a member that no longer saves its work after a fault does not get a restart', () => {
+test('a member that no longer saves its work after a fault does not pass', () => {
   const dropping: FakeService = {
     *pay({ memory }) {
       if (memory.isBusy) return;
@@ -209,5 +209,5 @@ test('a member that no longer saves its work after a fault does not get a restar
       yield* set('task', 1);
     },
   };
-  expect(run(dropping)).not.toContain('without a restart');
+  expect(run(dropping)).toMatch(/^unknown: .*changed nothing/);
 });

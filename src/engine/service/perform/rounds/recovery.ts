@@ -63,11 +63,11 @@ function* restartIfDamaged(round: Round, run: PerformedTrial, request: Operation
   // The first request may have met a dead connection in its background work, or a rare timer.
   if (isUsual(yield* readTrialState(round, run, 'settled'))) return;
   const { run: repeated } = yield* performSample(round, [request]);
-  // A member that no longer saves its work is the next trial's finding, as when its pool has kept an open transaction.
-  const omitsWork = listTables(repeated).size < listTables(findSerialRuns(round, [request])[0]).size;
-  if (isUsual(repeated) || omitsWork) return;
-  notify(`Note: ${request.at} starts again, because ${request.operation} has left other data since a fault.`);
+  if (isUsual(repeated)) return;
   runner.state.omissions.add(`whether ${request.operation} recovers from its faults without a restart`);
+  // A restart would hide from the next trial that a member no longer saves its work, as when its pool has kept an open transaction.
+  if (listTables(repeated).size < listTables(findSerialRuns(round, [request])[0]).size) return;
+  notify(`Note: ${request.at} starts again, because ${request.operation} has left other data since a fault.`);
   yield* runRestart(runner, request.at);
   // If the restart has not helped, a recorded run either explains the difference or ends the round.
   if (!isUsual((yield* performSample(round, [request])).run)) yield* addSerialRun(round, [request]);
