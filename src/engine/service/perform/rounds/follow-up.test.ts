@@ -186,14 +186,23 @@ describe('a job that a crash has left in a known queue', () => {
   });
 });
 
-test('a member that faults have damaged is restarted once, instead of for each trial', () => {
+test.each<[string, (isDamaged: boolean) => FakeTask<unknown>]>([
+  ['other data', (isDamaged) => set('task', isDamaged ? 2 : 1)],
+  [
+    'less data',
+    function* (isDamaged) {
+      if (!isDamaged) yield* set('task', 1);
+    },
+  ],
+])('a member that leaves %s after faults is restarted once, instead of for each trial', (_, runTask) => {
   const leaking: FakeService = {
     *pay({ memory }) {
       const leaked = memory.leaked ?? 0;
       memory.leaked = leaked + 1;
       for (const key of ['a', 'b', 'c']) yield* get(key);
       memory.leaked = leaked;
-      yield* set('task', leaked < 2 ? 1 : 2);
+      yield* set('order', 1);
+      yield* runTask(leaked >= 2);
     },
   };
   expect(run(leaking)).toMatch(/^pass(?!.*fresh members).*recovers from its faults without a restart/);

@@ -1,7 +1,7 @@
 import { TIME_MASK } from '../../../../../checkers/compare/noise/hide-words.js';
 import { isAcknowledged } from '../../../../../checkers/compare/serial-runs.js';
 import type { Cell } from '../../../../../checkers/compare/state/rows.js';
-import { listChangedCells, listRowsOfState } from '../../../../../checkers/compare/state/states.js';
+import { listChangedCells } from '../../../../../checkers/compare/state/states.js';
 import { parseStoredTime } from '../../../../history/store-changes.js';
 import type { TrialEvent, TrialRequest } from '../../../../history/trials.js';
 import { faultModelOf } from '../../../scenario/conditions.js';
@@ -59,14 +59,13 @@ function* restartIfDamaged(round: Round, run: PerformedTrial, request: Operation
   const isTime = ({ value }: Cell) => parseStoredTime(value) !== undefined || `${value}`.startsWith(TIME_MASK);
   const isUsual = (one: TrialEvent) =>
     findSerialRuns(round, [request]).some((usual) => listChangedCells(serial.differenceOf(one, usual)).every(isTime));
-  const listTables = (one: TrialEvent) => new Set(listRowsOfState(serial.stateOf(one)).map(({ table }) => table));
   // The first request may have met a dead connection in its background work, or a rare timer.
   if (isUsual(yield* readTrialState(round, run, 'settled'))) return;
   const { run: repeated } = yield* performSample(round, [request]);
   if (isUsual(repeated)) return;
   runner.state.omissions.add(`whether ${request.operation} recovers from its faults without a restart`);
-  // A restart would hide from the next trial that a member no longer saves its work, as when its pool has kept an open transaction.
-  if (listTables(repeated).size < listTables(findSerialRuns(round, [request])[0]).size) return;
+  // A member that saves nothing any more, as when its pool has kept an open transaction, must not pass because of a restart.
+  if (!serial.hasEffect(repeated)) return;
   notify(`Note: ${request.at} starts again, because ${request.operation} has left other data since a fault.`);
   yield* runRestart(runner, request.at);
   // If the restart has not helped, a recorded run either explains the difference or ends the round.
