@@ -52,6 +52,8 @@ export interface Round extends TrialMode {
   watchedFor: Map<string, number>;
   /** The second requests of its early runs. */
   earlyRequests: SerialRequest[];
+  /** The pairs that it has raced, apart from their values. See redundant-races.ts. */
+  racedOutlines: Set<string>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;
   /** The IDs of the requests whose numbers have been tested for being ID counters. */
@@ -96,6 +98,7 @@ export function beginRound(runner: TrialRunner, number: number): Round {
     traces: new Map(),
     watchedFor: new Map(),
     earlyRequests: [],
+    racedOutlines: new Set(),
     slowedRequests: new Set(),
     searchedForCounters: new Set(),
     postponedColumns: new Set(),

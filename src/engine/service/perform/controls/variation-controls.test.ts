@@ -121,7 +121,11 @@ test.each<[string, (member: FakeMember) => number]>([
       yield* set('cancelled', 1 + (yield* get('cancelled')));
     },
   };
-  expect(compareFakeService(service, RACE)).toMatchObject({ text: 'pass', varying: ['code.value'] });
+  expect(compareFakeService(service, RACE)).toMatchObject({
+    verdict: 'pass',
+    text: expect.not.stringContaining('fresh members'),
+    varying: ['code.value'],
+  });
 });
 
 test('many random numbers in one column need no fresh members', () => {
@@ -179,7 +183,7 @@ test('a stored idempotency key needs no fresh start, whichever client has sent i
 });
 
 test.each([
-  ['ID that another request has taken needs no', 20_000_000, /^pass$/],
+  ['ID that another request has taken needs no', 20_000_000, /^pass(?!.*fresh members)/],
   ['count of another request needs', 1000, /fresh members/],
 ])('a copy of the latest %s fresh members', (_name, first, text) => {
   const service: FakeService = {

@@ -1,0 +1,161 @@
+import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
+import {
+  add,
+  type FakeService,
+  type FakeTask,
+  get,
+  set,
+  sleep,
+} from '../../../../../test/support/fake-service/program.js';
+import {
+  createFakeScenario,
+  describeFakeRun,
+  runFakeService,
+} from '../../../../../test/support/fake-service/run-fake.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../../runtime/node-api/random.js';
+
+const RACE = createFakeScenario(['pay', 'cancel']);
+const FULL_RACE = createFakeScenario(['pay', 'cancel'], { maxSteps: 150 });
+/** All keys are then rows of one table, so that every statement seems to conflict. */
+const ONE_TABLE = { protocol: 'postgresql', tableOf: () => 'rows' } as const;
+
+function listTrials(service: FakeService, scenario = RACE) {
+  const { tests } = trialResultsOf(runFakeService(service, scenario).log!);
+  return tests.map(({ observations }) => observations[0].test!);
+}
+
+describe('requests that use different rows of a table', () => {
+  function* copy(from: string, to: string): FakeTask {
+    const sum = (yield* get(from)) + (yield* get(`${from}-more`));
+    yield* set(to, 1 + sum + (yield* get(to)));
+  }
+  const service: FakeService = { ...ONE_TABLE, pay: () => copy('a', 'b'), cancel: () => copy('c', 'd') };
+
+  test('are held once each, and the report says so', () => {
+    expect(listTrials(service)).toHaveLength(3);
+    expect(describeFakeRun(runFakeService(service, RACE))).toMatch(/^pass; trials that would nearly repeat another/);
+  });
+
+  test('get every hold with a limit on the steps, or in strict mode', () => {
+    const strict = createFakeScenario(['pay', 'cancel'], { compare: { strict: 'errors' } });
+    for (const scenario of [FULL_RACE, strict]) expect(listTrials(service, scenario).length).toBeGreaterThan(5);
+  });
+
+  test('still show data that they share in memory', () => {
+    const storing = (key: string, user: number, delayMs: number): FakeService['pay'] =>
+      function* ({ memory }) {
+        yield* sleep(delayMs);
+        memory.user = user;
+        yield* get(key);
+        yield* get(key);
+        yield* set(key, memory.user);
+      };
+    const leaking = { ...ONE_TABLE, pay: storing('a', 1, 0), cancel: storing('b', 2, 50) };
+    expect(describeFakeRun(runFakeService(leaking, RACE))).toMatch(/^fail: .*held at/);
+  });
+});
+
+describe('further arguments', () => {
+  const request = (client: string, operation: object | string) => ({ client, at: 'n1', do: operation });
+  const withNotes = (...notes: number[]) =>
+    createFakeScenario(['change', 'pay'], {
+      races: notes.map((note) => [request('c1', { change: { note } }), request('c2', 'pay')]),
+    });
+  const serviceWith = (change: (note: number) => FakeTask<unknown>): FakeService => ({
+    ...ONE_TABLE,
+    *change(_member, args) {
+      yield* change(args!.note as number);
+    },
+    *pay() {
+      yield* get('total');
+      yield* add('total', 5);
+    },
+  });
+
+  test('get no trial if only their values differ', () => {
+    const service = serviceWith((note) => add('total', note));
+    expect(new Set(listTrials(service, withNotes(2, 3)).map(({ index }) => index))).toEqual(new Set([0]));
+    expect(runFakeService(service, withNotes(2, 3)).verdict.verdict).toBe('pass');
+  });
+
+  test('are raced if they take another path', () => {
+    const service = serviceWith(function* (note) {
+      yield* note === 2 ? add('total', note) : set('total', note + (yield* get('total')));
+    });
+    expect(runFakeService(service, withNotes(2)).verdict.verdict).toBe('pass');
+    expect(runFakeService(service, withNotes(2, 3)).verdict.verdict).toBe('fail');
+  });
+
+  test('are raced if only they reach a limit', () => {
+    const service = serviceWith(function* (note) {
+      if ((yield* get('total')) + note <= 10) yield* add('total', note);
+    });
+    const raced = listTrials(service, withNotes(2, 3, 7)).map(({ index }) => index);
+    expect(new Set(raced)).toEqual(new Set([0, 2]));
+  });
+});
+
+describe('random requests', () => {
+  const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'];
+  /** Each gets the sum of all that its request has read, and returns what it adds to that. */
+  const STATEMENTS: ((key: string, other: string, sum: number) => FakeTask<number>)[] = [
+    (key) => get(key),
+    function* sumTwo(key, other) {
+      return (yield* get(key)) + (yield* get(other));
+    },
+    function* store(key, _other, sum) {
+      yield* set(key, sum + 3);
+      return 0;
+    },
+    function* writeBack(key) {
+      yield* set(key, yield* get(key));
+      return 0;
+    },
+    function* transfer(key, other) {
+      yield* add(key, -1);
+      yield* add(other, 1);
+      return 0;
+    },
+    function* storeIfUnequal(key, other) {
+      if ((yield* get(key)) !== (yield* get(other))) yield* add('unequal', 1);
+      return 0;
+    },
+  ];
+
+  function drawService(seed: number): FakeService {
+    const next = randomSequence(keyedRandom(seed, 'races', 'service'));
+    const pick = <Item>(items: readonly Item[]) => items[integerIn(next(), 0, items.length - 1)];
+    function drawHandler(result: string): FakeService['pay'] {
+      const statements = [1, 2].map(() => ({ run: pick(STATEMENTS), key: pick(KEYS), other: pick(KEYS) }));
+      return function* () {
+        let sum = 0;
+        for (const { run, key, other } of statements) sum += yield* run(key, other, sum);
+        yield* set(result, sum + 1);
+      };
+    }
+    const service = { ...ONE_TABLE, pay: drawHandler('paid'), cancel: drawHandler('cancelled') };
+    return {
+      ...service,
+      *deposit() {
+        for (const key of KEYS) yield* set(key, 10);
+      },
+    };
+  }
+
+  test('have the same verdict as with every hold', () => {
+    const scenarios = [{}, { maxSteps: 150 }].map((limit) => createFakeScenario(['pay', 'cancel'], limit, ['deposit']));
+    const results = Array.from({ length: 30 }, (_, seed) => {
+      const [own, full] = scenarios.map((scenario) => runFakeService(drawService(seed), scenario));
+      const countTrials = (result: typeof own) => trialResultsOf(result.log!).tests.length;
+      return {
+        seed,
+        own: own.verdict.verdict,
+        full: full.verdict.verdict,
+        saved: countTrials(full) - countTrials(own),
+      };
+    });
+    expect(results.filter(({ own, full }) => own !== full)).toEqual([]);
+    expect(results.filter(({ full }) => full === 'fail').length).toBeGreaterThan(3);
+    expect(results.filter(({ full, saved }) => full === 'pass' && saved > 3).length).toBeGreaterThan(3);
+  });
+});

@@ -1,0 +1,160 @@
+import { listWords, splitAtWords } from '../../../../../checkers/compare/noise/words.js';
+import { flattenReply } from '../../../../../checkers/compare/state/rows.js';
+import {
+  listChangedPaths,
+  listRowsOfState,
+  type NetState,
+  subtractStates,
+  toNetState,
+} from '../../../../../checkers/compare/state/states.js';
+import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
+import { isStoreProtocol } from '../../../../history/traffic/protocols.js';
+import type { TrialRequest } from '../../../../history/trials.js';
+import { addIfAbsent, groupByKey } from '../../../../support/collections.js';
+import type { WireStep } from '../../model/wire-steps.js';
+import { studyLastRequest } from '../controls/early-runs.js';
+import { findSerialRuns, type Order, type Round, tracesOf } from '../controls/round.js';
+import type { PlannedTest, StudiedRequest, TrialPlan } from '../trial/trial-plans.js';
+
+/**
+ * Holds are planned for each statement on a table that both requests use, and for each set of arguments. The serial runs of a pair may
+ * show that most of them would only repeat a trial:
+ *
+ * - `repeated`: an earlier pair of the scenario differs only in its values, as `buy 2 + cancel` does from `buy 3 + cancel`. It needs no
+ *   trials of its own.
+ * - `independent`: the requests change different rows, and each sends and receives the same after the other as alone. That is so for
+ *   the login of one user and the sign-up of another. Only a half-done request can then disturb the other, or data in a member's memory.
+ *   So the pair is sent at once, and each request is held once before its first lasting write and once between any two.
+ */
+export type Redundancy = 'repeated' | 'independent';
+
+/** What the serial runs of one order have shown. The steps are those of its last request. */
+interface StudiedOrder extends StudiedRequest {
+  requests: TrialRequest[];
+  state: NetState;
+  /** False if some traffic has no decoder. */
+  isDecoded: boolean;
+}
+
+/** For each request of a pair: what it does alone, and after the other. */
+type StudiedPair = { alone: StudiedOrder; second: StudiedOrder }[];
+
+/** Call this for each pair of a round in turn, when both of its orders have run. */
+export function findRedundancy(round: Round, pair: Order): Redundancy | undefined {
+  const { trials, definition } = round.runner.ports.run.scenario;
+  if (trials!.maxSteps !== undefined || trials!.first !== undefined || trials!.readsAfter) return undefined;
+  const studied = [pair.toReversed(), pair].map((order) => ({
+    alone: studyOrder(round, order.slice(1)),
+    second: studyOrder(round, order),
+  }));
+  if (!addIfAbsent(round.racedOutlines, outlineRace(studied))) return 'repeated';
+  // The serial runs do not show a lock on a row that stays unchanged. It can cause a deadlock, which is a finding in strict mode.
+  const { strict } = definition.spec.compare || {};
+  // Requests of one operation run the same code, and lock the same gaps of an index.
+  const areDifferent = pair[0].operation !== pair[1].operation;
+  return !strict && areDifferent && areIndependent(studied) ? 'independent' : undefined;
+}
+
+/** Marks the plans that add nothing. The first plan of `tests` sends both requests at once. */
+export function markRedundantPlans(round: Round, tests: PlannedTest[], redundancy?: Redundancy): PlannedTest[] {
+  const plans = tests.flatMap((test) => test.plans);
+  const holds = plans.filter(({ fault, isRedundant }) => fault && !isRedundant);
+  // Without holds, only chance varies the interleaving, so a repetition is worthwhile.
+  if (redundancy === undefined || (redundancy === 'repeated' && holds.length === 0)) return tests;
+  const needed = redundancy === 'independent' ? [plans[0], ...chooseOneHoldForEachStage(round, holds)] : [];
+  return tests.map((test) => ({
+    ...test,
+    plans: test.plans.map((plan) => (needed.includes(plan) ? plan : { ...plan, isRedundant: true })),
+  }));
+}
+
+/** A stage of a request lasts from one lasting write to the next. After the last one, a hold gives a serial order. */
+function chooseOneHoldForEachStage(round: Round, holds: readonly TrialPlan[]): TrialPlan[] {
+  const countWrites = (steps: readonly WireStep[]) =>
+    steps.filter(({ effect, accesses }) => effect === 'lasting' && accesses.length > 0).length;
+  return [...groupByKey(holds, ({ requests }) => requests[0])].flatMap(([request, own]) => {
+    const { steps } = studyLastRequest(round, [request]);
+    const indexOf = ({ stepName }: TrialPlan) => steps.findIndex(({ name }) => name === stepName);
+    const stages = groupByKey(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
+    return [...stages].flatMap(([stage, [first]]) => (stage < Math.max(1, countWrites(steps)) ? first : []));
+  });
+}
+
+function studyOrder(round: Round, order: Order): StudiedOrder {
+  const [run] = findSerialRuns(round, order);
+  const isDecoded = tracesOf(round, order).every(({ exchanges }) =>
+    exchanges.every(({ message, role }) => message !== undefined || role === 'housekeeping'),
+  );
+  return { ...studyLastRequest(round, order), requests: run.requests, state: round.serial.stateOf(run), isDecoded };
+}
+
+/**
+ * Describes a pair apart from its values: which of its arguments are equal, whether its order matters, and the outcomes, the statements
+ * and the changed columns of its serial runs.
+ */
+function outlineRace(pair: StudiedPair): string {
+  const sent = pair.map(({ alone }) => alone.request);
+  const values = sent.flatMap((request) => flattenReply('', request.arguments).cells.map(({ value }) => `${value}`));
+  const words = values.flatMap(listWords);
+  // An argument may be a part of a key or a path, as in `POST /mail/ann`.
+  const hideValues = (text: string) =>
+    splitAtWords(text)
+      .map((word) => (words.includes(word) || /\d/.test(word) ? '?' : word))
+      .join('');
+  const outlineStep = ({ label, route, exchange: { protocol, topic, request, outcome, changedRows } }: WireStep) => [
+    hideValues(isStoreProtocol(protocol) ? (topic ?? request).replace(/'[^']*'/g, '') : label),
+    route,
+    outcome,
+    changedRows,
+  ];
+  const outlineOrder = ({ requests, steps, state }: StudiedOrder) => [
+    requests.map(({ outcome, reply }) => [outcome, Object(reply).status]),
+    steps.map(outlineStep),
+    listChangedPaths(listRowsOfState(state))
+      .map(({ path, growth }) => `${hideValues(path)} ${growth}`)
+      .sort(),
+  ];
+  return JSON.stringify([
+    sent.map(({ operation, at }) => [operation, at]),
+    values.map((value) => values.indexOf(value)),
+    subtractStates(pair[0].second.state, pair[1].second.state).length > 0,
+    pair.flatMap(({ alone, second }) => [alone, second].map(outlineOrder)),
+  ]);
+}
+
+function areIndependent(pair: StudiedPair): boolean {
+  // If both requests change one row, this removes its old version twice, as no serial run does.
+  const both = toNetState(pair.flatMap(({ alone }) => listRowsOfState(alone.state)));
+  return pair.every(
+    ({ alone, second }) =>
+      subtractStates(second.state, both).length === 0 && showsAccesses(second) && actsAsAlone(second, alone),
+  );
+}
+
+/** A request may read data where no step shows it: in a member's own files, or over a protocol without a decoder. */
+function showsAccesses({ isDecoded, steps }: StudiedOrder): boolean {
+  return isDecoded && steps.some(({ exchange }) => isStoreProtocol(exchange.protocol));
+}
+
+/** Returns whether a request has the steps that it has alone, with the same texts, apart from the words that always vary. */
+function actsAsAlone({ allSteps }: StudiedOrder, alone: StudiedOrder): boolean {
+  const usual = groupByKey(alone.allSteps, ({ name }) => name);
+  const isUsual = ({ name, exchange }: WireStep) =>
+    listTexts(exchange).every((text, i) =>
+      resembles(text, usual.get(name)?.map((step) => listTexts(step.exchange)[i]) ?? []),
+    );
+  return alone.steps.every(({ name }) => allSteps.some((step) => step.name === name)) && allSteps.every(isUsual);
+}
+
+/** The details of a statement have its further rows. Those of a call have headers with the date. */
+function listTexts({ protocol, topic = '', request, reply = '', details = '' }: TrafficExchange): string[] {
+  return [topic, request, reply, isStoreProtocol(protocol) ? details : ''];
+}
+
+/** Returns whether a text has each word as often as all of the usual texts do. If those are equal, it must be equal too. */
+function resembles(text: string, usual: readonly string[]): boolean {
+  if (usual.every((one) => one === usual[0])) return text === usual[0];
+  const [own, ...others] = [text, ...usual].map((one) => groupByKey(listWords(one), (word) => word));
+  const count = (words: typeof own, word: string) => words.get(word)?.length ?? 0;
+  return [...others[0].keys()].every((word) => others.some((words) => count(words, word) <= count(own, word)));
+}
