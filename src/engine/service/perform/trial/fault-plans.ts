@@ -47,13 +47,18 @@ export function planFaults(
         ? hasUnseenWrite || isCrashPoint(step) || unsure.includes(step)
         : crashLimit === 'one' && isAdapterRequest(step.exchange),
     );
-    tests.push(...crashPoints.flatMap((step) => planAt('crash', step)));
-  }
-  if (crashes && unawaited) {
-    // To crash a member between its reply and this write, the write is lost and the member crashes once it has replied.
-    const name = `crash before ${labelOf(unawaited)}`;
-    for (const test of withFlags(planAt('lose-request', unawaited), { crashesSender: true, isMinor: true }))
-      tests.push({ ...test, name });
+    const planCrashes = (isOfClient: boolean) =>
+      crashPoints.flatMap((step) => (isAdapterRequest(step.exchange) === isOfClient ? planAt('crash', step) : []));
+    // To crash a member between its reply and a write, the write is lost and the member crashes once it has replied.
+    const planCrashBefore = (step: WireStep) =>
+      withFlags(planAt('lose-request', step), { crashesSender: true, isMinor: true }).map((test) => ({
+        ...test,
+        name: `crash before ${labelOf(step)}`,
+      }));
+    const afterReply = [...planCrashes(true), ...(unawaited ? planCrashBefore(unawaited) : [])];
+    // Each crash costs a start, and a finding saves the later ones. After the reply, there is little to lose without background work.
+    const hasLateWork = steps.some(({ outlastsReply }) => outlastsReply);
+    tests.push(...(hasLateWork ? [...afterReply, ...planCrashes(false)] : [...planCrashes(false), ...afterReply]));
   }
   const mayOmit = scenario.trials!.maxSteps === undefined && !hasUnseenWrite;
   const redundant = mayOmit ? [...listRedundantReads(studied, steps, true), ...listRedundantLosses(studied)] : [];

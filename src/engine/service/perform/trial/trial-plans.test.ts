@@ -23,6 +23,18 @@ import { isStillPlanned } from './trial-plans.js';
 const RACE = createFakeScenario(['pay', 'pay']);
 const FAULTS = createFakeScenario(['pay']);
 
+test('a crash between two writes comes first, so that its finding saves the other restarts', () => {
+  const service: FakeService = {
+    *pay() {
+      yield* exactlyOnce(add('total', 5));
+      yield* exactlyOnce(add('receipts', 1));
+    },
+  };
+  const { tests } = trialResultsOf(runFakeService(service, createFakeScenario(['pay'], { brief: true })).log!);
+  const names = tests.map(({ observations }) => observations[0].test!.name);
+  expect(names.filter((name) => name.startsWith('crash'))).toEqual(['crash after INCRBY total']);
+});
+
 describe('a cache', () => {
   test('in a store becomes stale if the trials start before a read has filled it', () => {
     const racy: FakeService = {
