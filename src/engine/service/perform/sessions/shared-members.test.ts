@@ -13,7 +13,7 @@ import {
 } from '../../../../../test/support/fake-service/run-fake.js';
 import { ATOMIC, exactlyOnce, LOST_UPDATE } from '../../../../../test/support/fake-service/services.js';
 import type { RunResult } from '../../../run/result.js';
-import { UnusableMembersError } from './store-marks.js';
+import { limitAgeOfGiven, UnusableMembersError } from './store-marks.js';
 
 // Several scenarios on a fake service that has started once. Each is checked on its own excerpt of the history.
 
@@ -151,6 +151,13 @@ test('serial runs that have aged are repeated, without fresh members', () => {
   compare(PAY_TWICE);
   wait(MINUTE);
   expect([describeFakeRun(compare(PAY_TWICE)), notices]).toEqual(['pass', []]);
+});
+
+test('an expired token renews "given" only for its operation, until a second operation has one', () => {
+  const one = { maxAges: new Map([['confirm', 15]]) };
+  const two = { maxAges: new Map([...one.maxAges, ['pay', 40]]) };
+  expect([limitAgeOfGiven(one, ['pay', 'confirm']), limitAgeOfGiven(one, ['pay'])]).toEqual([15, Infinity]);
+  expect([limitAgeOfGiven({}, ['pay']), limitAgeOfGiven(two, ['cancel'])]).toEqual([Infinity, 15]);
 });
 
 describe('a timer that is slower than the idle run', () => {

@@ -4,7 +4,8 @@ import type { StoreChange } from '../../../../history/store-changes.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import { groupByKey } from '../../../../support/collections.js';
 import { createStepExecutor, stepExecutorPortsOf } from '../../../run/drivers/steps.js';
-import type { OperationStep, Scenario, ScenarioStep } from '../../../scenario/scenario.js';
+import { listStepOperations } from '../../../run/expectations.js';
+import { listTrialRequests, type OperationStep, type Scenario, type ScenarioStep } from '../../../scenario/scenario.js';
 import { serviceWaitsOf } from '../../waits.js';
 import { previewComparison } from '../rounds/preview.js';
 import { createTrials, type PreparedTrials } from '../rounds/run-trials.js';
@@ -75,7 +76,7 @@ interface SharedState {
   crossTrial: CrossTrialState;
   /**
    * Keeps copies of the stores from before and after `given`. `rewind('keep')` restores the second. `rewind('renew')` restores the
-   * first, and sends `given` again. `rewind('renew-if-old')` does that only if earlier tokens have expired at about this age.
+   * first, and sends `given` again.
    * `areUsed()` says whether a scenario has run on these members.
    */
   marks: StoreMarks;
@@ -162,11 +163,13 @@ function* serve(
       `"${check.operation}" worked at first, but not after the stores were restored. To avoid this, let the tokens of "given" last longer, or turn off a cache or a rate limit in the members' memory`,
     );
   // The tokens have expired within `ageOfGiven`. From now on `given` is sent more often, and this scenario is repeated once.
-  marks.renewGivenSooner(ageOfGiven);
+  // A witness that has stood in for other operations does not show which token they need.
+  const standsFor = witnesses.suspects.has(check.operation) ? [] : witnesses.suspects.keys();
+  marks.renewGivenSooner([check.operation, ...standsFor], ageOfGiven);
   return yield* serve(shared, task, { mayRepeat: false });
 }
 
-type WitnessCheck = { result: 'working' } | { result: 'given-expired' } | { result: 'unusable'; operation: string };
+type WitnessCheck = { result: 'working' } | { result: 'given-expired' | 'unusable'; operation: string };
 
 /** Sends the witnesses of these operations. The first that no longer works gets a second try after a new `given`, if that is allowed. */
 function* checkWitnesses(shared: SharedState, operations: string[], mayRenewGiven: boolean): TrialTask<WitnessCheck> {
@@ -175,7 +178,7 @@ function* checkWitnesses(shared: SharedState, operations: string[], mayRenewGive
   if (operation === undefined) return { result: 'working' };
   if (!mayRenewGiven) return { result: 'unusable', operation };
   const stillFailing = yield* findFailingWitness(witnesses, [operation], createWitnessPorts(shared, 'renew'));
-  return stillFailing === undefined ? { result: 'given-expired' } : { result: 'unusable', operation };
+  return { result: stillFailing === undefined ? 'given-expired' : 'unusable', operation };
 }
 
 function createWitnessPorts({ ports, marks }: SharedState, renewal: GivenRenewal): WitnessPorts {
@@ -195,10 +198,12 @@ function createWitnessPorts({ ports, marks }: SharedState, renewal: GivenRenewal
  * Sends the script, and notes each operation's witness, or that it is a suspect. The entries before the index `changesFrom` only prepare
  * the state, as `book` does for `cancel`, so their changes are not reported.
  */
-function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
-  const { ports, witnesses } = shared;
+function* trace(shared: SharedState, scenario: Scenario, changesFrom = 0): TrialTask<SharedOutcome> {
+  const { ports, marks, witnesses } = shared;
+  const { steps: script = [] } = scenario;
+  const renewal = marks.chooseRenewal(listOperations(scenario));
   const hasPreparation = changesFrom > 0;
-  const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script, 'renew-if-old');
+  const sent = yield* rewindAndSend(shared, hasPreparation ? script.slice(0, changesFrom) : script, renewal);
   if (sent === undefined) return { whySpent: SPENT.given };
   const before = hasPreparation ? yield* readStoreChanges(ports, UnusableMembersError) : [];
   const requests = hasPreparation ? yield* sendScript(ports, script.slice(changesFrom)) : sent.requests;
@@ -210,6 +215,10 @@ function* trace(shared: SharedState, { steps: script = [] }: Scenario, changesFr
   // This keeps the exchanges of this script from piling up as the traffic of the current trial.
   shared.crossTrial.traffic.beginTrial();
   return { window, changed: listDifferingNames(before, after) };
+}
+
+function listOperations({ steps = [], trials }: Scenario): string[] {
+  return [...steps.flatMap(listStepOperations), ...listTrialRequests(trials)].map(({ operation }) => operation);
 }
 
 /** Returns the tables and keys whose change is in only one of the lists. A request may undo an earlier change, as a cancellation does. */
@@ -279,7 +288,8 @@ function* prepareTrials(shared: SharedState, scenario: Scenario): TrialTask<Prep
   }
 
   ports.members.settling.setPatience(limits.patience ?? limits.settle);
-  const isPrepared = marks.reuseScript(key) || (yield* prepare('renew-if-old'));
+  const renewal = marks.chooseRenewal(listOperations(scenario));
+  const isPrepared = (renewal === 'keep' && marks.reuseScript(key)) || (yield* prepare(renewal));
   if (!isPrepared) return undefined;
   // If the trials prove unusable on used members, they call `prepareAnew` and try again from a new `given`.
   const scenarioPorts = { ...ports, run: { ...ports.run, scenario }, prepareAnew: wereUsed ? prepareAnew : undefined };

@@ -1,6 +1,6 @@
 import { describeGivenFailure } from '../../../run/drivers/given.js';
 import { serviceWaitsOf } from '../../waits.js';
-import { type CrossTrialState, idOffsetOf } from '../trial/cross-trial-state.js';
+import { type CrossTrialState, type GivenLimits, idOffsetOf } from '../trial/cross-trial-state.js';
 import type { EventRange } from '../trial/excerpt.js';
 import { sleep, type TrialTask } from '../trial/task.js';
 import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.js';
@@ -9,7 +9,8 @@ import { callStateHook, sendGiven, type TrialPorts } from '../trial/trial-ports.
  * Takes shared members back to the state in which a scenario begins. A mark is a copy of the stores to which they can be rewound.
  * There are two: one before the requests of `given`, such as a login, and one after them. A scenario usually begins at the second.
  * If the login's token has expired, the stores go back to the first mark instead, and `given` is sent again. From then on, that happens
- * before a token is as old. It does not happen without a reason, because `given` may be slow, or may fail on members that remember it.
+ * before that operation gets a token that is as old. It does not happen without a reason, because `given` may be slow, or may fail on
+ * members that remember it, and because the serial runs from the old state cannot be reused.
  *
  * A scenario's own steps then prepare its state, for example by filling a cart. The next scenario keeps that state if its steps are
  * the same. The trials keep their own copy of that state, as `crossTrial.saved`.
@@ -22,7 +23,7 @@ export class UnusableMembersError extends Error {}
 const MARKS = { beforeGiven: 0, afterGiven: 1 };
 
 /** Whether a rewind sends `given` again. Even with 'keep' it must, if there is no second mark. */
-export type GivenRenewal = 'renew' | 'keep' | 'renew-if-old';
+export type GivenRenewal = 'renew' | 'keep';
 
 /** Requests that have been sent, and on which later scenarios may build. */
 interface Preparation {
@@ -34,6 +35,11 @@ interface Preparation {
 
 function describeFailedRenewal(failure: string): string {
   return `a token may have expired, and "given" failed when it was repeated: ${failure}. To avoid this, let the tokens last longer, or turn off a cache or a rate limit in the members' memory`;
+}
+
+/** One operation may have a credential of its own, such as a one-time code. If two have expired, all probably share a token. */
+export function limitAgeOfGiven({ maxAges = new Map() }: GivenLimits, operations: readonly string[]): number {
+  return Math.min(...[...maxAges].flatMap(([name, age]) => (maxAges.size > 1 || operations.includes(name) ? age : [])));
 }
 
 export type StoreMarks = ReturnType<typeof createStoreMarks>;
@@ -53,7 +59,6 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
   const ageOfGiven = () => context.now() - given!.time;
   /** A trial may prepare its state from the beginning. That leaves the first mark, but not the second. */
   const isMarkLost = () => given!.preparations !== crossTrial.preparations;
-  const isGivenOld = () => isMarkLost() || ageOfGiven() > (givenLimits.maxAge ?? Infinity);
 
   function endPreparation(firstEvent: number): Preparation {
     return { range: [firstEvent, context.eventCount()], forgetLaterResults: context.results!.save() };
@@ -64,7 +69,7 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     steps = undefined;
     crossTrial.saved = undefined;
     const isFirst = given === undefined;
-    const sendsGiven = isFirst || isMarkLost() || renewal === 'renew' || (renewal === 'renew-if-old' && isGivenOld());
+    const sendsGiven = isFirst || isMarkLost() || renewal === 'renew';
     const mark = sendsGiven ? MARKS.beforeGiven : MARKS.afterGiven;
     // New members are still in their initial state, so the first call sets the first mark instead of rewinding.
     yield* callStateHook(
@@ -97,20 +102,27 @@ export function createStoreMarks(ports: TrialPorts, crossTrial: CrossTrialState)
     mayHaveExpired: () => ageOfGiven() > waits.shortestCredential,
     /** Whether an earlier scenario has run on these members. */
     areUsed: () => given !== undefined,
-    /** Call when the tokens of `given` have turned out to expire within `age` ns. It is then renewed at half that age or sooner. */
-    renewGivenSooner(age: number): void {
-      givenLimits.maxAge = Math.min(givenLimits.maxAge ?? Infinity, age) / 2;
+    /** Says whether these operations need a new `given`, because their tokens have once expired at about this age. */
+    chooseRenewal: (operations: readonly string[]): GivenRenewal =>
+      given !== undefined && ageOfGiven() > limitAgeOfGiven(givenLimits, operations) ? 'renew' : 'keep',
+    /** Call when the tokens of these operations have turned out to expire within `age` ns. They are then renewed at half that age or sooner. */
+    renewGivenSooner(operations: readonly string[], age: number): void {
+      const maxAge = Math.min(limitAgeOfGiven(givenLimits, operations), age) / 2;
+      givenLimits.maxAges = new Map([
+        ...(givenLimits.maxAges ?? []),
+        ...operations.map((name) => [name, maxAge] as const),
+      ]);
     },
     /** Call when a scenario's steps have prepared its state. Their events begin at `firstEvent`. */
     rememberScript(key: string, firstEvent: number): void {
       steps = { key, ...endPreparation(firstEvent) };
     },
     /**
-     * Returns whether the remembered steps have this key and `given` is still recent, so that they need not be sent again. If so,
-     * references resolve as they did right after those steps.
+     * Returns whether the remembered steps have this key, so that they need not be sent again. If so, references resolve as they did
+     * right after those steps.
      */
     reuseScript(key: string): boolean {
-      if (steps?.key !== key || isGivenOld()) return false;
+      if (steps?.key !== key || isMarkLost()) return false;
       steps.forgetLaterResults();
       return true;
     },

@@ -70,8 +70,8 @@ export interface Tally {
 
 /** What is known about `given`, the requests that set up the service. It also holds for the members that start later. */
 export interface GivenLimits {
-  /** Set if its tokens have expired. It is sent again once it is this many ns old. */
-  maxAge?: number;
+  /** For each operation whose token has expired: at which age in ns `given` is sent again. */
+  maxAges?: ReadonlyMap<string, number>;
   /** Set if it has failed on members that had served it before. */
   isUnrepeatable?: boolean;
 }
