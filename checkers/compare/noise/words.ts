@@ -53,8 +53,11 @@ const MIN_UNRELATED_CHARACTERS = 8;
  * digits and few capitals, so such texts count as random at once. For any other text, the engine repeats the request to find out.
  */
 export function areUnrelated(a: string, b: string): boolean {
-  const differing = [...a].filter((character, i) => character !== b[i]).length;
-  return differing >= MIN_UNRELATED_CHARACTERS && mayBeToken(a) && mayBeToken(b);
+  return differWidely(a, b) && mayBeToken(a) && mayBeToken(b);
+}
+
+export function differWidely(a: string, b: string): boolean {
+  return [...a].filter((character, i) => character !== b[i]).length >= MIN_UNRELATED_CHARACTERS;
 }
 
 /** One in six random IDs of ten characters has no digit. Most of those change their case more often than `notYetPaid` does. */

@@ -1,8 +1,10 @@
 import { isStoredRow } from '../../../../../checkers/compare/noise/compared-rows.js';
 import {
   areUnrelated,
+  differWidely,
   isWrittenTime,
   listWords,
+  mayBeToken,
   parseTimeWord,
   readNumberInWord,
 } from '../../../../../checkers/compare/noise/words.js';
@@ -59,6 +61,9 @@ export function listDifferingValues(samples: readonly Sample[], path: string): s
   );
 }
 
+/** The format of bcrypt, Argon2 and others. Its alphabet has punctuation, so its words may be too short to look like tokens. */
+const PASSWORD_HASH = /^\w*\$\w+\$[\w$=,]*[\w./+=$]{40,}$/;
+
 /** Returns the series of a column that are not constant. A sample with more or fewer values than the first is left out. */
 export function listSeries(samples: readonly Sample[], path: string): Series[] {
   const counts = listFinalValues(samples, path).map(({ length }) => length);
@@ -66,8 +71,9 @@ export function listSeries(samples: readonly Sample[], path: string): Series[] {
   const values = listDifferingValues(alike, path);
   const all = values[0].flatMap((_, position) => {
     const texts = values.map((own) => own[position]);
-    const byWord = align(texts, listWords);
-    return (byWord ?? alignByField(texts)).map((words, index) =>
+    const areHashes = texts.every((text) => PASSWORD_HASH.test(text));
+    const byWord = areHashes ? undefined : align(texts, listWords);
+    return (areHashes ? [texts] : (byWord ?? alignByField(texts))).map((words, index) =>
       words.map((word, i) => ({ word, sample: alike[i], index: byWord === undefined ? undefined : index })),
     );
   });
@@ -93,9 +99,14 @@ function align(texts: readonly string[], split: (text: string) => string[]): str
 
 /** Returns whether a series needs no control: it has IDs from a known source, readings of the clock, or hashes. */
 export function hasKnownSource(series: Series): boolean {
-  const [first, ...others] = series;
-  const areTokens = others.every(({ word }) => word === first.word || areUnrelated(first.word, word));
-  return hasKnownIds(series) || areTokens || followsClock(series);
+  return hasKnownIds(series) || areTokens(series.map(({ word }) => word)) || followsClock(series);
+}
+
+/** By chance, a short ID may look like a name. It still counts beside an ID of the same length. */
+function areTokens(words: readonly string[]): boolean {
+  const token = words.find(mayBeToken) ?? words[0];
+  const isOtherId = (word: string) => mayBeToken(token) && word.length === token.length && differWidely(token, word);
+  return words.every((word) => word === token || areUnrelated(token, word) || isOtherId(word));
 }
 
 export function hasKnownIds(series: Series): boolean {
