@@ -19,7 +19,17 @@ test('wrong replies belong to the cause for which the same pair leaves wrong dat
   expect(group(found('add + add', 'carts.total'), replies, found('add + drop', 'carts.total'))).toHaveLength(1);
 });
 
+const twoSuccesses = (subject: string) => ({ ...found(subject), name: `compare/both-succeeded "${subject}"` });
+
+test('an operation that succeeds beside itself explains its success beside another', () => {
+  expect(group(...['use + use', 'renew + use', 'drop + renew'].map(twoSuccesses))).toEqual([
+    ['use + use', 'renew + use'],
+    ['drop + renew'],
+  ]);
+});
+
 test.each<[string, Symptom[]]>([
+  ['two successes in pairs of different operations', ['book + join', 'book + hold'].map(twoSuccesses)],
   ['another column of the table', [found('add + add', 'carts.total'), found('add + name', 'carts.name')]],
   ['a fault and a race', [found('add + add', 'carts.total'), found('add + fault', 'carts.total')]],
   [

@@ -10,6 +10,8 @@ import { FAULT_PARTNER, listWaiverParts } from '../../history/trials.js';
  *   drop + drop    carts.total                 the same cause, because it differs in a part of that data
  *   add + ship     carts.total, carts.state    the same cause, because it shares both data and an operation with the first
  *   add + add      only the replies            the same cause, because the same pair has left wrong data
+ *   use + use      only the replies            another cause: both have succeeded, because the check in `use` is not atomic
+ *   renew + use    only the replies            the same cause as that one
  *   name + name    carts.name                  another cause, although the table is the same
  *   drop + add     an extra row of lines       another cause than a duplicate row in lines
  *   add + fault    carts.total                 another cause, because a lock does not make two writes atomic
@@ -59,12 +61,21 @@ function isWrongAlike(path: string, finding: Symptom, other: Symptom): boolean {
   return other.paths.includes(path) && hasRowTwice(other) === hasRowTwice(finding);
 }
 
+/** Both findings differ only in their replies. An operation that succeeds beside itself also does so beside a rival. */
+function explainsTwoSuccesses(known: Symptom, finding: Symptom): boolean {
+  const [first, second] = listWaiverParts(known.subject);
+  const areTwoSuccesses = [known, finding].every(({ name }) => name.startsWith('compare/both-succeeded'));
+  return areTwoSuccesses && first === second && listWaiverParts(finding.subject).includes(first);
+}
+
 function belongsTo(finding: Symptom, cause: readonly Symptom[]): boolean {
   const [first] = cause;
   // Such a finding differs only in its replies. Other trials of the same race may have left wrong data.
   if (finding.paths.length === 0)
     return cause.some(
-      ({ name, subject, paths }) => name === finding.name || (subject === finding.subject && paths.length > 0),
+      (other) =>
+        other.name === finding.name ||
+        (other.paths.length > 0 ? other.subject === finding.subject : explainsTwoSuccesses(other, finding)),
     );
   const withData = cause.filter(({ paths }) => paths.length > 0);
   const hasCommonData =
