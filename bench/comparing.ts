@@ -5,7 +5,7 @@ import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { pluralize } from '../src/support/pluralize.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { APPLICATIONS, type Application } from './comparing/applications.js';
-import { measureFirstVerdict, measureStages, measureSuite, type Project } from './comparing/commands.js';
+import { measureFirstVerdict, measureStages, measureSuite, type Project, runDry } from './comparing/commands.js';
 import { type KindsOptions, measureKinds } from './comparing/kinds.js';
 import { BETTER_AUTH, SPRING_SHOP } from './comparing/releases.js';
 import { folderOf, installRelease } from './real-bugs/releases.js';
@@ -159,13 +159,17 @@ function measureSpring() {
   });
 }
 
-/** Measures the whole suite of an application, in the folder where it was built. Another checkout runs after this one. */
+/**
+ * Measures the whole suite of an application, in the folder where it was built. Another checkout runs after this one. Both then begin
+ * with a dry run, as a user does, because the first would otherwise fill the caches of analyzed programs for the second.
+ */
 async function measureApplication({ release, flags = [], causes }: Application, { beside }: ComparingOptions) {
   installRelease(release);
   const args = ['system.yaml', ...flags];
   const project = { folder: folderOf(release), env: process.env };
   // A command would begin with the findings that an earlier one has kept.
   const removeRuns = () => rmSync(join(project.folder, 'runs'), { recursive: true, force: true });
+  if (beside !== undefined) for (const checkout of [PACKAGE_ROOT, beside]) runDry(args, project, checkout);
   removeRuns();
   const suite = await inTempDir((folder) => measureStages(args, project, join(folder, 'stages.jsonl')));
   print(`${formatSuite(suite)} with ${pluralize(suite.findings.at(-1)?.cause ?? 0, 'cause')}`);

@@ -30,6 +30,10 @@ export function measureSuite(args: string[], project: Project, checkout = PACKAG
   return { seconds, status, scenarios: output.runs.length, pairs: pairs.size, findings, undecided };
 }
 
+export function runDry(args: string[], project: Project, checkout: string): void {
+  measureNode([join(checkout, CLI), 'conform', ...args, '--sim', '--dry-run', '--json'], project);
+}
+
 /** Measures a suite of this checkout with one job, so that all of its stages run in one process. Its samples go to `file`. */
 export function measureStages(args: string[], { folder, env }: Project, file: string) {
   const probe = ['--import', join(PACKAGE_ROOT, 'dist/bench/comparing/stage-probe.js')];
