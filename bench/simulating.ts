@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { explore } from '../src/engine/explore/explore.js';
-import { SIMULATION_V8_FLAGS } from '../src/engine/explore/worker-pool.js';
 import { openScenario } from '../src/engine/run/open-scenario.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
+import { SIMULATION_V8_FLAGS } from '../src/support/v8-flags.js';
 import { quantile, startCheckoutWorker } from './compare-checkouts.js';
 import type { SimulationCost, SimulationRequest } from './simulating/worker.js';
 

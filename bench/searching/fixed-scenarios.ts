@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SIMULATION_V8_FLAGS } from '../../src/engine/explore/worker-pool.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { SIMULATION_V8_FLAGS } from '../../src/support/v8-flags.js';
 import { measureNode, type Program } from './program.js';
 
 interface SimulatedFile {

@@ -14,6 +14,7 @@ import { UsageError } from '../../app/usage-error.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../report/conformance/render-summary.js';
 import type { Report } from '../../report/report.js';
+import { tuneForLongSuite } from '../../support/v8-flags.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
@@ -154,7 +155,11 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     layout,
     distribute: workers && distributeConformance(workers, request, context),
-    onOperation: operations.add,
+    onOperation(row) {
+      // Only a service has this table, and much of its suite runs in this process.
+      tuneForLongSuite();
+      operations.add(row);
+    },
     onPlanned: operations.finish,
     onUnsupported: lines.addUnsupported,
     onRun: (run, history) => reports.add(run.report, history),

@@ -19,6 +19,7 @@ import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 import { addSecrets, listSecrets, type Secret } from '../../support/redact.js';
 import { addSeenSecret, type SeenSecret, takeSeenSecrets } from '../../support/seen-secrets.js';
 import { openUnnamedFile } from '../../support/unnamed-file.js';
+import { SIMULATION_V8_FLAGS } from '../../support/v8-flags.js';
 import { stopSimulationsWhen } from '../run/simulation-watch.js';
 
 /**
@@ -64,23 +65,6 @@ export interface WorkerPoolOptions<Task, TaskResult, Interim = TaskResult> {
    */
   stopsSimulations?(): boolean;
 }
-
-/**
- * V8 flags for a process that simulates many runs in a row. All objects of one run are garbage when the next starts, so
- * with a young generation that fits several runs, little is ever copied. Pretenuring is off, because objects allocated
- * directly in the old generation would keep half a run alive. There is one process per core, so the garbage collector
- * uses a single thread. The work is spread over hundreds of functions, so inlining is limited and loops are not peeled:
- * both cost more time in the compiler than they save. Events and bodies come in more than the four shapes that V8 caches per property access.
- */
-export const SIMULATION_V8_FLAGS = [
-  '--min-semi-space-size=64',
-  '--max-semi-space-size=64',
-  '--no-allocation-site-pretenuring',
-  '--single-threaded-gc',
-  '--max-inlined-bytecode-size-cumulative=200',
-  '--no-turbo-loop-peeling',
-  '--max-valid-polymorphic-map-count=12',
-];
 
 /**
  * Flags that override those in a worker that hosts programs. V8's compilation cache would keep the modules of every
