@@ -152,12 +152,14 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
   const operations = createOperationTable(print, layout);
   const warnings: Report[] = [];
+  let isTuned = false;
   const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     layout,
     distribute: workers && distributeConformance(workers, request, context),
     onOperation(row) {
       // Only a service has this table, and much of its suite runs in this process.
-      tuneForLongSuite();
+      if (!isTuned) tuneForLongSuite();
+      isTuned = true;
       operations.add(row);
     },
     onPlanned: operations.finish,

@@ -52,7 +52,7 @@ export interface Round extends TrialMode {
   watchedFor: Map<string, number>;
   /** The second requests of its early runs. */
   earlyRequests: SerialRequest[];
-  /** The pairs that it has raced, apart from their values. See redundant-races.ts. */
+  /** The outlines of its pairs so far. See redundant-races.ts. */
   racedOutlines: Set<string>;
   /** The IDs of the requests that have been run with delays. */
   slowedRequests: Set<number>;

@@ -141,10 +141,12 @@ function rememberAsGenerated({ runner }: Round, order: Order, path: string): voi
 function isRandom(samples: readonly Sample[], path: string): boolean {
   const series = listSeries(samples, path);
   // If two rows each get a rare value, the second series has it only when both do. That is too seldom to look random by itself.
-  const listWords = (one: Series) => one.map(({ index, word }) => `${index} ${word}`);
-  const drawn = new Set(series.filter(looksRandom).flatMap(listWords));
+  // A word counts only at its own position, or an amount could pass for a random word beside it.
+  const listPlacedWords = (one: Series) => one.map(({ index, word }) => `${index} ${word}`);
+  const drawn = new Set(series.filter(looksRandom).flatMap(listPlacedWords));
   return (
-    drawn.size > 0 && series.every((one) => hasKnownSource(one) || listWords(one).every((word) => drawn.has(word)))
+    drawn.size > 0 &&
+    series.every((one) => hasKnownSource(one) || listPlacedWords(one).every((word) => drawn.has(word)))
   );
 }
 

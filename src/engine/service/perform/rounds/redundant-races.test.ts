@@ -31,8 +31,8 @@ describe('requests that use different rows of a table', () => {
   }
   const service: FakeService = { ...ONE_TABLE, pay: () => copy('a', 'b'), cancel: () => copy('c', 'd') };
 
-  test('are held once each, and the report says so', () => {
-    expect(listTrials(service)).toHaveLength(3);
+  test('are held twice each, and the report says so', () => {
+    expect(listTrials(service)).toHaveLength(5);
     expect(describeFakeRun(runFakeService(service, RACE))).toMatch(/^pass; trials that would nearly repeat another/);
   });
 
@@ -45,8 +45,9 @@ describe('requests that use different rows of a table', () => {
     const storing = (key: string, user: number, delayMs: number): FakeService['pay'] =>
       function* ({ memory }) {
         yield* sleep(delayMs);
-        memory.user = user;
         yield* get(key);
+        yield* get(key);
+        memory.user = user;
         yield* get(key);
         yield* set(key, memory.user);
       };
@@ -58,9 +59,13 @@ describe('requests that use different rows of a table', () => {
 describe('further arguments', () => {
   const request = (client: string, operation: object | string) => ({ client, at: 'n1', do: operation });
   const withNotes = (...notes: number[]) =>
-    createFakeScenario(['change', 'pay'], {
-      races: notes.map((note) => [request('c1', { change: { note } }), request('c2', 'pay')]),
-    });
+    createFakeScenario(
+      ['change', 'pay'],
+      {
+        races: notes.map((note) => [request('c1', { change: { note } }), request('c2', 'pay')]),
+      },
+      ['deposit'],
+    );
   const serviceWith = (change: (note: number) => FakeTask<unknown>): FakeService => ({
     ...ONE_TABLE,
     *change(_member, args) {
@@ -69,6 +74,9 @@ describe('further arguments', () => {
     *pay() {
       yield* get('total');
       yield* add('total', 5);
+    },
+    *deposit() {
+      for (const key of ['stock2', 'stock3']) yield* set(key, 10);
     },
   });
 
@@ -84,6 +92,24 @@ describe('further arguments', () => {
     });
     expect(runFakeService(service, withNotes(2)).verdict.verdict).toBe('pass');
     expect(runFakeService(service, withNotes(2, 3)).verdict.verdict).toBe('fail');
+  });
+
+  function* take(key: string, amount: number): FakeTask {
+    yield* set(key, Math.max(0, (yield* get(key)) - amount));
+  }
+
+  test.each<[string, (note: number) => FakeTask, number, number[]]>([
+    ['name the row of the other request', (note) => take(`stock${note}`, 2), 7, [2, 3]],
+    ['leave a trace of a lost update', (note) => take('stock3', note), 10, [12, 3]],
+  ])('are raced if only they %s', (_name, change, paid, notes) => {
+    const service: FakeService = {
+      ...serviceWith(change),
+      pay: () => take('stock3', paid),
+    };
+    const verdicts = [notes.slice(0, 1), notes].map(
+      (some) => runFakeService(service, withNotes(...some)).verdict.verdict,
+    );
+    expect(verdicts).toEqual(['pass', 'fail']);
   });
 
   test('are raced if only they reach a limit', () => {

@@ -24,7 +24,7 @@ import type { PlannedTest, StudiedRequest, TrialPlan } from '../trial/trial-plan
  *   trials of its own.
  * - `independent`: the requests change different rows, and each sends and receives the same after the other as alone. That is so for
  *   the login of one user and the sign-up of another. Only a half-done request can then disturb the other, or data in a member's memory.
- *   So the pair is sent at once, and each request is held once before its first lasting write and once between any two.
+ *   So the pair is sent at once, and each request is held at most twice before each of its lasting writes.
  */
 export type Redundancy = 'repeated' | 'independent';
 
@@ -37,7 +37,7 @@ interface StudiedOrder extends StudiedRequest {
 }
 
 /** For each request of a pair: what it does alone, and after the other. */
-type StudiedPair = { alone: StudiedOrder; second: StudiedOrder }[];
+type PairOrders = { alone: StudiedOrder; second: StudiedOrder }[];
 
 /** Call this for each pair of a round in turn, when both of its orders have run. */
 export function findRedundancy(round: Round, pair: Order): Redundancy | undefined {
@@ -47,12 +47,13 @@ export function findRedundancy(round: Round, pair: Order): Redundancy | undefine
     alone: studyOrder(round, order.slice(1)),
     second: studyOrder(round, order),
   }));
-  if (!addIfAbsent(round.racedOutlines, outlineRace(studied))) return 'repeated';
+  const isIndependent = areIndependent(studied);
+  if (!addIfAbsent(round.racedOutlines, `${isIndependent} ${outlineRace(studied)}`)) return 'repeated';
   // The serial runs do not show a lock on a row that stays unchanged. It can cause a deadlock, which is a finding in strict mode.
   const { strict } = definition.spec.compare || {};
   // Requests of one operation run the same code, and lock the same gaps of an index.
   const areDifferent = pair[0].operation !== pair[1].operation;
-  return !strict && areDifferent && areIndependent(studied) ? 'independent' : undefined;
+  return !strict && areDifferent && isIndependent ? 'independent' : undefined;
 }
 
 /** Marks the plans that add nothing. The first plan of `tests` sends both requests at once. */
@@ -61,22 +62,27 @@ export function markRedundantPlans(round: Round, tests: PlannedTest[], redundanc
   const holds = plans.filter(({ fault, isRedundant }) => fault && !isRedundant);
   // Without holds, only chance varies the interleaving, so a repetition is worthwhile.
   if (redundancy === undefined || (redundancy === 'repeated' && holds.length === 0)) return tests;
-  const needed = redundancy === 'independent' ? [plans[0], ...chooseOneHoldForEachStage(round, holds)] : [];
+  const needed = redundancy === 'independent' ? [plans[0], ...chooseHoldsBetweenWrites(round, holds)] : [];
   return tests.map((test) => ({
     ...test,
     plans: test.plans.map((plan) => (needed.includes(plan) ? plan : { ...plan, isRedundant: true })),
   }));
 }
 
-/** A stage of a request lasts from one lasting write to the next. After the last one, a hold gives a serial order. */
-function chooseOneHoldForEachStage(round: Round, holds: readonly TrialPlan[]): TrialPlan[] {
+/**
+ * Returns the first hold of each stretch that ends with a lasting write, and the hold at its last read, by which the request may have
+ * put more into memory. After the last write, a hold gives a serial order.
+ */
+function chooseHoldsBetweenWrites(round: Round, holds: readonly TrialPlan[]): TrialPlan[] {
   const countWrites = (steps: readonly WireStep[]) =>
     steps.filter(({ effect, accesses }) => effect === 'lasting' && accesses.length > 0).length;
   return [...groupByKey(holds, ({ requests }) => requests[0])].flatMap(([request, own]) => {
     const { steps } = studyLastRequest(round, [request]);
     const indexOf = ({ stepName }: TrialPlan) => steps.findIndex(({ name }) => name === stepName);
-    const stages = groupByKey(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
-    return [...stages].flatMap(([stage, [first]]) => (stage < Math.max(1, countWrites(steps)) ? first : []));
+    const stretches = groupByKey(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
+    return [...stretches]
+      .filter(([writesBefore]) => writesBefore < Math.max(1, countWrites(steps)))
+      .flatMap(([, all]) => [all[0], all.findLast((hold) => steps[indexOf(hold)].isRead) ?? all[0]]);
   });
 }
 
@@ -89,10 +95,10 @@ function studyOrder(round: Round, order: Order): StudiedOrder {
 }
 
 /**
- * Describes a pair apart from its values: which of its arguments are equal, whether its order matters, and the outcomes, the statements
- * and the changed columns of its serial runs.
+ * Describes a pair apart from its values: which of its arguments are equal, and the outcomes, the statements and the changed columns of
+ * its serial runs. In how many rows any two of those differ shows whether the requests share a row, and whether one hides the other's work.
  */
-function outlineRace(pair: StudiedPair): string {
+function outlineRace(pair: PairOrders): string {
   const sent = pair.map(({ alone }) => alone.request);
   const values = sent.flatMap((request) => flattenReply('', request.arguments).cells.map(({ value }) => `${value}`));
   const words = values.flatMap(listWords);
@@ -114,15 +120,16 @@ function outlineRace(pair: StudiedPair): string {
       .map(({ path, growth }) => `${hideValues(path)} ${growth}`)
       .sort(),
   ];
+  const orders = pair.flatMap(({ alone, second }) => [alone, second]);
   return JSON.stringify([
     sent.map(({ operation, at }) => [operation, at]),
     values.map((value) => values.indexOf(value)),
-    subtractStates(pair[0].second.state, pair[1].second.state).length > 0,
-    pair.flatMap(({ alone, second }) => [alone, second].map(outlineOrder)),
+    orders.map((one) => orders.map((other) => subtractStates(one.state, other.state).length)),
+    orders.map(outlineOrder),
   ]);
 }
 
-function areIndependent(pair: StudiedPair): boolean {
+function areIndependent(pair: PairOrders): boolean {
   // If both requests change one row, this removes its old version twice, as no serial run does.
   const both = toNetState(pair.flatMap(({ alone }) => listRowsOfState(alone.state)));
   return pair.every(
@@ -151,7 +158,7 @@ function listTexts({ protocol, topic = '', request, reply = '', details = '' }: 
   return [topic, request, reply, isStoreProtocol(protocol) ? details : ''];
 }
 
-/** Returns whether a text has each word as often as all of the usual texts do. If those are equal, it must be equal too. */
+/** Returns whether a text has each word at least as often as one of the usual texts does. If those are equal, it must be equal too. */
 function resembles(text: string, usual: readonly string[]): boolean {
   if (usual.every((one) => one === usual[0])) return text === usual[0];
   const [own, ...others] = [text, ...usual].map((one) => groupByKey(listWords(one), (word) => word));

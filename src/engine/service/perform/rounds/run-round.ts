@@ -71,16 +71,8 @@ export function* runRound(round: Round, { onMeasured, onTest }: RoundListener): 
   // This throws UnsteadyError if the trials have changed what a request does when it runs alone.
   const effective = tested.filter((request) => hasEffect(round, request));
   const onePerOperation = new Map(effective.map((request) => [request.operation, request]));
-  for (const operation of listJustServed(round)) onePerOperation.delete(operation);
   for (const request of onePerOperation.values()) yield* addSerialRun(round, [request]);
   return effective.length > 0;
-}
-
-/** Returns the operations that have succeeded in the latest run, if that was a serial one. */
-function listJustServed({ references, runner }: Round): string[] {
-  const { number, stage, requests } = references.at(-1)!;
-  const isLatest = number === runner.crossTrial.trialCount && stage === 'settled';
-  return isLatest ? requests.filter(isAcknowledged).map(({ operation }) => operation) : [];
 }
 
 /** Performs the idle run, which is the empty list of requests, and two serial runs of each single request. */
@@ -144,12 +136,15 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   const orders = [pair, pair.toReversed()];
   for (const order of orders) yield* ensureSerialRun(round, order, 1);
   const redundancy = findRedundancy(round, pair);
-  for (const order of redundancy ? [] : orders)
-    if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
   const omit = (text: string) => noteOmission(round, text);
   const plan = () => markRedundantPlans(round, planRace(study(round, a), study(round, b), scenario, omit), redundancy);
   // If `cancel` is refused until there is an order, it shows none of its writes alone. `planRace` then cannot aim a hold at the order's job.
   const needy = areDifferentUpdates(round, pair) ? pair.find((request) => !hasEffect(round, request)) : undefined;
+  const hasTrial = () => needy !== undefined || plan().some(({ plans }) => plans.some((one) => !one.isRedundant));
+  // Independent requests store the values that they do alone, whose masks are known.
+  const needsMasks = redundancy === undefined || (redundancy === 'repeated' && hasTrial());
+  for (const order of needsMasks ? orders : [])
+    if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
   const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
   yield* tests.runTests({ list: 'races', index }, () => [...plan(), ...(duringWork ?? [])]);
   yield* tests.forceOverlap({ list: 'races', index, name: AT_ONCE }, pair);

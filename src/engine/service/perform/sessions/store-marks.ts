@@ -37,9 +37,13 @@ function describeFailedRenewal(failure: string): string {
   return `a token may have expired, and "given" failed when it was repeated: ${failure}. To avoid this, let the tokens last longer, or turn off a cache or a rate limit in the members' memory`;
 }
 
-/** One operation may have a credential of its own, such as a one-time code. If two have expired, all probably share a token. */
+/**
+ * Returns at which age in ns `given` is too old for these operations. One operation may have a credential of its own, such as a one-time
+ * code. If those of two have expired, all probably share a token.
+ */
 export function limitAgeOfGiven({ maxAges = new Map() }: GivenLimits, operations: readonly string[]): number {
-  return Math.min(...[...maxAges].flatMap(([name, age]) => (maxAges.size > 1 || operations.includes(name) ? age : [])));
+  const relevant = [...maxAges].filter(([name]) => maxAges.size > 1 || operations.includes(name));
+  return Math.min(...relevant.map(([, age]) => age));
 }
 
 export type StoreMarks = ReturnType<typeof createStoreMarks>;
