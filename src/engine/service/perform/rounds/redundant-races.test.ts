@@ -4,7 +4,9 @@ import {
   type FakeService,
   type FakeTask,
   get,
+  remove,
   set,
+  setIfAbsent,
   sleep,
 } from '../../../../../test/support/fake-service/program.js';
 import {
@@ -17,7 +19,7 @@ import { integerIn, keyedRandom, randomSequence } from '../../../../runtime/node
 const RACE = createFakeScenario(['pay', 'cancel']);
 const FULL_RACE = createFakeScenario(['pay', 'cancel'], { maxSteps: 150 });
 /** All keys are then rows of one table, so that every statement seems to conflict. */
-const ONE_TABLE = { protocol: 'postgresql', tableOf: () => 'rows' } as const;
+const ONE_TABLE = { protocol: 'postgresql', tableOf: () => 'rows', nameKey: (key: string) => key } as const;
 
 function listTrials(service: FakeService, scenario = RACE) {
   const { tests } = trialResultsOf(runFakeService(service, scenario).log!);
@@ -80,6 +82,10 @@ describe('further arguments', () => {
     },
   });
 
+  /** Returns the verdicts with only the first argument, and with both. */
+  const listVerdicts = (service: FakeService, notes: number[]) =>
+    [notes.slice(0, 1), notes].map((some) => runFakeService(service, withNotes(...some)).verdict.verdict);
+
   test('get no trial if only their values differ', () => {
     const service = serviceWith((note) => add('total', note));
     expect(new Set(listTrials(service, withNotes(2, 3)).map(({ index }) => index))).toEqual(new Set([0]));
@@ -90,8 +96,7 @@ describe('further arguments', () => {
     const service = serviceWith(function* (note) {
       yield* note === 2 ? add('total', note) : set('total', note + (yield* get('total')));
     });
-    expect(runFakeService(service, withNotes(2)).verdict.verdict).toBe('pass');
-    expect(runFakeService(service, withNotes(2, 3)).verdict.verdict).toBe('fail');
+    expect(listVerdicts(service, [2, 3])).toEqual(['pass', 'fail']);
   });
 
   function* take(key: string, amount: number): FakeTask {
@@ -106,10 +111,17 @@ describe('further arguments', () => {
       ...serviceWith(change),
       pay: () => take('stock3', paid),
     };
-    const verdicts = [notes.slice(0, 1), notes].map(
-      (some) => runFakeService(service, withNotes(...some)).verdict.verdict,
-    );
-    expect(verdicts).toEqual(['pass', 'fail']);
+    expect(listVerdicts(service, notes)).toEqual(['pass', 'fail']);
+  });
+
+  test('are raced if only they take another lock than the other request', () => {
+    function* addLocked(lock: number, amount: number): FakeTask {
+      while (!(yield* setIfAbsent(`lock:${lock}`, 1))) yield* sleep(5);
+      yield* set('total', (yield* get('total')) + amount);
+      yield* remove(`lock:${lock}`);
+    }
+    const service = { ...serviceWith((note) => addLocked(note > 50 ? 8 : 9, note)), pay: () => addLocked(9, 5) };
+    expect(listVerdicts(service, [2, 70])).toEqual(['pass', 'fail']);
   });
 
   test('are raced if only they reach a limit', () => {

@@ -101,32 +101,55 @@ function studyOrder(round: Round, order: Order): StudiedOrder {
 function outlineRace(pair: PairOrders): string {
   const sent = pair.map(({ alone }) => alone.request);
   const values = sent.flatMap((request) => flattenReply('', request.arguments).cells.map(({ value }) => `${value}`));
-  const words = values.flatMap(listWords);
-  // An argument may be a part of a key or a path, as in `POST /mail/ann`.
-  const hideValues = (text: string) =>
-    splitAtWords(text)
-      .map((word) => (words.includes(word) || /\d/.test(word) ? '?' : word))
-      .join('');
-  const outlineStep = ({ label, route, exchange: { protocol, topic, request, outcome, changedRows } }: WireStep) => [
-    hideValues(isStoreProtocol(protocol) ? (topic ?? request).replace(/'[^']*'/g, '') : label),
-    route,
-    outcome,
-    changedRows,
-  ];
-  const outlineOrder = ({ requests, steps, state }: StudiedOrder) => [
-    requests.map(({ outcome, reply }) => [outcome, Object(reply).status]),
-    steps.map(outlineStep),
-    listChangedPaths(listRowsOfState(state))
-      .map(({ path, growth }) => `${hideValues(path)} ${growth}`)
-      .sort(),
-  ];
+  const argumentWords = values.flatMap(listWords);
+  const outlineRequest = (i: number) => {
+    const hide = createValueHider(argumentWords, pair[1 - i].alone.steps);
+    const outlineStep = (step: WireStep) => [
+      hide(statementOf(step)),
+      step.route,
+      step.exchange.outcome,
+      step.exchange.changedRows,
+    ];
+    return [pair[i].alone, pair[i].second].map(({ requests, steps, state }) => [
+      requests.map(({ outcome, reply }) => [outcome, Object(reply).status]),
+      steps.map(outlineStep),
+      listChangedPaths(listRowsOfState(state))
+        .map(({ path, growth }) => `${hide(path)} ${growth}`)
+        .sort(),
+    ]);
+  };
   const orders = pair.flatMap(({ alone, second }) => [alone, second]);
   return JSON.stringify([
     sent.map(({ operation, at }) => [operation, at]),
     values.map((value) => values.indexOf(value)),
     orders.map((one) => orders.map((other) => subtractStates(one.state, other.state).length)),
-    orders.map(outlineOrder),
+    [0, 1].map(outlineRequest),
   ]);
+}
+
+/**
+ * Returns a function that hides the values in a statement, a key or a path. A value that the other request uses too may name a row or
+ * a lock that both need, so the result shows that it is shared, and which it is unless it is an argument.
+ */
+function createValueHider(argumentWords: readonly string[], otherSteps: readonly WireStep[]) {
+  const shared = new Set(otherSteps.flatMap((step) => splitStatement(statementOf(step))));
+  function hide(part: string): string {
+    const isArgument = listWords(part).some((word) => argumentWords.includes(word));
+    if (!isArgument && !/^'|\d/.test(part)) return part;
+    if (!shared.has(part)) return '?';
+    return isArgument ? '=' : part;
+  }
+  return (text: string) => splitStatement(text).map(hide).join('');
+}
+
+/** The label of a call stands for it, because its body has no fixed form. */
+function statementOf({ label, exchange: { protocol, topic, request } }: WireStep): string {
+  return isStoreProtocol(protocol) ? (topic ?? request) : label;
+}
+
+/** Returns the quoted strings, the other words, and the text between them. */
+function splitStatement(text: string): string[] {
+  return text.split(/('[^']*')/).flatMap((part, i) => (i % 2 === 1 ? [part] : splitAtWords(part)));
 }
 
 function areIndependent(pair: PairOrders): boolean {
