@@ -96,13 +96,13 @@ export function* addSerialRun(
 }
 
 /**
- * Throws UnsteadyError if a request that has succeeded alone fails after a repeated `given`. If a member's rate limit refuses all
- * further requests, the serial runs agree, but the trials would test nothing.
+ * Throws UnsteadyError if a request that has succeeded alone fails in a later round on the same members. If its token has expired, or
+ * a member's rate limit refuses all further requests, the serial runs agree, but the trials would test nothing.
  */
-function requireSameSuccess({ runner: { succeeded }, repeatsGiven }: Round, request: TrialRequest): void {
+function requireSameSuccess({ runner: { succeeded }, number, usesFreshMembers }: Round, request: TrialRequest): void {
   const earlier = succeeded.get(request.id);
   if (isAcknowledged(request)) succeeded.set(request.id, request);
-  else if (earlier && repeatsGiven) throw new UnsteadyError({ paths: [], requests: [earlier, request] });
+  else if (earlier && number > 1 && !usesFreshMembers) throw new UnsteadyError({ paths: [], requests: [earlier, request] });
 }
 
 /** Performs a serial run, and records its observation. */

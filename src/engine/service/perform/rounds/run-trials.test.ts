@@ -129,6 +129,24 @@ test('work that outlasts the wait gets a longer one, instead of fresh members', 
   expect(describeFakeRun(runFakeService(service, RACE))).toBe('pass');
 });
 
+test('a finding is not lost if a request expires while its trial is watched', () => {
+  const service: FakeService = {
+    *pay(member) {
+      if (member.memory.hasExpired) return 409;
+      yield* LOST_UPDATE.pay(member);
+      return 200;
+    },
+    *cancel() {
+      yield* set('total', (yield* get('total')) - 1);
+    },
+    *start({ memory }) {
+      yield* sleep(15_000);
+      memory.hasExpired = 1;
+    },
+  };
+  expect(describeFakeRun(runFakeService(service, MIXED_RACE))).toMatch(/^fail: compare\/no-serial-order/);
+});
+
 test('in real time, a serial run that times out once is repeated with the same members', () => {
   const service: FakeService = {
     *pay({ memory }) {
