@@ -102,7 +102,8 @@ export function* addSerialRun(
 function requireSameSuccess({ runner: { succeeded }, number, usesFreshMembers }: Round, request: TrialRequest): void {
   const earlier = succeeded.get(request.id);
   if (isAcknowledged(request)) succeeded.set(request.id, request);
-  else if (earlier && number > 1 && !usesFreshMembers) throw new UnsteadyError({ paths: [], requests: [earlier, request] });
+  else if (earlier && number > 1 && !usesFreshMembers)
+    throw new UnsteadyError({ paths: [], requests: [earlier, request] });
 }
 
 /** Performs a serial run, and records its observation. */

@@ -103,7 +103,7 @@ function outlineRace(pair: PairOrders): string {
   const values = sent.flatMap((request) => flattenReply('', request.arguments).cells.map(({ value }) => `${value}`));
   const argumentWords = values.flatMap(listWords);
   const outlineRequest = (i: number) => {
-    const hide = createValueHider(argumentWords, pair[1 - i].alone.steps);
+    const hide = createValueHider(argumentWords, pair[1 - i].alone.allSteps);
     const outlineStep = (step: WireStep) => [
       hide(statementOf(step)),
       step.route,
@@ -132,7 +132,13 @@ function outlineRace(pair: PairOrders): string {
  * a lock that both need, so the result shows that it is shared, and which it is unless it is an argument.
  */
 function createValueHider(argumentWords: readonly string[], otherSteps: readonly WireStep[]) {
-  const shared = new Set(otherSteps.flatMap((step) => splitStatement(statementOf(step))));
+  // Equal requests have the same serial runs, so they would seem to share their generated values, which other runs lack.
+  const shared = new Set(
+    [...groupByKey(otherSteps, ({ name }) => name).values()].flatMap((repeated) => {
+      const [first, ...others] = repeated.map((step) => splitStatement(statementOf(step)));
+      return first.filter((part) => others.every((parts) => parts.includes(part)));
+    }),
+  );
   function hide(part: string): string {
     const isArgument = listWords(part).some((word) => argumentWords.includes(word));
     if (!isArgument && !/^'|\d/.test(part)) return part;
