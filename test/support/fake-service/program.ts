@@ -60,7 +60,7 @@ type Handler = (
   args?: Record<string, unknown>,
 ) => FakeTask<FakeReply | number | undefined> | FakeTask;
 
-export type FakeOperation = 'pay' | 'cancel' | 'show' | 'deposit' | 'change';
+export type FakeOperation = 'pay' | 'cancel' | 'show' | 'deposit' | 'change' | 'move';
 
 export interface FakeService {
   pay: Handler;
@@ -71,6 +71,7 @@ export interface FakeService {
   deposit?: Handler;
   /** It has passwords as arguments. */
   change?: Handler;
+  move?: Handler;
   /** What the requests of `given` have sent and received. */
   given?: unknown[];
   /** What the store's traffic looks like. By default it is Redis. */

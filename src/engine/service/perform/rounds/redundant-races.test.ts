@@ -33,24 +33,27 @@ describe('requests that use different rows of a table', () => {
   }
   const service: FakeService = { ...ONE_TABLE, pay: () => copy('a', 'b'), cancel: () => copy('c', 'd') };
 
-  test('are held twice each, and the report says so', () => {
-    expect(listTrials(service)).toHaveLength(5);
+  test('are held three times each, and the report says so', () => {
+    expect(listTrials(service)).toHaveLength(7);
     expect(describeFakeRun(runFakeService(service, RACE))).toMatch(/^pass; trials that would nearly repeat another/);
   });
 
   test('get every hold with a limit on the steps, or in strict mode', () => {
     const strict = createFakeScenario(['pay', 'cancel'], { compare: { strict: 'errors' } });
-    for (const scenario of [FULL_RACE, strict]) expect(listTrials(service, scenario).length).toBeGreaterThan(5);
+    for (const scenario of [FULL_RACE, strict]) expect(listTrials(service, scenario).length).toBeGreaterThan(7);
   });
 
-  test('still show data that they share in memory', () => {
+  test.each([
+    ['before the last read', (key: string) => get(key)],
+    ['between the last read and a write', (key: string) => set(`${key}-seen`, 1)],
+  ])('still show data that they put into shared memory %s', (_name, next) => {
     const storing = (key: string, user: number, delayMs: number): FakeService['pay'] =>
       function* ({ memory }) {
         yield* sleep(delayMs);
         yield* get(key);
         yield* get(key);
         memory.user = user;
-        yield* get(key);
+        yield* next(key);
         yield* set(key, memory.user);
       };
     const leaking = { ...ONE_TABLE, pay: storing('a', 1, 0), cancel: storing('b', 2, 50) };
@@ -124,6 +127,28 @@ describe('further arguments', () => {
     expect(listVerdicts(service, [2, 70])).toEqual(['pass', 'fail']);
   });
 
+  test('are raced if only they make the requests lock different arguments', () => {
+    function* addLocked(lock: number, keys: number[], amount: number): FakeTask {
+      while (!(yield* setIfAbsent(`lock:${lock}`, 1))) yield* sleep(5);
+      for (const key of keys) yield* set(`stock${key}`, (yield* get(`stock${key}`)) + amount);
+      yield* remove(`lock:${lock}`);
+    }
+    const service: FakeService = {
+      ...serviceWith(() => sleep(0)),
+      *move(_member, args) {
+        const { from, to, amount } = args as Record<string, number>;
+        yield* addLocked(amount === 40 ? Math.min(from, to) : from, [from, to], amount);
+      },
+    };
+    const verdictWith = (...orders: number[][]) => {
+      const races = orders.map(([from, to]) =>
+        [40, 70].map((amount, i) => request(`c${i + 1}`, { move: { from, to, amount } })),
+      );
+      return runFakeService(service, createFakeScenario(['move', 'move'], { races }, ['deposit'])).verdict.verdict;
+    };
+    expect([verdictWith([2, 3]), verdictWith([2, 3], [3, 2])]).toEqual(['pass', 'fail']);
+  });
+
   test('are raced if only they reach a limit', () => {
     const service = serviceWith(function* (note) {
       if ((yield* get('total')) + note <= 10) yield* add('total', note);
@@ -165,9 +190,14 @@ describe('random requests', () => {
     const pick = <Item>(items: readonly Item[]) => items[integerIn(next(), 0, items.length - 1)];
     function drawHandler(result: string): FakeService['pay'] {
       const statements = [1, 2].map(() => ({ run: pick(STATEMENTS), key: pick(KEYS), other: pick(KEYS) }));
+      // Further reads make stretches long enough to lose holds.
+      const furtherReads = [1, 2].map(() => `${result}-${pick(KEYS)}`);
       return function* () {
         let sum = 0;
-        for (const { run, key, other } of statements) sum += yield* run(key, other, sum);
+        for (const { run, key, other } of statements) {
+          sum += yield* run(key, other, sum);
+          for (const further of furtherReads) yield* get(further);
+        }
         yield* set(result, sum + 1);
       };
     }

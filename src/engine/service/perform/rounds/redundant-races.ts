@@ -24,7 +24,7 @@ import type { PlannedTest, StudiedRequest, TrialPlan } from '../trial/trial-plan
  *   trials of its own.
  * - `independent`: the requests change different rows, and each sends and receives the same after the other as alone. That is so for
  *   the login of one user and the sign-up of another. Only a half-done request can then disturb the other, or data in a member's memory.
- *   So the pair is sent at once, and each request is held at most twice before each of its lasting writes.
+ *   So the pair is sent at once, and each request is held at most three times for each of its lasting writes.
  */
 export type Redundancy = 'repeated' | 'independent';
 
@@ -70,8 +70,8 @@ export function markRedundantPlans(round: Round, tests: PlannedTest[], redundanc
 }
 
 /**
- * Returns the first hold of each stretch that ends with a lasting write, and the hold at its last read, by which the request may have
- * put more into memory. After the last write, a hold gives a serial order.
+ * Of each stretch that ends with a lasting write, returns the first hold, and those at its last read and at the write. Between the
+ * last two, the request may put what it has read into memory. After the last write, a hold gives a serial order.
  */
 function chooseHoldsBetweenWrites(round: Round, holds: readonly TrialPlan[]): TrialPlan[] {
   const countWrites = (steps: readonly WireStep[]) =>
@@ -82,7 +82,11 @@ function chooseHoldsBetweenWrites(round: Round, holds: readonly TrialPlan[]): Tr
     const stretches = groupByKey(own, (hold) => countWrites(steps.slice(0, indexOf(hold))));
     return [...stretches]
       .filter(([writesBefore]) => writesBefore < Math.max(1, countWrites(steps)))
-      .flatMap(([, all]) => [all[0], all.findLast((hold) => steps[indexOf(hold)].isRead) ?? all[0]]);
+      .flatMap(([, all]) => {
+        const lastRead = all.findLast((hold) => steps[indexOf(hold)].isRead);
+        const write = all.find((hold) => steps[indexOf(hold)].effect === 'lasting');
+        return [all[0], lastRead, write].filter((hold) => hold !== undefined);
+      });
   });
 }
 
@@ -96,7 +100,8 @@ function studyOrder(round: Round, order: Order): StudiedOrder {
 
 /**
  * Describes a pair apart from its values: which of its arguments are equal, and the outcomes, the statements and the changed columns of
- * its serial runs. In how many rows any two of those differ shows whether the requests share a row, and whether one hides the other's work.
+ * its serial runs. It also counts the rows in which each two runs differ. That shows whether the requests share a row, and whether
+ * one hides the other's work.
  */
 function outlineRace(pair: PairOrders): string {
   const sent = pair.map(({ alone }) => alone.request);
@@ -129,10 +134,10 @@ function outlineRace(pair: PairOrders): string {
 
 /**
  * Returns a function that hides the values in a statement, a key or a path. A value that the other request uses too may name a row or
- * a lock that both need, so the result shows that it is shared, and which it is unless it is an argument.
+ * a lock that both need, so the result keeps it, or its position if it is an argument.
  */
 function createValueHider(argumentWords: readonly string[], otherSteps: readonly WireStep[]) {
-  // Equal requests have the same serial runs, so they would seem to share their generated values, which other runs lack.
+  // Only a value that every run of a step has counts. Otherwise equal requests, which have the same runs, would share generated values.
   const shared = new Set(
     [...groupByKey(otherSteps, ({ name }) => name).values()].flatMap((repeated) => {
       const [first, ...others] = repeated.map((step) => splitStatement(statementOf(step)));
@@ -140,10 +145,11 @@ function createValueHider(argumentWords: readonly string[], otherSteps: readonly
     }),
   );
   function hide(part: string): string {
-    const isArgument = listWords(part).some((word) => argumentWords.includes(word));
+    const positions = listWords(part).map((word) => argumentWords.indexOf(word));
+    const isArgument = positions.some((position) => position >= 0);
     if (!isArgument && !/^'|\d/.test(part)) return part;
     if (!shared.has(part)) return '?';
-    return isArgument ? '=' : part;
+    return isArgument ? `=${positions}` : part;
   }
   return (text: string) => splitStatement(text).map(hide).join('');
 }
