@@ -113,6 +113,11 @@ testWith(SHELF)('tokens that expire early are renewed, without another start', a
   ]);
 });
 
+testWith(SHELF)('a token that has expired before its first use is not taken for a missing preparation', async () => {
+  const { code, text } = await conform(['--dry-run', '--jobs', '1', '--config', 'mode=open-stock']);
+  expect([code, text]).toEqual([0, expect.stringMatching(/^rate +200 [^(\n]*$/m)]);
+});
+
 testWith(SHELF)('"given" is not repeated while its tokens work, and a failed repetition is explained', async () => {
   const flags = ['--dry-run', '--jobs', '1', '--config'];
   const lasting = await conform([...flags, 'mode=one-login']);

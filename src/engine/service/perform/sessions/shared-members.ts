@@ -17,9 +17,9 @@ import { repeatUntilServed } from '../trial/unserved-requests.js';
 import { createStoreMarks, type GivenRenewal, type StoreMarks, UnusableMembersError } from './store-marks.js';
 import {
   findFailingWitness,
-  hasUntestableSuspect,
   listOperationsToCheck,
   mayBeDenied,
+  mayHaveExpiredUnseen,
   noteRequest,
   type Witnesses,
   type WitnessPorts,
@@ -152,7 +152,7 @@ function* serve(
   beginNextExcerpt(shared);
   if (ports.members.hasExit()) throw new UnusableMembersError(SPENT.exit);
   if (check.result === 'working') {
-    const mayHaveExpired = wereUsed && marks.mayHaveExpired() && hasUntestableSuspect(witnesses);
+    const mayHaveExpired = wereUsed && mayHaveExpiredUnseen(witnesses, marks.mayHaveExpired());
     if (!mayRenewGiven || !mayHaveExpired) return { ...outcome, ranges };
     yield* marks.rewind('renew');
     beginNextExcerpt(shared);

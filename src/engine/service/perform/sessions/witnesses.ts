@@ -70,9 +70,14 @@ export function noteRequest({ byOperation, suspects }: Witnesses, witness: Witne
   if (isSuspect && (isAcknowledged(request) || !suspects.has(operation))) suspects.set(operation, request);
 }
 
-/** Returns whether a suspect has no witness. Nothing can then show that a token or a cart from `given` has expired. */
-export function hasUntestableSuspect({ byOperation, suspects }: Witnesses): boolean {
-  return [...suspects.keys()].some((operation) => !byOperation.has(operation));
+/**
+ * Returns whether a token or a cart from `given` may have expired, although no witness can show it. If `given` is not old, only the
+ * status 401 suggests that.
+ */
+export function mayHaveExpiredUnseen({ byOperation, suspects }: Witnesses, isGivenOld: boolean): boolean {
+  return [...suspects.values()].some(
+    ({ operation, reply }) => !byOperation.has(operation) && (isGivenOld || Object(reply).status === 401),
+  );
 }
 
 /**

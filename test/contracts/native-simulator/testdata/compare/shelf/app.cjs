@@ -7,7 +7,7 @@ const { json } = require('node:stream/consumers');
 const { MODE, PORT, REDIS_URL, STARTS_FILE } = process.env;
 const options = { autoResendUnfulfilledCommands: false, maxRetriesPerRequest: 0 };
 const redis = new (require('ioredis'))(REDIS_URL, options).on('error', () => {});
-const TOKEN_MS = { 'short-tokens': 45_000, 'one-login': Infinity }[MODE] ?? 300_000;
+const TOKEN_MS = { 'short-tokens': 45_000, 'open-stock': 30_000, 'one-login': Infinity }[MODE] ?? 300_000;
 const LEND = "return tonumber(redis.call('GET', KEYS[1]) or 0) > 0 and redis.call('DECR', KEYS[1]) or -1";
 const tokens = new Map();
 let ratings = 0;
@@ -35,6 +35,7 @@ createServer(async (request, response) => {
   if (request.url === '/login')
     return MODE.startsWith('one-') && tokens.size > 0 ? response.writeHead(409).end('{}') : response.end(logIn());
   const { token } = await json(request).catch(() => ({}));
-  const status = tokens.get(token) > Date.now() ? await routes[request.url]().catch(() => 500) : 401;
+  const isAllowed = tokens.get(token) > Date.now() || (MODE === 'open-stock' && request.url === '/stock');
+  const status = isAllowed ? await routes[request.url]().catch(() => 500) : 401;
   response.writeHead(status).end('{}');
 }).listen(Number(PORT));
