@@ -227,6 +227,7 @@ export function listUncompared({ bookkeeping, varying, omissions, findings }: Co
   ];
   return [
     'A bug that serial runs share: they are taken to be right.',
+    'Most combinations of arguments. To race certain values, list only those in the system file.',
     `Not compared: ${data.join('; ')}.`,
     "The members' own files, and a crash between writes to them, which no traffic shows.",
     ...(omissions.length > 0 ? [`Left out: ${omissions.join('; ')}.`] : []),

@@ -283,5 +283,5 @@ function describeUnsteadiness({ paths, requests }: Unsteadiness): string {
   if (requests === undefined)
     return `After a restore, the same requests left other data in ${joinWithAnd(paths)}. A member may cache it. Only if that data does not matter, add: ${formatWaiver('ignore', paths)}`;
   const [first, second] = requests.map(describeTrialReply);
-  return `After a restore, the same "${requests[0].operation}" once ${first} and once ${second}. Turn off a cache or a rate limit in the members' memory, or let the tokens of "given" last longer`;
+  return `After a restore, the same "${requests[0].operation}" once ${first} and once ${second}. Turn off a cache or a rate limit in the members' memory, or let tokens and codes last longer`;
 }
