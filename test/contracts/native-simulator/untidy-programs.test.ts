@@ -70,7 +70,7 @@ const SIMULATIONS: Case[] = [
   [
     'a member that only reads, without the lock',
     'run @ledger/deadlock.yaml --sim',
-    /^PASS .* pass mutual-exclusion/,
+    /^PASS .* not exercised: mutual-exclusion \(no two nodes wanted the lock/,
     ['ledger/deadlock.yaml', 'limit: 1', 'limit: 9'],
     ['ledger/deadlock.yaml', 'steps:', 'steps:\n  - {client: c2, at: n2, do: balance}'],
     ['ledger/peer.py', 'acks.get()', 'acks.get(), print("done")'],
