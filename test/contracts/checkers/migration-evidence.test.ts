@@ -13,7 +13,7 @@ scenario: accounts move again and back while a node is down
 system: paxos-bank
 nodes: {count: 6}
 config: {items: 4, clusters: 2, checkpointEvery: 2}
-workload: {clients: 2, operations: 30, mix: {transfer: 4, balance-linearizable: 1, migrate: 2}, amount: [1, 3]}
+workload: {clients: 2, operations: 30, mix: {transfer: 4, balance-linearizable: 1, migrate: 2}, amount: [1, 20]}
 faults: [{at: 0ms, for: 1s, crash: n3}]`;
 
 const STEPS = ['freeze', 'stage', 'move', 'rollback'];
