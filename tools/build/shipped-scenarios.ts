@@ -8,14 +8,14 @@ import { openScenario } from '../../src/engine/run/open-scenario.js';
 import { SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
 import { digestScenarioPlan } from '../../src/engine/scenario/plan-digest.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import type { BuiltFile } from './update-dist.js';
+import { type BuiltFile, GENERATED_FILES } from './update-dist.js';
 
 /** Lists the scenarios that come with Touchstone, because their faults are optional. */
 export function listShippedScenarios(): BuiltFile[] {
   const files = globSync('{scenarios,examples,bench}/**/*.yaml', {
     cwd: PACKAGE_ROOT,
     absolute: true,
-    ignore: ['**/node_modules/**', '**/runs/**'],
+    ignore: GENERATED_FILES,
   });
   const starters = Object.keys(SYSTEMS).map((system) =>
     describeExampleNode(system, 'javascript', '.').formatScenario('node'),

@@ -23,7 +23,9 @@ const INPUTS = [
   // npm's record of what is installed.
   'node_modules/.package-lock.json',
 ];
-const NOT_INPUTS = ['**/*.test.ts', '{examples,bench}/**/{node_modules,runs,target}/**'];
+/** What installing and running the examples and benchmarks leaves among their files. */
+export const GENERATED_FILES = ['{scenarios,examples,bench}/**/{node_modules,runs,target}/**', 'bench/results/**'];
+const NOT_INPUTS = ['**/*.test.ts', ...GENERATED_FILES];
 
 const STAMP = 'dist/build.stamp';
 /** The build script itself, and what the tests and `npm run tarball` write. */

@@ -9,12 +9,13 @@ import { withNodeCommand, withSeed } from '../../../src/engine/scenario/override
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
 import { WORKLOAD_REVISION } from '../../../src/history/revisions.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { GENERATED_FILES } from '../../../tools/build/update-dist.js';
 import { inProject, withScenario } from '../../support/verdicts/project.js';
 import { SET } from '../../support/verdicts/projects.js';
 
 const readDocument = (file: string) => Object(load(readFileSync(file, 'utf8')));
 const findFiles = (pattern: string, cwd = PACKAGE_ROOT) =>
-  globSync(pattern, { cwd, absolute: true, ignore: ['{examples,bench}/**/{node_modules,runs}/**'] });
+  globSync(pattern, { cwd, absolute: true, ignore: GENERATED_FILES });
 
 function authorOfScenario({ source, workloadRevision = WORKLOAD_REVISION }: Scenario) {
   return authorOf({ scenario: source, workloadRevision });
