@@ -31,7 +31,7 @@ export interface Scenario {
   simulator?: SimulatorChoice;
   nodes: PlannedNode[];
   /** The external program that every client runs. If absent, the built-in clients are used. */
-  client?: { command: string[] };
+  client?: { command: string[]; inheritEnv?: string[] };
   /** The system's configuration, validated and with defaults filled in. */
   config: Record<string, unknown>;
   /** The requests that precede the workload or the steps, and all faults. */
@@ -125,7 +125,7 @@ export interface PlannedNode {
 export type NodeRun =
   | { reference: true; peer?: string }
   | { mutant: string }
-  | { command: string[]; transport?: Transport; where?: string };
+  | { command: string[]; transport?: Transport; inheritEnv?: string[]; where?: string };
 
 export interface ScenarioWorkload {
   clients: number;

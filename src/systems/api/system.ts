@@ -41,7 +41,7 @@ export interface System<Config = Record<string, unknown>> {
   /** The reference implementation. It runs in the simulator and as a process. */
   program?: NodeProgram<Config>;
   /** The command for nodes that have no `run`. It takes precedence over `program`, which `run: reference` selects. */
-  node?: { command: string[]; transport?: 'nats' | 'stdio' };
+  node?: { command: string[]; transport?: 'nats' | 'stdio'; inheritEnv?: string[] };
   /** The system's own checkers. Scenarios name them like built-in ones. */
   checkers?: readonly CustomChecker[];
   /** The absolute path of the file that defines the system. Other processes load the system from it. */
