@@ -9,7 +9,8 @@ import { maskSecrets, WORD_OR_NUMBER } from '../support/redact.js';
 
 /** Escapes text for a terminal or CI log. The result cannot move the cursor, start a line or run a CI command. */
 export function escapeTerminal(text: string): string {
-  return escapeTerminalData(maskReportText(text));
+  // Two values that differ only in a no-break space must not look equal.
+  return escapeTerminalData(maskReportText(text)).replace(/[\u00a0\u2000-\u200a\u202f]/g, escapeCharacter);
 }
 
 /** Like `escapeTerminal`, but masks nothing. It is for text that a program reads. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { decodeText, NotTextError } from './plain-text.js';
+import { decodeText, NotTextError, normalizeNewlines } from './plain-text.js';
 
 /** Where the official images of databases have their init scripts. */
 const IMAGE_FOLDER = '/docker-entrypoint-initdb.d';
@@ -10,7 +10,7 @@ const IMAGE_FOLDER = '/docker-entrypoint-initdb.d';
 export function readInitScript(file: string): string | undefined {
   try {
     const bytes = readFileSync(file);
-    return decodeText(file.endsWith('.gz') ? gunzipSync(bytes) : bytes);
+    return normalizeNewlines(decodeText(file.endsWith('.gz') ? gunzipSync(bytes) : bytes));
   } catch (error) {
     if (error instanceof NotTextError) return undefined;
     throw new Error(`cannot read ${file}: ${(error as Error).message}`);

@@ -1,58 +1,32 @@
-import { decodeText, NotTextError, stripFormatting, stripLogPrefixes, toPlainUtf8 } from './plain-text.js';
+import { decodeText, NotTextError, normalizeNewlines, stripLogPrefixes, toUtf8 } from './plain-text.js';
 
-const TEXT = 'scenario: ünder way\nseed: 1\n';
-const WINDOWS = TEXT.replaceAll('\n', '\r\n');
+const TEXT = 'scenario: ünder\u00a0way \u200b\u001b[1m\r\n```\nseed: 1\ufeff\n';
 
-test.each<[string, Uint8Array]>([
+test.each<[string, Buffer]>([
   ['UTF-8', Buffer.from(TEXT)],
-  ['UTF-8 with a BOM', Buffer.from(`\ufeff${TEXT}`)],
-  ['UTF-16 with a BOM', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['UTF-16 with two BOMs and Windows line endings', Buffer.from(`\ufeff\ufeff${WINDOWS}`, 'utf16le')],
-  ['UTF-16 without a BOM', Buffer.from(TEXT, 'utf16le')],
+  ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
+  ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
   ['big-endian UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
-  ['big-endian UTF-16 without a BOM', Buffer.from(TEXT, 'utf16le').swap16()],
-  ['Windows line endings', Buffer.from(WINDOWS)],
-  ['Windows line endings written in text mode', Buffer.from(TEXT.replaceAll('\n', '\r\r\n'))],
-  ['classic Mac line endings', Buffer.from(TEXT.replaceAll('\n', '\r'))],
-])('decodes %s', (_, bytes) => {
+])('decodes %s, and changes no character', (_, bytes) => {
   expect(decodeText(bytes)).toBe(TEXT);
-  expect(toPlainUtf8(Buffer.from(bytes)).toString()).toBe(TEXT);
+  expect(toUtf8(bytes).toString()).toBe(TEXT);
 });
 
-test('rejects other encodings and reports the first invalid line', () => {
-  const read = () => decodeText(Buffer.from('seed: 1\nscenario: Gerät\n', 'latin1'));
-  expect(read).toThrow(NotTextError);
-  expect(read).toThrow(
-    expect.objectContaining({ line: 2, problem: 'the text is not valid UTF-8 or UTF-16: "scenario: Ger\ufffdt"' }),
-  );
-});
-
-test.each([
-  ['PK\u0003\u0004', /Word or Excel document.*plain text/],
-  ['%PDF-1.7', /the file is a PDF/],
-])('names the type of the binary file %j', (text, message) => {
-  expect(() => decodeText(Buffer.from(text))).toThrow(message);
+test.each<[string, Buffer]>([
+  ['Latin-1', Buffer.from('seed: 1\nscenario: Gerät\n', 'latin1')],
+  ['half a surrogate pair', Buffer.from('\ufeffseed: 1\nscenario: \ud800\n', 'utf16le')],
+])('rejects %s, and names the line', (_, bytes) => {
+  expect(() => decodeText(bytes)).toThrow(NotTextError);
+  expect(() => toUtf8(bytes)).toThrow(expect.objectContaining({ line: 2 }));
 });
 
 test('returns plain UTF-8 without copying it', () => {
   const bytes = Buffer.from(TEXT);
-  expect(toPlainUtf8(bytes)).toBe(bytes);
+  expect(toUtf8(bytes)).toBe(bytes);
 });
 
-test('removes colors and invisible characters, and normalizes spaces', () => {
-  expect(stripFormatting('\u001b[1;32ma:\u001b[0m\u00a01\n\u200bb:\u3000two\n')).toBe('a: 1\nb: two\n');
-  expect(stripFormatting('scenario: 👩\u200d💻 “sie” – it’s\n')).toBe('scenario: 👩\u200d💻 “sie” – it’s\n');
-});
-
-test.each([
-  ['one fenced block', '```yaml\na: 1\n```\n', '\na: 1\n\n'],
-  ['text around the block', 'Here it is:\n\n```\na: 1\n```\nas I said\n', '\n\n\na: 1\n\n\n'],
-  ['several blocks', '```\na: 1\n```\nand\n```\nb: 2\n```\n', '\na: 1\n\n\n\nb: 2\n\n'],
-  ['a missing closing fence', '```\na: 1\n', '\na: 1\n'],
-  ['a missing opening fence', 'a: 1\n```\n', 'a: 1\n\n'],
-  ['a lone fence in the middle, which is kept', 'a: 1\n```\nb: 2\n', 'a: 1\n```\nb: 2\n'],
-])('strips code fences and preserves line numbers with %s', (_, given, plain) => {
-  expect(stripFormatting(given)).toBe(plain);
+test.each(['\r\n', '\r\r\n', '\r'])('normalizes the line ending %j', (ending) => {
+  expect(normalizeNewlines(`a${ending}b${ending}`)).toBe('a\nb\n');
 });
 
 test.each([

@@ -1,5 +1,6 @@
+import { decodeAssignmentText } from '../../src/app/assignment/read-text.js';
 import { createSeedTally } from '../../src/engine/explore/tally.js';
-import { decodePlainText, stripLogPrefixes } from '../../src/support/plain-text.js';
+import { stripLogPrefixes } from '../../src/support/plain-text.js';
 import type { Campaign } from './campaign.js';
 import { checkAssignmentOutput } from './outputs.js';
 import { type BankRun, generateBankRun, withImpossibleBalance } from './print-formats/bank-run.js';
@@ -16,7 +17,7 @@ export function checkPrintFormat(name: string, index: number) {
   // Each format gets runs and styles of its own.
   const seed = index * 100 + Object.keys(PRINT_FORMATS).indexOf(name);
   const check = (run: BankRun) => {
-    const output = stripLogPrefixes(decodePlainText(renderBankRun(run, PRINT_FORMATS[name], seed)));
+    const output = stripLogPrefixes(decodeAssignmentText(renderBankRun(run, PRINT_FORMATS[name], seed), name).text);
     return { ...checkAssignmentOutput(run.system, run.input, output), input: run.input, output };
   };
   const run = generateBankRun(seed);

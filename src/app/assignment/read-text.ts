@@ -1,9 +1,9 @@
-import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync } from 'node:fs';
-import { decodePlainText, NotTextError } from '../../support/plain-text.js';
+import { decodeLossily, normalizeNewlines, SAVE_AS_TEXT_HINT } from '../../support/plain-text.js';
 import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/api/assignment.js';
 import { UsageError } from '../usage-error.js';
+import { stripFormatting } from './strip-formatting.js';
 
 /** A program that prints in an endless loop must cost one submission, not the memory for all of them. */
 export const MAX_TEXT_BYTES = 64 * 2 ** 20;
@@ -22,7 +22,7 @@ export class UnreadableArgumentError extends UsageError {
 }
 
 /**
- * Reads the text file named by a flag, or standard input for `-`. Throws UsageError if it cannot be read, and
+ * Reads the assignment input or output that a flag names, or standard input for `-`. Throws UsageError if it cannot be read, and
  * AssignmentInputError if it is too large or not text.
  */
 export function readTextArgument(
@@ -42,20 +42,7 @@ export function readTextArgument(
   }
   const displayName = file === '-' ? STANDARD_INPUT : file;
   if (chunks === undefined) throw textTooLargeError(displayName);
-  const bytes = Buffer.concat(chunks);
-  return decodeAssignmentText(flag === '--input' || flag === 'load' ? fromLegacyCsv(bytes, file) : bytes, displayName);
-}
-
-/**
- * Excel saves "CSV" in the system's code page. Commands are ASCII, so if Windows-1252 is the wrong guess, only notes and
- * headings suffer. Control characters mean UTF-16 or binary data.
- */
-function fromLegacyCsv(bytes: Buffer, file: string): Buffer {
-  if (!/\.[ct]sv$/i.test(file) || isUtf8(bytes) || bytes.some((byte) => byte < 9)) return bytes;
-  const text = bytes.toString('latin1');
-  return Buffer.from(
-    text.replace(/[\x91-\x94]/g, (quote) => '‘’“”'[quote.charCodeAt(0) - 0x91]!).replace(/[\x80-\x9f]/g, '?'),
-  );
+  return decodeAssignmentText(Buffer.concat(chunks), displayName);
 }
 
 export function textTooLargeError(displayName: string): AssignmentInputError {
@@ -63,12 +50,16 @@ export function textTooLargeError(displayName: string): AssignmentInputError {
   return new AssignmentInputError(displayName, 1, reason);
 }
 
-/** Throws AssignmentInputError if the bytes are not text. */
+/** Archives, documents, images and UTF-16 without a byte order mark all have a NUL among their first bytes. */
+const BINARY_START = /^[^\0]{0,15}\0/;
+
+/**
+ * Decodes an assignment's input or output, which people paste from terminals and chats. Commands and results are ASCII,
+ * so another encoding spoils only notes and headings. Throws AssignmentInputError if the bytes are not text.
+ */
 export function decodeAssignmentText(bytes: Uint8Array, displayName: string): AssignmentFile {
-  try {
-    return { file: displayName, text: decodePlainText(bytes) };
-  } catch (error) {
-    if (!(error instanceof NotTextError)) throw error;
-    throw new AssignmentInputError(displayName, error.line ?? 1, error.message);
-  }
+  const text = decodeLossily(bytes);
+  if (BINARY_START.test(text))
+    throw new AssignmentInputError(displayName, 1, `the file is not text; ${SAVE_AS_TEXT_HINT}`);
+  return { file: displayName, text: stripFormatting(normalizeNewlines(text)) };
 }

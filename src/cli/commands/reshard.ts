@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { readTextArgument } from '../../app/assignment/read-text.js';
+import { decodeAssignmentText, readTextArgument } from '../../app/assignment/read-text.js';
 import { EXIT } from '../../app/exit-code.js';
 import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -118,6 +118,6 @@ function readReshardProblem(file: string, flags: LayoutFlags): ProblemOfFile {
   const { name, bytes, size } = piped ?? readLogHead(file);
   if (/^\s*\{/.test(bytes.toString('utf8', 0, Math.min(size, 256))))
     return problemOfHistory(piped ? parseHistory(bytes.subarray(0, size), name) : readHistoryFile(file), name, flags);
-  const input = piped ? { file: name, text: bytes.toString('utf8', 0, size) } : readTextArgument('reshard', file);
+  const input = piped ? decodeAssignmentText(bytes.subarray(0, size), name) : readTextArgument('reshard', file);
   return problemOfInput(input, flags);
 }

@@ -12,6 +12,7 @@ import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
 import { assumePreloaded } from '../../history/transactions/preloaded.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { decodeText } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { VERIFICATION_TIMED_OUT } from '../../verify/exhaustive.js';
 import { findLinearizationFlaw } from '../../verify/linearization/verify.js';
@@ -165,7 +166,7 @@ function readCertificate(file: string): CertificateDocument {
   try {
     const { size } = statSync(file);
     if (size > MAX_CERTIFICATE_BYTES) throw new Error(`it is larger than ${MAX_CERTIFICATE_BYTES} bytes`);
-    text = readFileSync(file, 'utf8');
+    text = decodeText(readFileSync(file));
   } catch (error) {
     throw new UsageError(`cannot read the certificate ${file}: ${(error as Error).message}. ${hint}`);
   }

@@ -6,6 +6,7 @@ import { MAX_SCENARIO_NODES } from '../../engine/scenario/schema/nodes.js';
 import { ID_PATTERN } from '../../history/event.js';
 import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../runtime/hosts/process/executable-check.js';
 import { findFolderContaining } from '../../support/package-root.js';
+import { decodeLossily, normalizeNewlines } from '../../support/plain-text.js';
 import type { MaelstromFlags } from './test-flags.js';
 
 const DEFAULT_NODE_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -39,7 +40,7 @@ export function parseNodeFlags({
 
 function readLines(file: string): string[] {
   try {
-    return readFileSync(file, 'utf8').split('\n');
+    return normalizeNewlines(decodeLossily(readFileSync(file))).split('\n');
   } catch (error) {
     throw new UsageError(`--nodes-file cannot read ${file} (${(error as NodeJS.ErrnoException).code}).`);
   }

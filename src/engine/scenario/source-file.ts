@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { decodePlainText, NotTextError } from '../../support/plain-text.js';
+import { decodeText, NotTextError, normalizeNewlines } from '../../support/plain-text.js';
 import { ScenarioError } from './scenario-error.js';
 
 const MAX_BYTES = 1024 * 1024;
@@ -7,7 +7,10 @@ const MAX_BYTES = 1024 * 1024;
 const HISTORY_PREFIX = '{"touchstone":"history"';
 
 /** Reads a text file of at most 1 MiB. Throws a ScenarioError that calls it a `noun` file. */
-export function readSourceFile(path: string, noun: 'scenario' | 'system' | 'group' | 'text' | 'schema'): string {
+export function readSourceFile(
+  path: string,
+  noun: 'scenario' | 'system' | 'group' | 'text' | 'schema' | 'pattern',
+): string {
   const reject = (message: string, expected: string): never => {
     throw new ScenarioError([{ file: path, line: 0, column: 0, message, expected }]);
   };
@@ -21,7 +24,7 @@ export function readSourceFile(path: string, noun: 'scenario' | 'system' | 'grou
     return reject(`is a history, not a ${noun}`, `a ${noun} file; use "check" or "replay" for a history`);
   if (bytes.length > MAX_BYTES) return reject('is larger than 1 MiB', `a ${noun} file of at most 1 MiB`);
   try {
-    return decodePlainText(bytes);
+    return normalizeNewlines(decodeText(bytes));
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
     const { problem: message, hint: expected, line = 0 } = error;

@@ -10,6 +10,16 @@ const SCENARIO = {
 };
 
 const FILE_KINDS: readonly { patterns: readonly RegExp[]; problem: string; hint: string }[] = [
+  {
+    patterns: [/^JEPSEN/],
+    problem: "the file is in Jepsen's binary format",
+    hint: 'use the history.edn in the same directory',
+  },
+  {
+    patterns: [/^[^\n]*\0/],
+    problem: 'the file is not text',
+    hint: 'decompress it (only gzip is read as it is), or save it as plain text in UTF-8',
+  },
   // Require two keys, because one alone could appear in a log by chance.
   { patterns: [/^system[ \t]*:/m, /^(scenario|nodes|workload|steps)[ \t]*:/m], ...SCENARIO },
   { patterns: [/^\{\s*"(scenario|system)"\s*:/, /"system"\s*:/, /"(workload|steps)"\s*:/], ...SCENARIO },

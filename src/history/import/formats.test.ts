@@ -80,7 +80,7 @@ test('rejects a missing file, a directory, invalid UTF-8 and a NUL byte', () => 
   expect(() => readLog(join(folder, 'none.edn'))).toThrow('none.edn: no such file; pass');
   expect(() => readLog(folder)).toThrow('this is a directory');
   expect(() => createLogSource(Buffer.from([91, 10, 255, 10]), 'h.edn')).toThrow(
-    'h.edn:2: the text is not valid UTF-8 or UTF-16',
+    'h.edn:2: the text is not valid UTF-8',
   );
   const zero = join(folder, 'zero.edn');
   writeFileSync(zero, '{:type :ok\n\0}');
@@ -91,11 +91,7 @@ test.each([
   ['empty.edn', '', 'empty.edn: the file is empty; a log must have at least one operation'],
   ['empty.json', '\ufeff \n', 'empty.json: the file is empty'],
   ['empty', '', 'empty: the file is empty'],
-  [
-    'h.edn.zst',
-    [0x28, 0xb5, 0x2f, 0xfd, 0],
-    'h.edn.zst: the file is compressed with zstd; decompress it first (only gzip is decompressed automatically)',
-  ],
+  ['h.edn.zst', [0x28, 0xb5, 0x2f, 0xfd, 0], 'h.edn.zst: the file is not text; decompress it'],
   ['test.jepsen', 'JEPSEN\0\0', "test.jepsen: the file is in Jepsen's binary format; use the history.edn"],
 ])('explains why %s is not a log', (name, bytes, message) => {
   const path = join(folder, name);

@@ -1,5 +1,4 @@
 import { extname } from 'node:path';
-import { detectBinary } from '../../support/detect-binary.js';
 import type { History } from '../history.js';
 import { HistoryError } from '../io/errors.js';
 import { parseHistory, readHistoryFile } from '../io/read.js';
@@ -146,7 +145,7 @@ export function detectLogFormat(source: LogSource): string {
 export function tryDetectLogFormat({ name, bytes, size }: LogSource): string | undefined {
   const head = bytes.toString('latin1', 0, Math.min(size, 4096)).trimStart();
   const extension = extname(name.replace(/\.gz$/, ''));
-  const notALog = detectBinary(bytes) ?? detectNonLog(head);
+  const notALog = detectNonLog(head);
   if (notALog !== undefined) throw new HistoryError(name, undefined, ...notALog);
   if (head === '' && size <= 4096 && extension !== '.jsonl')
     throw new HistoryError(name, undefined, 'the file is empty', 'a log must have at least one operation');

@@ -1,7 +1,7 @@
-import { constants } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { NotTextError, toPlainUtf8 } from '../../support/plain-text.js';
+import { decodeLossily } from '../../support/plain-text.js';
 import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
+import { decodeLog } from '../io/decode-log.js';
 import { HistoryError } from '../io/errors.js';
 import { gunzipHistory, isGzip } from '../io/gzip.js';
 import { LogFormatError } from './log-format-error.js';
@@ -75,26 +75,9 @@ export function readLogHead(path: string): LogSource {
 }
 
 function toLogHead(head: Buffer, path: string): LogSource {
-  const given = isGzip(head) ? gunzipHistory(head, path) : head;
-  const bytes = tryNormalize(given.subarray(0, Math.max(0, startOfLastCharacter(given))));
+  // The head may end inside a character. Invalid bytes are reported when the whole file is read.
+  const bytes = decodeLog(Buffer.from(decodeLossily(isGzip(head) ? gunzipHistory(head, path) : head)), path);
   return { name: path, bytes, size: bytes.length };
-}
-
-/**
- * Returns the offset of the last character, which may be incomplete. For a short, complete file, returns its length.
- */
-function startOfLastCharacter(bytes: Buffer): number {
-  return bytes.length < HEAD_BYTES ? bytes.length : bytes.findLastIndex((byte) => (byte & 0xc0) !== 0x80);
-}
-
-/** Ignores decoding errors, because they are reported when the whole file is read. */
-function tryNormalize(head: Buffer): Buffer {
-  try {
-    return toPlainUtf8(head);
-  } catch (error) {
-    if (error instanceof NotTextError) return head;
-    throw error;
-  }
 }
 
 const HEAD_BYTES = 2 ** 14;
@@ -109,23 +92,13 @@ export function createLogSource(given: Uint8Array, name: string, maxBytes = MAX_
   return terminateSource(bytes, name);
 }
 
-/** Normalizes the text and appends the 0 sentinel. The last byte of `given` is spare room for it. */
+/** Decodes the text and appends the 0 sentinel. The last byte of `given` is spare room for it. */
 function terminateSource(given: Buffer, name: string): LogSource {
   const content = given.subarray(0, -1);
-  const plain = normalize(content, name);
+  const plain = decodeLog(content, name);
   const bytes = plain === content ? given : Buffer.concat([plain, Buffer.alloc(1)]);
   bytes[plain.length] = 0;
   return { name, bytes, size: plain.length };
-}
-
-function normalize(bytes: Buffer, name: string): Buffer {
-  try {
-    return toPlainUtf8(bytes);
-  } catch (error) {
-    if (error instanceof NotTextError) throw new HistoryError(name, error.line, error.problem, error.hint);
-    if (bytes.length <= constants.MAX_STRING_LENGTH) throw error;
-    throw new HistoryError(name, undefined, 'the log is not UTF-8, and is too large to convert', 'save it as UTF-8');
-  }
 }
 
 /** Converts a LogFormatError to a HistoryError with the file, line and column. Returns other errors unchanged. */

@@ -1,9 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { decodeText, NotTextError, stripFormatting } from '../../support/plain-text.js';
+import { isUtf16 } from '../../support/plain-text.js';
 import type { History } from '../history.js';
 import { createTextStore } from './builder/text-store.js';
+import { decodeLog, hasOnlyCarriageReturns } from './decode-log.js';
 import { HistoryError } from './errors.js';
 import { gunzipHistory, gzipTooLargeError, isGzip } from './gzip.js';
 import { HISTORY_LIMITS } from './limits.js';
@@ -34,33 +35,16 @@ export function parseHistory(bytes: Uint8Array, name: string): History {
 }
 
 /** Undoes changes to the encoding and line endings. Returns `bytes` itself if there are none. */
-function normalizeBytes(bytes: Uint8Array, name: string): Uint8Array {
-  if (!isStreamable(bytes)) return reencode(bytes, name);
+function normalizeBytes(given: Uint8Array, name: string): Uint8Array {
+  const bytes = isStreamable(given) ? given : decodeLog(Buffer.from(given), name);
   if (bytes[0] !== 0xef && bytes[bytes.indexOf(10) - 1] !== 13) return bytes;
   const copy = Buffer.from(bytes);
   return copy.subarray(0, createNormalizer()(copy, 0, copy.length));
 }
 
-/** Whether a file is UTF-8 with Unix or Windows line endings and no code fence, so that it can be parsed in chunks. */
+/** Whether a file can be parsed in chunks. Its parser validates the UTF-8, which a crash may have cut. */
 function isStreamable(head: Uint8Array): boolean {
-  const start = Buffer.from(head.subarray(0, 100)).toString('latin1');
-  const needsDecoding = /^(\xff\xfe|\xfe\xff|\{\0|\0\{|\s*```)/.test(start);
-  return !needsDecoding && (head.includes(10) || !head.includes(13));
-}
-
-/**
- * Converts a history that was saved in another encoding or copied from a web page. Text that starts with the header is
- * only decoded, because the checksums need its lines unchanged.
- */
-function reencode(bytes: Uint8Array, name: string): Uint8Array {
-  try {
-    const text = decodeText(bytes);
-    // Move the header to the first line, and keep all other lines at their original numbers.
-    return Buffer.from(text.startsWith('{') ? text : stripFormatting(text).replace(/^(\s*\n)([^\n]*\n)/, '$2$1'));
-  } catch (error) {
-    if (!(error instanceof NotTextError)) throw error;
-    throw new HistoryError(name, error.line, error.problem, error.hint);
-  }
+  return !isUtf16(head) && !hasOnlyCarriageReturns(head);
 }
 
 /** Reads a plain or gzipped history file. A plain file is streamed in chunks. Throws HistoryError. */

@@ -1,3 +1,4 @@
+import { decodeLossily } from '../../support/plain-text.js';
 import { maskSecrets } from '../../support/redact.js';
 import { createBoundedLog } from '../hosts/process/bounded-log.js';
 import { createLogWindow, quoteLogTail } from '../hosts/process/log-tail.js';
@@ -48,7 +49,7 @@ export function createOutputCollector({ output: file }: WholeProgram): OutputCol
       if (size <= MAX_PROGRAM_OUTPUT) result.push(Buffer.from(bytes));
     },
     read: () => ({
-      output: size > MAX_PROGRAM_OUTPUT ? undefined : Buffer.concat(result).toString(),
+      output: size > MAX_PROGRAM_OUTPUT ? undefined : decodeLossily(Buffer.concat(result)),
       tail: quoteLogTail(end.text()),
     }),
     listFiles: () => [

@@ -29,7 +29,7 @@ export const THIRTY_SUBMISSIONS: Readonly<
     'pass',
     /^\d+ values compared$/,
   ],
-  '04-utf16.txt': [Buffer.from(CORRECT_OUTPUT, 'utf16le'), 'pass', /^\d+ values compared$/],
+  '04-utf16.txt': [Buffer.from(CORRECT_OUTPUT, 'utf16le'), 'unreadable', /^the file is not text; save it as/],
   '05-log-lines.txt': [
     `Server listening on 50051\n[INFO] branch 1 up\n${CORRECT_OUTPUT}done in 3s\n`,
     'pass',
@@ -82,10 +82,6 @@ export const THIRTY_SUBMISSIONS: Readonly<
     'unreadable',
     /^expected JSON/,
   ],
-  '29-latin-1.txt': [
-    Buffer.from(`Gerät bereit\n${CORRECT_OUTPUT}`, 'latin1'),
-    'unreadable',
-    /^the text is not valid UTF-8 or UTF-16/,
-  ],
-  '30-picture.txt': [Buffer.from([0x89, 0x50, 0x4e, 0x47, 13, 10, 26, 10]), 'unreadable', /^the file is an image/],
+  '29-latin-1.txt': [Buffer.from(`Gerät bereit\n${CORRECT_OUTPUT}`, 'latin1'), 'pass', /^\d+ values compared/],
+  '30-picture.txt': [Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR', 'latin1'), 'unreadable', /^the file is not text/],
 };

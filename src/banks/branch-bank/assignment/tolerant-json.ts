@@ -156,7 +156,7 @@ export function describeTolerantValue(value: TolerantValue): string {
 }
 
 function createTokenizer(file: string, text: string): () => Token {
-  let at = text.startsWith('\uFEFF') ? 1 : 0;
+  let at = 0;
   let line = 1;
   let newline = text.indexOf('\n');
 

@@ -15,7 +15,7 @@ const TRACEBACK = /^\s*Traceback \(most|^\s+File ".*", line \d|^\s+at [\w$.<>/]+
  * first line, and leaves out stack traces.
  */
 export function tokenizeOutput(output: string, context: OutputContext): TokenizedLine[] {
-  const written = output.replace(/^\uFEFF/, '').split(/\r\n|\n|\r/);
+  const written = output.split(/\r\n|\n|\r/);
   let isInTrace = false;
   const lines = written.map((line) => {
     isInTrace = TRACEBACK.test(line) || (isInTrace && /^(?: {4}|\t)/.test(line));

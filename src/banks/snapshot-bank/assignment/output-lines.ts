@@ -9,7 +9,6 @@ export interface SnapshotOutputLine {
 
 export function splitSnapshotOutput(text: string): SnapshotOutputLine[] {
   return text
-    .replace(/^\uFEFF/, '')
     .split(/\r?\n/)
     .map((raw, index) => ({ text: raw.trim(), line: index + 1 }))
     .filter((line) => line.text !== '');

@@ -2,6 +2,7 @@ import { DURATION_UNITS } from '../../../runtime/node-api/duration.js';
 import { collapseRanges } from '../../../support/collapse-ranges.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import { joinWithOr, truncateText } from '../../../support/format-text.js';
+import { escapeUnicodeSpaces } from '../../../support/unicode-spaces.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 
 /** Messages truncate longer lists. */
@@ -69,16 +70,7 @@ export function quoteYamlValue(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a map';
   if (typeof value !== 'string') return String(value);
-  const text = JSON.stringify(truncateText(value, 60, '...'));
-  return text.replace(new RegExp(UNICODE_SPACE, 'gu'), (character) => `\\u${hexCodeOf(character).toLowerCase()}`);
-}
-
-/** Matches a character that is invisible or looks like a space, but that YAML does not treat as whitespace. */
-export const UNICODE_SPACE = /(?! )\p{Zs}|\u200b/u;
-
-/** Returns a character's code as four hexadecimal digits. */
-export function hexCodeOf(character: string): string {
-  return character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  return escapeUnicodeSpaces(JSON.stringify(truncateText(value, 60, '...')));
 }
 
 const UNIT_NAMES: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { hexCodeOf, UNICODE_SPACE } from '../validate/phrases.js';
+import { findUnicodeSpace } from '../../../support/unicode-spaces.js';
 
 /** Reports an error at a text offset. */
 export type ReportYamlError = (offset: number, message: string, expected?: string, nearest?: string) => void;
@@ -6,7 +6,8 @@ export type ReportYamlError = (offset: number, message: string, expected?: strin
 /** Maps the YAML parser's error reasons to a readable message and a fix. */
 const REASONS: readonly [reason: RegExp, message: string, expected: string][] = [
   [/tab characters/, 'the indentation contains a tab', 'spaces: YAML does not allow tabs in indentation'],
-  [/non-printable|null byte/, 'unexpected control character', 'printable text'],
+  [/null byte/, 'unexpected NUL character', 'text in UTF-8, or in UTF-16 with a byte order mark'],
+  [/non-printable/, 'unexpected control character', 'printable text'],
   [/maxDepth/, 'lists and maps are nested too deeply', 'at most 32 levels'],
   [/quoted scalar/, 'unterminated quoted string', 'a closing quote'],
   [
@@ -38,16 +39,22 @@ const REASONS: readonly [reason: RegExp, message: string, expected: string][] = 
 
 /** Reports the first space-like character in a range that YAML does not treat as whitespace. Returns true if found. */
 export function reportUnicodeSpace(text: string, from: number, to: number, report: ReportYamlError): boolean {
-  const [character] = UNICODE_SPACE.exec(text.slice(from, to)) ?? [];
-  if (character === undefined) return false;
-  const name = '\u00a0\u202f'.includes(character) ? 'a no-break space' : 'a character that only looks like a space';
-  report(text.indexOf(character, from), `found ${name} (U+${hexCodeOf(character)})`, 'a plain space, or none');
-  return true;
+  const found = findUnicodeSpace(text.slice(from, to));
+  if (found !== undefined) report(from + found.at, `found ${found.name}`, 'a plain space, or none');
+  return found !== undefined;
 }
 
 /** Reports a parser error with a suggested fix. An unclosed bracket or quote is reported where it was opened. */
 export function reportSyntaxError(text: string, position: number, reason: string, report: ReportYamlError): void {
   if (reportUnicodeSpace(text, text.lastIndexOf('\n', position - 1) + 1, position, report)) return;
+  // Without a plain space after its colon, a key is the start of a text, and the error appears on a later line.
+  const key = /^[\w -]+:(?=\P{ASCII})/mu.exec(text.slice(0, position));
+  if (key !== null && reportUnicodeSpace(text, key.index, key.index + key[0].length + 1, report)) return;
+  const fence = text.search(/^```/m);
+  if (fence >= 0) {
+    report(fence, 'found a Markdown code fence', 'only the YAML between the fences');
+    return;
+  }
   const bracket = /stream within a flow|deficient/.test(reason) ? findUnclosed(text, position) : undefined;
   if (bracket?.character === '"' || bracket?.character === "'") {
     report(bracket.at, 'unterminated quoted string', `a closing ${bracket.character}`);

@@ -1,3 +1,4 @@
+import { findUnicodeSpace } from '../../../support/unicode-spaces.js';
 import { sliceText } from '../../json/field-scanner.js';
 import { type TokenTable, tokenOf, tokenOfBytes, tokenOfText, type ValueToken } from '../../transactions/tokens.js';
 import { LogFormatError } from '../log-format-error.js';
@@ -215,7 +216,7 @@ function peekAfterDispatch(lexer: EdnLexer, keepsTags: boolean): number {
     const c = bytes[lexer.at]!;
     if ((BYTE_CLASS[c]! & 1) !== 0) lexer.at++;
     else if (c === 59) {
-      while (bytes[lexer.at] !== 10 && lexer.at < lexer.end) lexer.at++;
+      while (bytes[lexer.at] !== 10 && bytes[lexer.at] !== 13 && lexer.at < lexer.end) lexer.at++;
     } else if (c === 94) discard(lexer, 1);
     else if (c !== 35) return c === 0 ? checkEndOfInput(lexer) : c;
     else if (bytes[lexer.at + 1] === 95) discard(lexer, 2);
@@ -281,7 +282,17 @@ function isNil({ bytes, isJson, from, at }: EdnLexer): boolean {
   return at - from === 3 && bytes[from + 1] === 105 && bytes[from + 2] === 108;
 }
 
+/** Throws LogFormatError if the word from `from` to the cursor has a Unicode space, which would make it an unknown symbol. */
+export function rejectUnicodeSpace(lexer: EdnLexer, from: number): void {
+  let p = from;
+  while (p < lexer.at && lexer.bytes[p]! < 128) p++;
+  if (p === lexer.at || lexer.bytes[from] === 34 || lexer.bytes[from] === 92) return;
+  const found = findUnicodeSpace(lexerText(lexer, p, lexer.at));
+  if (found !== undefined) throw new LogFormatError(p, `found ${found.name}`, 'expected a plain space, or none');
+}
+
 function readWord(lexer: EdnLexer, word: string): number {
+  rejectUnicodeSpace(lexer, lexer.from);
   const isNumber = /^[+-]?\d/.test(word);
   if (isNumber && word.length > MAX_NUMBER_DIGITS) {
     throw new LogFormatError(

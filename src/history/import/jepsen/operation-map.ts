@@ -7,6 +7,7 @@ import {
   peekEdn,
   peekKeepingTag,
   readEdnScalar,
+  rejectUnicodeSpace,
   skipColon,
   skipForm,
   unexpectedFormError,
@@ -122,7 +123,9 @@ function readOperation(lexer: EdnLexer, op: OperationMap): void {
     const key = c === 58 || c === 34 ? matchKeyword(lexer, NAMES) : -1;
     if (key < 0) {
       if (c === 0 || c === 93) throw unexpectedFormError(lexer, 'a key or }');
+      const from = lexer.at;
       skipForm(lexer);
+      rejectUnicodeSpace(lexer, from);
     } else if ((seen & (1 << key)) !== 0) {
       throw new LogFormatError(
         op.start,
