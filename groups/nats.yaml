@@ -3,10 +3,13 @@ requires: {nats-server: "apt-get install nats-server, or brew install nats-serve
 path: [/opt/homebrew/opt/nats-server/bin, /usr/local/opt/nats-server/bin]
 ports: [client]
 usualPorts: {client: 4222}
+simulatedPassword: ""
 # A password without a user is a token.
 url: nats://{if user:{user.url}:{password.url}@}{unless user:{if password:{password.url}@}}{address.client}
 state: jetstream
-exports: {NATS_URL: "{url}"} # A client learns of the other servers from the first, except behind proxies.
+exports:
+  NATS_URL: "{url}" # A client learns of the other servers from the first, except behind proxies.
+  NATS_TOKEN: "{unless user:{password}}" # The client for Node.js ignores the login in a URL.
 files:
   nats.conf: |
     server_name: {name}
@@ -37,7 +40,13 @@ variants:
     ports: [client, route]
     files:
       cluster.conf: |
-        cluster { name: test, {if proxied:no_advertise: true, }listen: "{listen.route}", routes: [{others group:"nats://{address.route}"}] }
+        cluster {
+          name: test
+          listen: "{listen.route}"
+          {if proxied:no_advertise: true}
+          {if password:authorization { user: route, password: "{password.json}" }}
+          routes: [{others group:"nats://{if password:route:{password.url}@}{address.route}"}]
+        }
     # A candidate that loses the election may never log the winner. An election takes at most 9 s.
     command: (sleep 12 && echo Done waiting for the election) & exec nats-server -c nats.conf
     ready: JetStream cluster (new |new remote )?metadata leader|Done waiting for the election

@@ -3,15 +3,16 @@ requires: {redis-server: "apt-get install redis-server, or brew install redis"}
 path: [/opt/homebrew/opt/redis*/bin, /usr/local/opt/redis*/bin]
 ports: [client]
 usualPorts: {client: 6379}
-url: redis://{if password:{user.url}:{password.url}@}{address.client}{if database:/{database}}
+simulatedPassword: ""
+url: redis://{if password:{if user:{user.url}}{unless user:default}:{password.url}@}{address.client}{if database:/{database}}
 state: redis
-exports: {REDIS_URL: "{url}"}
+exports: {REDIS_URL: "{url}", REDIS_PASSWORD: "{password}"}
 files:
   # With "appendfsync everysec", even the crash of the process loses writes if the disk is slow.
   redis.conf: |
     bind {host}
     port {port.client}
-    protected-mode no
+    protected-mode {if password:yes}{unless password:no}
     appendonly yes
     appendfsync always
     save ""
@@ -63,5 +64,5 @@ failover:
 
 variants:
   - minCount: 2
-    url: redis://{if password:{user.url}:{password.url}@}{if first:{hostname}}{unless first:{host}}:{port.client}{if database:/{database}} # The first URL follows the primary.
-    exports: {REDIS_URL: "redis://{if password:{user.url}:{password.url}@}{hostname}:{port.client}{if database:/{database}}"}
+    url: redis://{if password:{if user:{user.url}}{unless user:default}:{password.url}@}{if first:{hostname}}{unless first:{host}}:{port.client}{if database:/{database}} # The first URL follows the primary.
+    exports: {REDIS_URL: "redis://{if password:{if user:{user.url}}{unless user:default}:{password.url}@}{hostname}:{port.client}{if database:/{database}}"}

@@ -30,7 +30,12 @@ async function pay(message) {
   return { ok: paid !== undefined };
 }
 
-connect({ servers: process.env.NATS_URL, waitOnFirstConnect: true, maxReconnectAttempts: -1 }).then((nats) => {
+connect({
+  servers: process.env.NATS_URL,
+  token: process.env.NATS_TOKEN,
+  waitOnFirstConnect: true,
+  maxReconnectAttempts: -1,
+}).then((nats) => {
   nats.subscribe('payments.create', {
     async callback(_, message) {
       message.respond(JSON.stringify(await pay(message).catch((error) => ({ error: error.message }))));
@@ -39,5 +44,5 @@ connect({ servers: process.env.NATS_URL, waitOnFirstConnect: true, maxReconnectA
   createServer(async (request, response) => {
     const [status, body] = await serve(request).catch((error) => [503, { error: error.message }]);
     response.writeHead(status).end(JSON.stringify(body));
-  }).listen(3000);
+  }).listen(3000, process.env.HOST ?? '127.0.0.1');
 });

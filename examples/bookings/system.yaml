@@ -10,5 +10,6 @@ tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.js
   ports: {http: 3000}
+  env: {HOST: "{host}"}
   migrate: node {folder}/migrate.js
   groups: {postgres: {use: postgres}, nats: {use: nats}}

@@ -42,4 +42,4 @@ createServer(async ({ url }, response) => {
   } catch (error) {
     response.writeHead(503).end(error.message);
   }
-}).listen(process.env.PORT);
+}).listen(process.env.PORT, process.env.HOST ?? '127.0.0.1');

@@ -7,5 +7,5 @@ limits: {patience: 3s} # the service has no background work to wait for
 members:
   command: node {folder}/server.js
   ports: [http]
-  env: {PORT: "{port.http}"}
+  env: {PORT: "{port.http}", HOST: "{host}"}
   groups: {postgres: {use: postgres, schema: ./schema.sql}}

@@ -13,7 +13,6 @@ vary:
 members:
   count: 3
   ports: [client, peer]
-  inheritEnv: [] # which of your variables reach the members
   requires: {etcd: "apt-get install etcd-server, or conda install -c conda-forge etcd"}
   command: >
     {config.program} --name {name} --data-dir {dir}/data --heartbeat-interval 50 --election-timeout 500

@@ -9,7 +9,6 @@ config:
   flags: ""
 members:
   ports: [client]
-  inheritEnv: [] # which of your variables reach the members
   requires: {mariadbd: apt-get install mariadb-server}
   nonRoot: true
   files:

@@ -12,7 +12,6 @@ vary:
 members:
   count: 3
   ports: [client, route]
-  inheritEnv: [] # which of your variables reach the members
   requires: {nats-server: apt-get install nats-server}
   files:
     nats.conf: |

@@ -9,7 +9,6 @@ config:
   flags: ""
 members:
   ports: [client]
-  inheritEnv: [] # which of your variables reach the members
   requires:
     initdb: &postgresql apt-get install postgresql, or conda install -c conda-forge postgresql
     postgres: *postgresql

@@ -6,7 +6,6 @@ config:
   wait: false # whether a write is confirmed with WAIT on the replica
 members:
   count: 6
-  inheritEnv: [] # which of your variables reach the members
   shards: 3
   ports: [client, bus]
   requires: {redis-server: "apt-get install redis-server, or conda install -c conda-forge redis-server"}

@@ -7,7 +7,6 @@ config:
 members:
   count: 3
   ports: [client]
-  inheritEnv: [] # which of your variables reach the members
   requires: {redis-server: "apt-get install redis-server, or conda install -c conda-forge redis-server"}
   # Sentinel rewrites these files when the primary changes, so a restarted member keeps its role.
   files:

@@ -64,5 +64,5 @@ start().then((boss) => {
         }));
         socket.write(`${JSON.stringify(reply)}\n`);
       });
-  }).listen(process.argv[2], '0.0.0.0');
+  }).listen(process.argv[2], process.argv[3]);
 });

@@ -12,7 +12,7 @@ tolerates: {crashes: true, loss: true}
 limits: {patience: 10m}
 members:
   ports: [client]
-  command: exec node {folder}/server.cjs {port.client}
+  command: exec node {folder}/server.cjs {port.client} {host}
   stopSignal: SIGTERM
   groups:
     db: {use: postgres}

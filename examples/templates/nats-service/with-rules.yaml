@@ -7,7 +7,6 @@ adapter: ./test/adapter.ts
 tolerates: {crashes: true, loss: true}
 members:
   count: 2
-  inheritEnv: [] # which of your variables reach the members
   env: {INSTANCE: "{name}", OPENING_BALANCES: "{config.balances}"}
   # Each run then tests the current sources, and a bundle starts fastest. With cd, it is the same in every checkout.
   install: cd {folder}/src && esbuild service.ts --bundle --platform=node --outfile={dir}/main.cjs

@@ -19,7 +19,7 @@ createServer(async (request, response) => {
   } catch (error) {
     return response.writeHead(503).end(String(error));
   }
-}).listen(Number(process.env.PORT), process.env.HOST);
+}).listen(Number(process.env.PORT), process.env.HOST ?? '127.0.0.1');
 
 /** Orders leave the outbox only when the worker has confirmed them, so it gets each one at least once. */
 async function relayOutbox(): Promise<void> {

@@ -28,6 +28,7 @@ export async function inTransaction<Result>(work: (db: PoolClient) => Promise<Re
 export function connectToBroker(): Promise<NatsConnection> {
   return connect({
     servers: process.env.NATS_URL,
+    token: process.env.NATS_TOKEN,
     waitOnFirstConnect: true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 500,

@@ -4,7 +4,7 @@ import { followAnnouncements, startAnnouncing } from './feed';
 import { openBucket } from './store';
 
 /** `INSTANCE` must be unique, and the same after a restart. */
-const { NATS_URL = 'localhost:4222', INSTANCE = 'default', OPENING_BALANCES = '{}' } = process.env;
+const { NATS_URL = 'localhost:4222', NATS_TOKEN, INSTANCE = 'default', OPENING_BALANCES = '{}' } = process.env;
 
 /** Answers the requests to an endpoint, one at a time. */
 async function serve<Body>(requests: AsyncIterable<ServiceMsg>, handle: (body: Body) => Promise<object>) {
@@ -20,6 +20,7 @@ async function serve<Body>(requests: AsyncIterable<ServiceMsg>, handle: (body: B
 async function main(): Promise<void> {
   const nats = await connect({
     servers: NATS_URL,
+    token: NATS_TOKEN,
     waitOnFirstConnect: true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 200,

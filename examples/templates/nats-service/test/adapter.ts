@@ -4,7 +4,7 @@ import type { Adapter, Cluster } from 'touchstone';
 const timeout = 1500;
 
 function connectToBroker({ groups }: Cluster): Promise<NatsConnection> {
-  return connect({ servers: groups.broker[0].url, reconnect: false, timeout });
+  return connect({ servers: groups.broker[0].url, token: process.env.NATS_TOKEN, reconnect: false, timeout });
 }
 
 /** Throws after an error or a timeout. Touchstone then allows that the request may or may not have taken effect. */

@@ -40,11 +40,12 @@ export function createAddressWriter(repository: Repository, targets: AddressTarg
         if (target?.service.port !== Number(port)) return all;
         return `host=${within(target, '{host}')}${between} port=${within(target, `{port.${portOf(target)}}`)}`;
       })
-      .replace(ADDRESS, (all, host, port, bare) => {
+      .replace(ADDRESS, (all, host, port, bare, at: number, whole: string) => {
         const target = findTarget(host ?? bare);
         if (target === undefined || target.service.port !== Number(port ?? target.service.store?.port[1] ?? 80))
           return all;
-        return within(target, `{address.${portOf(target)}}`);
+        const login = whole.endsWith('://', at) ? formatGeneratedLogin(target) : '';
+        return within(target, `${login}{address.${portOf(target)}}`);
       });
   }
 
@@ -104,6 +105,11 @@ export function createAddressWriter(repository: Repository, targets: AddressTarg
   }
 
   return { writeVariables, writeCommand };
+}
+
+/** Compose leaves such a store open, so its URLs lack the password that the group generates. */
+function formatGeneratedLogin({ service: { store }, login }: AddressTarget): string {
+  return store?.urlLogin !== undefined && login.password === undefined ? `{if password:${store.urlLogin}@}` : '';
 }
 
 /** These placeholders bring their own quotes, which would cancel those around them. */

@@ -9,6 +9,8 @@ export interface StoreImage {
   /** The variables and the flags that set each part of the login. The first that is set counts. */
   login: { [Key in keyof GroupLogin]: string[] };
   /** The image can also run these programs, and is then a job. */
+  /** Set if the image needs no login. It is the template of the generated one in a URL. */
+  urlLogin?: string;
   clients: RegExp;
 }
 
@@ -40,6 +42,7 @@ const STORES: StoreImage[] = [
     names: /^(redis(-stack(-server)?)?|valkey|keydb|dragonfly)$/,
     port: ['client', 6379],
     login: { password: ['--requirepass', 'REDIS_PASSWORD', 'VALKEY_PASSWORD'] },
+    urlLogin: 'default:{password.url}',
     clients: /\b(redis|valkey)-cli\s/,
   },
   {
@@ -47,6 +50,7 @@ const STORES: StoreImage[] = [
     names: /^nats(-server)?$/,
     port: ['client', 4222],
     login: { user: ['--user'], password: ['--pass', '--auth'] },
+    urlLogin: '{password.url}',
     clients: /\bnats (stream|kv)\s/,
   },
 ];

@@ -37,6 +37,11 @@ export function writeStoreGroup(repository: Repository, { service, group, login 
       ...(aliases.length > 0
         ? [`If your code has another of its names built in, add hosts: [${aliases.join(', ')}]`]
         : []),
+      ...(store!.urlLogin !== undefined && login.password === ''
+        ? [
+            `It is open, because your service gets no password. Once it reads {first ${group}:{password}} from a variable, remove "password".`,
+          ]
+        : []),
       ...settings.comments,
     ],
     todos: [
@@ -90,6 +95,27 @@ function referToSecret(repository: Repository, { mounts, contents }: PlannedServ
   return mounts[path] ? `{file:${formatRepositoryPath(repository, mounts[path])}}` : contents[path];
 }
 
+/** Whether an application gets the store's address in a form that cannot carry a password. */
+function cannotLogIn(
+  repository: Repository,
+  { role, variables, start }: PlannedService,
+  store: PlannedService,
+): boolean {
+  if (role === 'store') return false;
+  const values = Object.entries(variables).map(
+    ([name, value]) => [name, revealEnvReferences(repository, value)] as const,
+  );
+  const words = [...values.map(([, value]) => value), start.serve ?? ''].flatMap((text) => text.split(/[\s,='"]/));
+  // The NATS client of Node.js ignores the login in a URL.
+  const ignoresUrlLogin =
+    store.store!.use === 'nats' && /\b(?:node|npm|npx|yarn|pnpm|tsx|bun)\b/.test(start.serve ?? '');
+  return [store.name, ...store.aliases].some(
+    (host) =>
+      values.some(([name, value]) => value === host && /HOST|SERVER|ADDR/i.test(name)) ||
+      words.some((word) => word === `${host}:${store.port}` || (ignoresUrlLogin && word.includes(`//${host}`))),
+  );
+}
+
 export function findStoreLogin(repository: Repository, service: PlannedService, all: PlannedService[]): GroupLogin {
   const { store, container, variables } = service;
   const flags = [...container.entrypoint, ...container.command, variables.REDIS_ARGS].join(' ');
@@ -105,6 +131,7 @@ export function findStoreLogin(repository: Repository, service: PlannedService, 
   const first = (names: string[] = []) => names.map(read).find(Boolean);
   let [user, password, database] = [store!.login.user, store!.login.password, store!.login.database].map(first);
   if (variables.POSTGRES_HOST_AUTH_METHOD === 'trust') password = '';
+  if (store!.urlLogin !== undefined && all.some((other) => cannotLogIn(repository, other, service))) password ??= '';
   if (store!.use === 'mysql') {
     // A group has one login, so it is the one that the applications use.
     const values = all.flatMap((other) => (other.role === 'application' ? Object.entries(other.variables) : []));

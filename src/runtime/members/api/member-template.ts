@@ -73,9 +73,13 @@ function expandBlock(body: string, block: string, scope: TemplateScope, group?: 
     // The body is expanded in either case, so that a mistake in it is always found.
     const text = expandMemberTemplate(body, scope);
     const holds = Boolean(
-      { ...member, first: member.index === 0, joining: scope.isJoining, proxied: scope.isProxied }[
-        condition as Condition
-      ],
+      {
+        password: cluster.password,
+        ...member,
+        first: member.index === 0,
+        joining: scope.isJoining,
+        proxied: scope.isProxied,
+      }[condition as Condition],
     );
     return holds === (keyword === 'if') ? text : '';
   }

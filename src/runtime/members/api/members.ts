@@ -25,6 +25,8 @@ export interface HealthCheck {
 /** Servers that one template describes, as written under `members` in a system file. See docs/clusters.md. */
 export interface MemberGroupSection extends GroupLogin {
   count?: number;
+  /** The default of `password` in the simulator. */
+  simulatedPassword?: string;
   /** Names, or fixed numbers by name. A list of numbers has one for each member. */
   ports?: string[] | Record<string, number | number[]>;
   /** In the simulator, these numbers also lead to the ports of the same names. */
@@ -73,7 +75,7 @@ export interface MemberGroupSection extends GroupLogin {
 export interface MembersSection extends MemberGroupSection {
   groups?: Record<string, MemberGroupSection>;
   network?: 'separate' | 'shared';
-  /** The names of the caller's variables that reach the members. By default, all do. */
+  /** The names of the caller's variables that reach the members and the adapter, besides the basic ones. */
   inheritEnv?: string[];
   adapterSimulator?: 'auto' | 'native';
   timeout?: string;

@@ -351,6 +351,8 @@ export function adviseOnEarlyExit(why: string): string {
     return '\nEach port must come from members.ports. If it does, another program has just taken it, so run again.';
   if (/password authentication failed|Access denied for user|database ".*" does not exist/.test(why))
     return '\nIf the program has a login of its own, give the group that "user", "password" and "database".';
+  if (/NOAUTH|Authentication required|Authorization.Violation/i.test(why))
+    return '\nIn real time, Redis and NATS have a generated password. It is in REDIS_URL and NATS_URL, and also in REDIS_PASSWORD and NATS_TOKEN, because some clients ignore it in a URL. In Node.js, pass "token: process.env.NATS_TOKEN" to connect().';
   return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
 }
 

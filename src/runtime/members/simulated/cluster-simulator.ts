@@ -14,7 +14,7 @@ import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { parseConsoleCall } from '../api/console-protocol.js';
 import { listFailoverGroups } from '../api/failover.js';
 import { assignMemberPorts, requestMemberPorts } from '../api/member-ports.js';
-import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan } from '../api/members.js';
+import { type Cluster, MEMBER_EVENT_VARIABLES, type MembersPlan, mapMemberGroups } from '../api/members.js';
 import { assembleCluster, listGroupHosts, listTerminalMembers, planMembers } from '../cluster-layout.js';
 import { createEventSplitter, findEmptyEventFiles } from '../event-files.js';
 import { createReplyLosses } from '../lost-replies.js';
@@ -40,6 +40,13 @@ export interface SimulatedClusterOptions extends Omit<AdapterSettings, 'adapter'
 
 /** Nothing can reach a simulated member, and with one password all seeds share the result of `install`. */
 const SIMULATED_PASSWORD = 'c0ffee00'.repeat(4);
+
+function withSimulatedPasswords(plan: MembersPlan): MembersPlan {
+  const members = mapMemberGroups(plan.members, ({ password, simulatedPassword }) => ({
+    password: password ?? simulatedPassword,
+  }));
+  return { ...plan, members };
+}
 
 /** Simulates a system with `members`. Each member is a machine under the native link, and the adapter has one more. */
 export function createClusterSimulator(
@@ -260,7 +267,13 @@ function placeMembers(
     dir: NATIVE_DATA_FOLDER,
   }));
   const primaryHosts = listFailoverGroups(plan.members).map((group, i) => [group, `10.77.${i}.3`] as const);
-  const cluster = assembleCluster(plan, members, config, SIMULATED_PASSWORD, Object.fromEntries(primaryHosts));
+  const cluster = assembleCluster(
+    withSimulatedPasswords(plan),
+    members,
+    config,
+    SIMULATED_PASSWORD,
+    Object.fromEntries(primaryHosts),
+  );
   const floating = Object.fromEntries(primaryHosts.map(([group, host]) => [host, cluster.groups[group]![0]!.name]));
   const setups = planned.map(({ group }, i) => ({
     plan,

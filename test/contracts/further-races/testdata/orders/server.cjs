@@ -41,7 +41,7 @@ const QUEUES = {
     };
   },
   async nats() {
-    const nats = await require('nats').connect({ servers: NATS_URL });
+    const nats = await require('nats').connect({ servers: NATS_URL, token: process.env.NATS_TOKEN });
     return {
       add: (id) => nats.publish('jobs', String(id)),
       work: () => nats.subscribe('jobs', { callback: (_, message) => pack(message.string()) }),

@@ -2,7 +2,12 @@
 import { connect } from 'nats';
 
 const bug = process.argv[2];
-const nats = await connect({ servers: process.env.NATS_URL, maxReconnectAttempts: -1, waitOnFirstConnect: true });
+const nats = await connect({
+  servers: process.env.NATS_URL,
+  token: process.env.NATS_TOKEN,
+  maxReconnectAttempts: -1,
+  waitOnFirstConnect: true,
+});
 const jetStream = nats.jetstream();
 
 async function retry(work) {

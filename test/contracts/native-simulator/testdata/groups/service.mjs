@@ -2,7 +2,12 @@
 import { connect } from 'nats';
 
 const { NATS_URL, REDIS_URL, DATABASE_URL } = process.env;
-const nats = await connect({ servers: NATS_URL, maxReconnectAttempts: -1, reconnectTimeWait: 200 });
+const nats = await connect({
+  servers: NATS_URL,
+  token: process.env.NATS_TOKEN,
+  maxReconnectAttempts: -1,
+  reconnectTimeWait: 200,
+});
 const stores = [await openStream(), REDIS_URL && (await openRedis()), DATABASE_URL && (await openTable())].filter(
   Boolean,
 );

@@ -85,6 +85,7 @@ async function relay() {
 async function main() {
   const nats = await connect({
     servers: NATS_URL,
+    token: process.env.NATS_TOKEN,
     waitOnFirstConnect: true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 100,

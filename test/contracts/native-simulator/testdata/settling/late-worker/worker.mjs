@@ -2,6 +2,6 @@
 import { connect } from 'nats';
 
 await new Promise((resolve) => setTimeout(resolve, 5000));
-const nats = await connect({ servers: process.env.NATS_URL });
+const nats = await connect({ servers: process.env.NATS_URL, token: process.env.NATS_TOKEN });
 nats.subscribe('likes.added', { callback: (_, message) => nats.publish('likes.counted', message.data) });
 console.log('subscribed');

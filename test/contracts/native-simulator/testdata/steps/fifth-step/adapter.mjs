@@ -1,7 +1,7 @@
 import { connect } from 'nats';
 
 export default {
-  open: () => connect({ servers: process.env.NATS_URL }),
+  open: () => connect({ servers: process.env.NATS_URL, token: process.env.NATS_TOKEN }),
   close: (nats) => nats.close(),
   async invoke(nats, { type, id }) {
     if (type === 'send')

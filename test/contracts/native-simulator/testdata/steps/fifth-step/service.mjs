@@ -2,7 +2,12 @@
 import { connect } from 'nats';
 
 const stages = ['scan', 'weigh', 'label', 'sort', 'load'];
-const nats = await connect({ servers: process.env.NATS_URL, maxReconnectAttempts: -1, reconnectTimeWait: 100 });
+const nats = await connect({
+  servers: process.env.NATS_URL,
+  token: process.env.NATS_TOKEN,
+  maxReconnectAttempts: -1,
+  reconnectTimeWait: 100,
+});
 const [js, manager] = [nats.jetstream(), await nats.jetstreamManager()];
 const retry = async (action) => {
   for (;;)

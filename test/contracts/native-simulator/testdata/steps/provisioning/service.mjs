@@ -1,7 +1,7 @@
 // A tenant is a stream and a consumer. A crash between the two calls leaves half of it.
 import { connect } from 'nats';
 
-const nats = await connect({ servers: process.env.NATS_URL, maxReconnectAttempts: -1 });
+const nats = await connect({ servers: process.env.NATS_URL, token: process.env.NATS_TOKEN, maxReconnectAttempts: -1 });
 const manager = await nats.jetstreamManager();
 const serve = (subject, handle) =>
   nats.subscribe(subject, {

@@ -1,7 +1,7 @@
 // The consumer acknowledges before it works, so a crash in between loses the order.
 import { connect } from 'nats';
 
-const nats = await connect({ servers: process.env.NATS_URL, maxReconnectAttempts: -1 });
+const nats = await connect({ servers: process.env.NATS_URL, token: process.env.NATS_TOKEN, maxReconnectAttempts: -1 });
 const [js, manager] = [nats.jetstream(), await nats.jetstreamManager()];
 await manager.streams.add({ name: 'ORDERS', subjects: ['orders.*'] });
 await manager.consumers.add('ORDERS', { durable_name: 'shipper', ack_policy: 'explicit' });

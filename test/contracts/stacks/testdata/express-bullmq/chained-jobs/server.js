@@ -5,7 +5,7 @@ const { Pool } = require('pg');
 
 const db = new Pool({ connectionString: process.env.DATABASE_URL });
 const { hostname, port } = new URL(process.env.REDIS_URL);
-const connection = { host: hostname, port: Number(port) };
+const connection = { host: hostname, port: Number(port), password: process.env.REDIS_PASSWORD };
 const queue = new Queue('work', { connection, defaultJobOptions: { removeOnComplete: true } });
 
 async function work({ name }) {
