@@ -68,8 +68,6 @@ export interface Report {
   remarks?: readonly string[];
   /** Quotes an exception that a member printed, for a search, which omits the warnings of its failing run. */
   printedException?: string | undefined;
-  /** Those of the remarks that name the secrets in a saved file. */
-  secretRemarks?: readonly string[];
   /** Properties that `--black-box` assumes, because only the nodes' local events could confirm them. */
   onTrust?: readonly string[];
   /** What the run exercised. Absent if there is no history. */
@@ -102,8 +100,7 @@ export interface Report {
 export function caveatsOf(report: Report): string[] {
   const { onTrust = [], remarks = [], obligations = [], valuesCompared, broken, exercise, verdict, where } = report;
   // What a run has not exercised only distracts from the reason why it never began.
-  if (broken !== undefined && exercise && exercise.operations.due === exercise.operations.neverStarted)
-    return secretNotesOf(report);
+  if (broken !== undefined && exercise && exercise.operations.due === exercise.operations.neverStarted) return [];
   const assumed = onTrust.length === 0 ? [] : [`Assumed, not checked: ${onTrust.join('; ')}.`];
   const compared =
     valuesCompared === undefined ? [] : [`Compared ${pluralize(valuesCompared, 'value')} of the output.`];
@@ -130,10 +127,7 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   return more > 0 ? [...lines, `--json lists ${more} more.`] : lines;
 }
 
-/** Returns the caveats that are shown even where the others would distract. */
-export function secretNotesOf({ secretRemarks = [] }: Report): string[] {
-  return secretRemarks.map((remark) => `Note: ${remark}.`);
-}
+export const secretNotesOf = (_report: Report): string[] => [];
 
 export function formatExpectedVerdict(expected: ExpectedVerdict): string {
   return typeof expected === 'string' ? expected : `fail: ${expected.fail.join(', ')}`;

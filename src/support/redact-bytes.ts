@@ -1,11 +1,12 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { createMasker, currentMasker, listSecrets } from './redact.js';
+import { closeSync, constants, fstatSync, lstatSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { currentMasker } from './redact.js';
 
 /** Applies the masker to streams and files. Latin-1 maps bytes to characters one to one, so binary data passes unchanged. */
 
 /** Overwrites the secrets in `bytes` with `*`, so that the offsets in a data file stay valid. */
-export function maskSecretBytes(bytes: Buffer): Buffer {
-  for (const form of currentMasker().forms)
+export function maskSecretBytes(bytes: Buffer, forms = currentMasker().forms): Buffer {
+  for (const form of forms)
     for (let at = bytes.indexOf(form); at >= 0; at = bytes.indexOf(form, at + 1))
       bytes.fill('*', at, at + Buffer.byteLength(form));
   return bytes;
@@ -29,25 +30,38 @@ export function createStreamRedactor(): (chunk?: Buffer) => Buffer {
 
 const CHUNK_BYTES = 2 ** 20;
 
-/** Returns the names of the secrets in a file. A short number is ignored, because any history has it by chance. */
-export function findSecretsInFile(path: string): string[] {
-  const sought = listSecrets()
-    .filter(({ name, value }) => name !== undefined && !/^\d{1,6}$/.test(value))
-    .map((secret) => ({ name: secret.name!, ...createMasker([secret]) }));
-  if (sought.length === 0 || !statSync(path, { throwIfNoEntry: false })?.isFile()) return [];
-  const found = new Set<string>();
-  const chunk = Buffer.allocUnsafe(CHUNK_BYTES + (currentMasker().forms[0]?.length ?? 0));
-  const file = openSync(path, 'r');
+/** Overwrites the secrets in the files of a folder that a program has written. It follows no link. */
+export function maskSecretsInFolder(folder: string): void {
+  if (currentMasker().distinctive.length === 0 || !lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) return;
+  for (const entry of attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) maskSecretsInFolder(path);
+    else if (entry.isFile()) attempt(() => maskSecretsInFile(path));
+  }
+}
+
+function maskSecretsInFile(path: string): void {
+  const file = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
+    // A hard link leads to a file of the user's.
+    if (fstatSync(file).nlink > 1) return;
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES + 4 * currentMasker().distinctive[0]!.length);
     for (let at = 0; ; at += CHUNK_BYTES) {
-      const text = chunk.toString('latin1', 0, readSync(file, chunk, 0, chunk.length, at));
-      if (text === '') return [...found].sort();
-      // A text may have been shortened before it was recorded.
-      for (const { name, forms, mask } of sought)
-        if (!found.has(name) && forms.some((form) => text.includes(form.slice(0, 16))) && mask(text) !== text)
-          found.add(name);
+      const chunk = buffer.subarray(0, readSync(file, buffer, 0, buffer.length, at));
+      if (chunk.length === 0) return;
+      const masked = maskSecretBytes(Buffer.from(chunk), currentMasker().distinctive);
+      if (!masked.equals(chunk)) writeSync(file, masked, 0, masked.length, at);
     }
   } finally {
     closeSync(file);
+  }
+}
+
+/** The program may have removed a file, or made it unreadable. */
+function attempt<Result>(action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
   }
 }

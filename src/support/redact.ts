@@ -1,6 +1,6 @@
 /**
- * The declared secrets of a process: those in its environment, and those that a run adds. Patterns, histories and checkers get raw
- * text, so a secret cannot change a verdict. Text is masked where it leaves: when a log is saved, and in
+ * The declared secrets of a process: those in its environment, and those that a run adds. Patterns get raw text, so a secret
+ * cannot change a run. Text is masked where it leaves: when a log is saved, in secret-placeholders.ts for a history, and in
  * src/history/output-masking.ts for a report. The HTML page's script includes this module, and knows no secrets.
  */
 
@@ -22,7 +22,7 @@ export function redactUrls(text: string): string {
 
 const SECRET_NAME = '(?:password|passwd|secret|token|_pass|_pwd|_key)';
 const SECRET_VARIABLE = new RegExp(
-  `(?:${SECRET_NAME}|passphrase|apikey)$|(?:^|_)(?:password|secret|token|api_key)_`,
+  `(?:${SECRET_NAME}|passphrase|apikey|credentials?|_pat|_pw|_auth|_dsn|^pass)$|(?:^|_)(?:password|secret|token|(?:api|access|private)_key)_`,
   'i',
 );
 /** The end of a name such as PASSWORD_FILE, which only describes a secret. */
@@ -33,6 +33,16 @@ const PASSWORDS = new RegExp(
   `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=(?!>)|"?: +)|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
   'gi',
 );
+
+/** The token in a URL's login, a private key, a JSON Web Token, or a token with the prefix of a well-known issuer. */
+const TOKENS =
+  /(?<=\b(?:https?|nats|tls|wss?):\/\/)[^\s:/@]+(?=@)|-----BEGIN [A-Z ]*PRIVATE KEY-----.+|\b(?:eyJ[\w-]+\.eyJ[\w.-]+|(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk-|[rs]k_(?:live|test)_|AKIA)[\w-]{16,})/gs;
+
+/** Returns the whole value of a variable with a secret name, and the passwords and tokens within any value. */
+export function findVariableSecrets(name: string, text: string): string[] {
+  const whole = SECRET_VARIABLE.test(name) && !SETTING_VARIABLE.test(name) ? [text.trim()] : [];
+  return [...whole, ...findPasswords(text), ...(text.match(TOKENS) ?? [])];
+}
 
 /** Returns the passwords that a command, a URL or a connection string spells out. References to variables are left out. */
 export function findPasswords(text: string): string[] {
@@ -75,6 +85,9 @@ export const WORD_OR_NUMBER = /^(?:[a-z]{1,10}|\d{1,10})$/i;
 /** The shortest part of a secret that is masked: one of its lines, or what is left of it beside an ellipsis. */
 const MIN_PART_LENGTH = 6;
 
+/** Each run in real time generates passwords. Only the latest are kept, so that a long search does not slow down. */
+const MAX_GENERATED = 500;
+
 const secrets = new Map<string, Secret>();
 let masker: ReturnType<typeof createMasker> | undefined;
 
@@ -86,14 +99,14 @@ export function addSecrets(added: readonly Secret[]): void {
     if (secret.value.trim() !== '')
       secrets.set(secret.value, { ...(known ?? secret), isIssued: known?.isIssued || secret.isIssued, isCommon });
   }
+  if (secrets.size <= MAX_GENERATED) return;
+  const generated = listSecrets().filter(({ name }) => name === undefined);
+  for (const { value } of generated.slice(0, -MAX_GENERATED)) secrets.delete(value);
 }
 
-/** Adds the values of variables with secret names, and the passwords within any value. */
 export function addSecretVariables(variables: Readonly<Record<string, string | undefined>>, isIssued?: boolean): void {
-  for (const [name, text = ''] of Object.entries(variables)) {
-    const whole = SECRET_VARIABLE.test(name) && !SETTING_VARIABLE.test(name) ? [text.trim()] : [];
-    addSecrets([...whole, ...findPasswords(text)].map((value) => ({ value, name, isIssued })));
-  }
+  for (const [name, text = ''] of Object.entries(variables))
+    addSecrets(findVariableSecrets(name, text).map((value) => ({ value, name, isIssued })));
 }
 
 /** Forgets all secrets except those in the environment. */

@@ -155,9 +155,6 @@ async function search(
   const savedRuns = new Map<number, Report>();
   const onSaved = (report: Report, history: History | undefined): void => {
     if (report.history !== undefined) histories.set(report.seed, report.history);
-    for (const remark of report.secretRemarks ?? [])
-      if (![...savedRuns.values()].some((run) => run.secretRemarks?.includes(remark)))
-        context.onNotice(`Note: ${remark}.`);
     savedRuns.set(report.seed, report);
     hooks.onSaved?.(report, history);
   };

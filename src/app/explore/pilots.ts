@@ -101,7 +101,7 @@ export async function readDeclaredProfile(
 ): Promise<SystemProfile> {
   const kinds = listInjectableFaults(pilot, { ...faults, ...(isAlone && { partition: false }) }, context.onNotice);
   const endLoading = beginActivity({ label: 'preparing', text: 'loading the adapter' });
-  const features = await readAdapterFeatures(pilot.definition.cluster!.adapter)
+  const features = await readAdapterFeatures(pilot.definition.cluster!)
     .catch((error: Error) => {
       throw fileSystemErrorMessage(error) === undefined ? new UsageError(`${error.message}.`) : error;
     })

@@ -2,8 +2,9 @@ import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /**
- * Creates a directory and its missing parents, and returns the ones it created, outermost first. `mkdirSync` with
- * `recursive` is avoided because it hangs on file systems that allow no new directories, such as /proc.
+ * Creates a directory and its missing parents, and returns the ones it created, outermost first. They are private, because
+ * results hold the data of the system under test. `mkdirSync` with `recursive` is avoided because it hangs on file systems
+ * that allow no new directories, such as /proc.
  */
 export function makeDirectories(path: string): string[] {
   const missing: string[] = [];
@@ -21,7 +22,7 @@ export function makeDirectories(path: string): string[] {
 /** Returns false if a concurrent run created the directory first. */
 function tryMkdir(directory: string): boolean {
   try {
-    mkdirSync(directory);
+    mkdirSync(directory, { mode: 0o700 });
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -6,8 +6,11 @@ import { type JoinGrant, redeemTicket } from '../../runtime/hosts/process/join/r
 import { type ServeOutcome, serveNode } from '../../runtime/hosts/process/join/serve-node.js';
 import { JoinRefusedError, parseTicket } from '../../runtime/hosts/process/join/ticket.js';
 import { type NodeCommand, nodeCommandLine } from '../../runtime/hosts/process/node-command.js';
+import { dataFolderOf } from '../../runtime/hosts/process/node-launcher.js';
 import { type BrokerAddress, parseBrokerAddress } from '../../runtime/nats/address.js';
+import { inheritForNode } from '../../support/inherited-variables.js';
 import { VERSION } from '../../support/package-root.js';
+import { maskSecretsInFolder } from '../../support/redact-bytes.js';
 import type { System } from '../../systems/api/system.js';
 import { UsageError } from '../usage-error.js';
 
@@ -39,16 +42,18 @@ export async function joinRun(options: JoinRunOptions): Promise<ServeOutcome> {
   });
   const program = command === undefined ? findProgram(grant, system) : { command };
   const folder = resolve(options.out, `join-${ticket.run}-${ticket.node}`);
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
   log(`Joined a run of ${grant.system} at ${grant.url} as ${ticket.node}. Logs and data: ${folder}`);
-  return serveNode({
+  const served = serveNode({
     ticket,
     grant,
     command: nodeCommandLine(program, system?.file ?? grant.system),
+    environment: inheritForNode(system?.node?.inheritEnv),
     folder,
     log,
     signal,
   });
+  return served.finally(() => maskSecretsInFolder(dataFolderOf(folder, ticket.node)));
 }
 
 function parseJoinAddress(address: string, isFlag: boolean): BrokerAddress {

@@ -16,10 +16,8 @@ import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { LinkLimitError } from '../../runtime/hosts/sim/not-simulable-error.js';
-import { PROGRAM_OUTPUT_FILE } from '../../runtime/program/program-io.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { findSecretsInFile } from '../../support/redact-bytes.js';
 import { publishWork } from '../../support/work-channel.js';
 import type { AppContext } from '../context.js';
 import { asPathArgument } from '../options/command-line.js';
@@ -177,23 +175,11 @@ export function reportRun(
 ): Report {
   const { scenario } = result;
   const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
-  const output = scenario.program && result.history && join(dirname(result.history), PROGRAM_OUTPUT_FILE);
-  const rawFiles = { history: result.history, 'packet capture': request.pcap, [`file ${PROGRAM_OUTPUT_FILE}`]: output };
-  const secretRemarks = Object.entries(rawFiles).flatMap(([kind, path]) => {
-    const names = path === undefined ? [] : findSecretsInFile(path);
-    return names.length === 0 ? [] : `the ${kind} is not masked, and holds a secret from ${names.join(', ')}`;
-  });
   const skipped = scenario.trials && request.checkers.length > 0 ? ['added checkers do not run on trials'] : [];
   const dataFindings = mergeDataFindings(result, screened, hooks.knownFindings);
   const fullReport = {
     ...baseReport,
-    remarks: [
-      ...(baseReport.remarks ?? []),
-      ...skipped,
-      ...(result.host === 'sim' ? [] : noteRealTimeRun(scenario)),
-      ...secretRemarks,
-    ],
-    secretRemarks,
+    remarks: [...(baseReport.remarks ?? []), ...skipped, ...(result.host === 'sim' ? [] : noteRealTimeRun(scenario))],
     file: (screened ?? result).scenario.file,
     ...(dataFindings.length > 0 && { dataFindings }),
     ...(screened !== undefined && { findingFile: scenario.file }),

@@ -17,6 +17,7 @@ import { adviseJvmFlags } from '../../runtime/members/simulated/jvm-advice.js';
 import type { Transport } from '../../runtime/node-api/transport.js';
 import { withActivity } from '../../support/activity.js';
 import { addIfAbsent } from '../../support/collections.js';
+import { inheritForMember } from '../../support/inherited-variables.js';
 import type { AppContext } from '../context.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
@@ -39,12 +40,14 @@ export function createProgramPreparer(
       prepareForMembers(scenario);
       // Other flags would change the schedule of a recorded or kept run.
       const isPinned = scenario.isRecorded || scenario.kept !== undefined;
-      const advice = isPinned ? undefined : adviseJvmFlags(scenario.members, scenario.config, process.env);
+      const advice = isPinned
+        ? undefined
+        : adviseJvmFlags(scenario.members, scenario.config, inheritForMember(scenario.members.members.inheritEnv));
       if (advice !== undefined && addIfAbsent(advised, advice)) onNotice(advice);
     }
     for (const { run } of scenarioProcesses(scenario)) {
       if (!('command' in run)) continue;
-      const { command, transport = 'nats' } = run;
+      const { command, transport = 'nats', inheritEnv } = run;
       const key = JSON.stringify([host.kind, scenario.simulator, command, transport]);
       try {
         if (!prepared.has(key)) {
@@ -52,8 +55,8 @@ export function createProgramPreparer(
           else
             withActivity('preparing', `${basename(command[0]!)} for the simulator`, () =>
               runsNatively(scenario, run)
-                ? prepareForNativeLink(command)
-                : prepareForSimulator(command, transport, onNotice),
+                ? prepareForNativeLink(command, inheritEnv)
+                : prepareForSimulator(command, transport, inheritEnv, onNotice),
             );
         }
       } catch (error) {
@@ -88,19 +91,24 @@ function rejectModule([program]: readonly string[]): void {
     );
 }
 
-function prepareForNativeLink(command: readonly string[]): void {
+function prepareForNativeLink(command: readonly string[], inheritEnv: readonly string[] | undefined): void {
   findNativeLink();
-  prepareNativeProgram(command);
+  prepareNativeProgram(command, inheritEnv);
 }
 
-function prepareForSimulator(command: readonly string[], transport: Transport, onNotice: AppContext['onNotice']): void {
+function prepareForSimulator(
+  command: readonly string[],
+  transport: Transport,
+  inheritEnv: readonly string[] | undefined,
+  onNotice: AppContext['onNotice'],
+): void {
   const go = parseGoRunCommand(command);
   if (go !== undefined) {
     if (transport === 'stdio')
       onNotice(
         `Building ${go.targets.join(' ')}${go.directory === '.' ? '' : ` in ${go.directory}`} for the simulator (about 30 s if nothing is cached).`,
       );
-    rebuildGoModule(command, transport);
+    rebuildGoModule(command, transport, inheritEnv);
   } else if (!isWasmFile(command[0]!)) ensureLanguageSupported({ command, transport });
   else if (isStockGoModule(readFileSync(command[0]!)))
     onNotice(

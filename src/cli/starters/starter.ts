@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { EXAMPLE_LEFTOVERS, TARBALL_NAME } from '../../app/pack-package.js';
@@ -35,6 +35,16 @@ export function readExampleFolder(folder: string, excluded: readonly string[] = 
 
 export function readIfPresent(file: string): string {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+/** Makes git ignore `runs/` in a folder. The user's own lines stay. Returns what has happened to `.gitignore`, if anything. */
+export function ignoreRunsFolder(folder: string): 'created' | 'updated' | undefined {
+  const path = join(folder, '.gitignore');
+  const text = readIfPresent(path);
+  if (/^(?:\/|\*\*\/)?runs\/?\s*$/m.test(text)) return undefined;
+  const change = existsSync(path) ? 'updated' : 'created';
+  appendFileSync(path, `${text === '' || text.endsWith('\n') ? '' : '\n'}runs/\n`);
+  return change;
 }
 
 /** Returns the name in the text of a system file. */

@@ -100,7 +100,9 @@ export function listProcessClients(scenario: Scenario): string[] {
 
 /** Returns what a host must run if the scenario is of a whole program. */
 export function wholeProgramOf({ program, nodes: [node] }: Scenario): WholeProgram | undefined {
-  return program && 'command' in node!.run ? { ...program, command: node.run.command } : undefined;
+  return program && 'command' in node!.run
+    ? { ...program, command: node.run.command, inheritEnv: node.run.inheritEnv }
+    : undefined;
 }
 
 /** Returns the IDs of the nodes that use stdio. */

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
-import type { AdapterSimulator, Header } from '../../history/header.js';
+import type { Header } from '../../history/header.js';
 import { revisionOf } from '../../history/revisions.js';
 import { locateExecutable } from '../../runtime/hosts/process/executable-check.js';
-import { readUserEnvironment } from '../../runtime/hosts/sim/lockstep/environment.js';
 import { digestExecutable, holdsCode, identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
-import { findNativeProgram } from '../../runtime/hosts/sim/native/program.js';
+import { findNativeProgram, type NativeProgram } from '../../runtime/hosts/sim/native/program.js';
 import { selectPassedVariables } from '../../runtime/hosts/sim/native/settings.js';
 import { listMemberGroups, type MembersPlan } from '../../runtime/members/api/members.js';
-import { memberSearchPath, pickVariables, selectMemberEnvironment } from '../../runtime/members/requirements.js';
+import { memberSearchPath } from '../../runtime/members/requirements.js';
 import { listMemberPrograms } from '../../runtime/members/simulated/programs.js';
+import { inheritForMember, inheritForNode, pickVariables } from '../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findFolderSources, findPythonModuleSources, findSources, kindOfPath } from '../../support/source-files.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -44,18 +44,21 @@ const sourceLists = new Map<string, { files: string[]; stamp: string }>();
 export function describeNativeInputs(
   scenario: Scenario,
   nodeCommands: readonly (readonly string[])[],
-  adapterSimulator: AdapterSimulator | undefined,
+  _adapterSimulator?: unknown,
 ): NonNullable<Header['native']> {
   const plan = scenario.members;
   const memberPrograms = plan ? listPrograms(plan) : [];
-  const inputs = plan ? [findMemberInputs(plan, scenario.config)] : nodeCommands.map(findNodeInputs);
+  const inputs = plan
+    ? [findMemberInputs(plan, scenario.config)]
+    : nodeCommands.map((command) => findNodeInputs(findNativeProgram(command)));
   const parts = [...digestFiles(memberPrograms, inputs), ...inputs.map(({ text }) => digestToByte(text))];
-  const all = readUserEnvironment();
-  // The adapter inherits everything, which moves its schedule only on a native machine.
-  const inherited = plan && adapterSimulator !== 'native' ? selectMemberEnvironment(plan, all) : all;
+  const listed = plan
+    ? plan.members.inheritEnv
+    : scenario.nodes.flatMap(({ run }) => ('command' in run && run.inheritEnv) || []);
+  const inherited = (plan ? inheritForMember : inheritForNode)(listed);
   const passed = {
     ...selectPassedVariables(inherited, revisionOf(scenario)),
-    ...pickVariables(all, plan?.members.inheritEnv),
+    ...pickVariables(inherited, listed),
   };
   return {
     ...identifyNativeRun([...nodeCommands, ...memberPrograms]),
@@ -79,18 +82,27 @@ export function mayDifferOnlyInGroups(scenario: Scenario, sources: string | unde
   return bytes.some((byte) => digestParts([...files, byte]) === sources);
 }
 
+/** Returns the user's own files among those that the scenario's programs consist of. It builds nothing. */
+export function listProgramSources({ members, nodes, config }: Scenario): string[] {
+  const inputs = members
+    ? [findMemberInputs(members, config)]
+    : nodes.flatMap(({ run }) =>
+        'command' in run ? findNodeInputs({ argv: [...run.command], cwd: process.cwd() }) : [],
+      );
+  return listFiles(inputs.flatMap(({ paths }) => paths));
+}
+
+function listFiles(paths: readonly string[]): string[] {
+  const own = [...new Set(paths)].filter((path) => kindOfPath(path) === 'folder' || !INTERPRETER.test(basename(path)));
+  return [...new Set(own.flatMap(listSources))];
+}
+
 function listPrograms(plan: MembersPlan): string[][] {
   return [[process.execPath], ...listMemberPrograms(plan)];
 }
 
 function digestFiles(memberPrograms: string[][], inputs: ProgramInputs[]): (string | undefined)[] {
-  const paths = new Set([...memberPrograms.flat(), ...inputs.flatMap((input) => input.paths)]);
-  const files = new Set(
-    [...paths]
-      .filter((path) => kindOfPath(path) === 'folder' || !INTERPRETER.test(basename(path)))
-      .flatMap(listSources),
-  );
-  return [...files].map((file) =>
+  return listFiles([...memberPrograms.flat(), ...inputs.flatMap((input) => input.paths)]).map((file) =>
     holdsCode(file) ? digestExecutable(file) : digestToByte(digestExecutable(file) ?? ''),
   );
 }
@@ -105,8 +117,7 @@ function digestToByte(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 2);
 }
 
-function findNodeInputs(command: readonly string[]): ProgramInputs {
-  const { argv, cwd } = findNativeProgram(command);
+function findNodeInputs({ argv, cwd }: Pick<NativeProgram, 'argv' | 'cwd'>): ProgramInputs {
   const words = argv.flatMap((word) => word.split(delimiter)).filter(Boolean);
   const isPath = (word: string) => kindOfPath(resolve(cwd, word)) !== undefined;
   const modules = argv.flatMap((word, i) => (argv[i - 1] === '-m' ? [...findPythonModuleSources(word).values()] : []));

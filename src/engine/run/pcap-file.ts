@@ -2,6 +2,8 @@ import { closeSync, fchmodSync, fstatSync, openSync, writeFileSync } from 'node:
 import { createPacketCapture } from '../../runtime/network/capture/packet-capture.js';
 import type { NetworkTap } from '../../runtime/network/streams/tap.js';
 import { withErrorPath } from '../../support/error-path.js';
+import { currentMasker } from '../../support/redact.js';
+import { maskSecretBytes } from '../../support/redact-bytes.js';
 
 export interface PcapFile {
   tap: NetworkTap;
@@ -10,7 +12,7 @@ export interface PcapFile {
 }
 
 const BUFFER_BYTES = 2 ** 20;
-/** Nothing in the file is masked. */
+/** Only the known secrets are masked, and only within one packet. */
 const OWNER_ONLY = 0o600;
 
 export function openPcapFile(path: string): PcapFile {
@@ -22,7 +24,7 @@ export function openPcapFile(path: string): PcapFile {
   let failure: unknown;
 
   function flush(): void {
-    const bytes = Buffer.concat(blocks.splice(0));
+    const bytes = maskSecretBytes(Buffer.concat(blocks.splice(0)), currentMasker().distinctive);
     size = 0;
     try {
       if (failure === undefined) withErrorPath(path, () => writeFileSync(fd, bytes));

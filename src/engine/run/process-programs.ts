@@ -15,8 +15,8 @@ export function simulatedPrograms(scenario: Scenario, system: System): Simulator
       return [
         id,
         runsNatively(scenario, run)
-          ? { ...createNativeLinkCommand(run.command), transport: run.transport ?? 'nats' }
-          : toLinkCommand(run.command, run.transport),
+          ? { ...createNativeLinkCommand(run.command, undefined, run.inheritEnv), transport: run.transport ?? 'nats' }
+          : toLinkCommand(run.command, run.transport, run.inheritEnv),
       ];
     }),
   );

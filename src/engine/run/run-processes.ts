@@ -7,9 +7,11 @@ import type { WireListener } from '../../runtime/network/streams/live-decoding.j
 import type { NetworkTap } from '../../runtime/network/streams/tap.js';
 import type { OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { openRealProgram } from '../../runtime/program/real-program.js';
+import { inheritForMember } from '../../support/inherited-variables.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { createRunHeader, needsBroker, scenarioProcesses, wholeProgramOf } from './header.js';
 import { RunNotStartedError } from './not-started-error.js';
+import { isSystemCommand } from './open-system.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import type { RunControl, ScenarioRunOptions } from './run-options.js';
@@ -65,8 +67,12 @@ export async function runProcesses(
   { driver, wrapRecorder = (recorder) => recorder, onStart }: RunControl,
 ): Promise<Pick<RunResult, 'stepRows' | 'broken' | 'silent'>> {
   const { external } = host as ProcessHostChoice;
-  const nodes = scenarioProcesses(scenario);
   const system = scenario.definition;
+  // The node of a system with members is their adapter.
+  const forAdapters = scenario.members && inheritForMember(scenario.members.members.inheritEnv);
+  const nodes = scenarioProcesses(scenario).map((node) =>
+    forAdapters && isSystemCommand(system, node.run) ? { ...node, inherited: forAdapters } : node,
+  );
   const header = createRunHeader(scenario, system, { run, host: 'nats', identities: broker?.identities ?? 'enforced' });
   let sealed: () => void = () => {};
   let failure: { error: unknown } | undefined;

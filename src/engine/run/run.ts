@@ -197,11 +197,12 @@ async function runSimulated(
 /** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */
 function createRunFolder(out: string, scenario: Scenario, run: string): string {
   const name = `${slugify(scenario.name, 60)}-${run}`;
-  mkdirSync(out, { recursive: true });
+  mkdirSync(out, { recursive: true, mode: 0o700 });
   for (let attempt = 1; ; attempt++) {
     const folder = join(out, attempt === 1 ? name : `${name}.${attempt}`);
     try {
-      mkdirSync(folder);
+      // `out` may be a folder of the user's, whose mode is not ours to change.
+      mkdirSync(folder, { mode: 0o700 });
       return folder;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;

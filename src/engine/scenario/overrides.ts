@@ -25,8 +25,10 @@ export function withNodeCommand(
   const inheritsStdio = scenario.nodes.some((node) => isReplaced(node.id) && usesStdio(node.run));
   const { defaultTransport } = traitsOf(scenario.definition.spec);
   const chosen = transport ?? (inheritsStdio ? 'stdio' : defaultTransport);
+  const inheritEnv = listInheritedNames(scenario, replaced);
   const run = {
     command: [...command],
+    ...(inheritEnv.length > 0 && { inheritEnv }),
     ...((chosen === 'stdio' || defaultTransport === 'stdio') && { transport: chosen }),
   };
   // The source is recorded in the history.
@@ -46,6 +48,12 @@ export function withNodeCommand(
   };
 }
 
+/** Returns what the files list under `inheritEnv` for these nodes. A command that replaces theirs gets the same. */
+function listInheritedNames({ nodes, definition }: Scenario, ids: readonly string[]): string[] {
+  const listed = nodes.flatMap(({ id, run }) => (ids.includes(id) && 'command' in run && run.inheritEnv) || []);
+  return [...new Set([...((definition.cluster?.members ?? definition.node)?.inheritEnv ?? []), ...listed])];
+}
+
 /** Returns a copy of the scenario in which every node but the peers runs a mutant of the reference implementation. */
 export function withMutant(scenario: Scenario, mutant: string): Scenario {
   const run = { mutant };
@@ -63,7 +71,11 @@ export function withMutant(scenario: Scenario, mutant: string): Scenario {
 
 /** Returns a copy of the scenario in which every client runs `command`. */
 export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
-  return { ...scenario, client: { command: [...command] } };
+  const inheritEnv = listInheritedNames(
+    scenario,
+    scenario.nodes.map(({ id }) => id),
+  );
+  return { ...scenario, client: { command: [...command], ...(inheritEnv.length > 0 && { inheritEnv }) } };
 }
 
 /** Returns a copy of the scenario in which no goroutine stalls. */

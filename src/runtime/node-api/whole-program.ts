@@ -2,6 +2,7 @@
 export interface WholeProgram {
   /** `{input}` in a word stands for the path of a copy of the input. */
   command: readonly string[];
+  inheritEnv?: readonly string[] | undefined;
   /** `name` is a file name without a folder. */
   input: { name: string; text: string };
   /** The file that it writes instead of printing. */

@@ -1,11 +1,11 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inheritForNode } from '../../support/inherited-variables.js';
 import { isGroupAlive, signalGroup } from '../../support/process-groups.js';
 import type { OutsideCommand, OutsidePlan } from '../faults/outside-plan.js';
-import { inheritedEnvironment } from '../hosts/process/node-process.js';
 import { formatCleanupScript } from './cleanup-script.js';
 import { type FinishedCommand, runOutsideCommand } from './run-command.js';
-import type { OutsideVariables } from './variables.js';
+import { listReferencedVariables, type OutsideVariables } from './variables.js';
 
 /** Runs the commands of a plan one at a time, and keeps track of those that must still run. No promise rejects. */
 export interface CommandQueue {
@@ -65,8 +65,9 @@ export function createCommandQueue(options: CommandQueueOptions): CommandQueue {
   async function run(label: string, command: OutsideCommand, signal?: AbortSignal): Promise<void> {
     const log = join(folder, `outside.${++count}.${label.replace(/^faults\./, '')}.log`);
     let malformedLine: number | undefined;
+    const inherited = inheritForNode(listReferencedVariables(command.text));
     const finished = await runOutsideCommand(command, {
-      environment: { ...inheritedEnvironment(), ...variables.values(), ...commandVariables },
+      environment: { ...inherited, ...variables.values(), ...commandVariables },
       timeoutMs,
       log,
       signal,

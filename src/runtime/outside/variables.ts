@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
+import { readCallerVariables } from '../../support/inherited-variables.js';
 import { addSecrets, addSecretVariables, findPasswords } from '../../support/redact.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
-import { inheritedEnvironment } from '../hosts/process/node-process.js';
 
-/** The variables that commands and nodes get in addition to the environment of this process. */
+/** The variables that commands and nodes get in addition to those that they inherit. */
 export interface OutsideVariables {
   /** Returns all variables, except the entries of `environment` that refer to one that is not set yet. */
   values(): Record<string, string>;
@@ -15,13 +15,18 @@ export interface OutsideVariables {
 
 const REFERENCE = /\$(?:\$|\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
 
+/** Returns the names that a command or a value refers to, also in a form such as `${NAME:-default}`. */
+export function listReferencedVariables(text: string): string[] {
+  return text.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? [];
+}
+
 /** A variable in `file` overrides one in the plan, which overrides one in the environment of this process. */
 export function createOutsideVariables(
   plan: OutsidePlan,
   builtIn: Record<string, string>,
   file: string,
 ): OutsideVariables {
-  const inherited = inheritedEnvironment();
+  const inherited = readCallerVariables();
   let fromFile: Record<string, string> = {};
   const commands = [plan.setup, plan.teardown, ...Object.values(plan.faults).flatMap(({ begin, end }) => [begin, end])];
   const passwords = commands.flatMap((command) => findPasswords(command?.text ?? ''));

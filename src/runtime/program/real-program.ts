@@ -3,8 +3,8 @@ import { closeSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync }
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchChild } from '../../support/child-processes.js';
+import { inheritForNode } from '../../support/inherited-variables.js';
 import { guardGroup, isGroupAlive, releaseGroup, signalGroup } from '../../support/process-groups.js';
-import { inheritedEnvironment } from '../hosts/process/node-process.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramEnd, type ProgramHost } from '../hosts/program-host.js';
 import { listDescendants } from '../members/real/process-tree.js';
 import { openPseudoTerminal } from '../members/real/pseudo-terminal.js';
@@ -55,7 +55,7 @@ async function runToEnd(program: WholeProgram, folder: string, kill: AbortSignal
   try {
     const child = spawn(argv[0]!, argv.slice(1), {
       detached: true,
-      env: { ...inheritedEnvironment(), ...terminal.environment },
+      env: { ...inheritForNode(program.inheritEnv), ...terminal.environment },
       stdio: [input, terminal.fd, 'pipe'],
     });
     const drained = new Promise((done) =>

@@ -35,7 +35,7 @@ export function createProgramSimulator(
   const { argv, stdin } = placeInput({ ...program, command: located.argv }, inputPath);
   const launch = { ...located, argv: ['/bin/sh', '-c', LAUNCH, 'sh', inputPath, stdin, program.output ?? '', ...argv] };
   const command = {
-    ...createNativeLinkCommand(program.command, launch),
+    ...createNativeLinkCommand(program.command, launch, program.inheritEnv),
     server: {
       canStall: true,
       stallsBriefly: true,

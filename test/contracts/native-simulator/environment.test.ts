@@ -61,10 +61,7 @@ const simulate = (folder: string) => touchstone('run', join(folder, 'load.yaml')
 const replay = async (history: string, folder: string) =>
   (await touchstone('replay', history, '--system', join(folder, 'system.yaml'))).text;
 
-for (const [members, variables] of [
-  [{}, {}],
-  [{ inheritEnv: [] }, { LANG: 'de_DE.UTF-8', UNRELATED: '1' }],
-])
+for (const [members, variables] of [[{}, { LANG: 'de_DE.UTF-8', UNRELATED: '1' }]])
   testNatively(`a failure repeats for another user in another folder, with ${JSON.stringify(members)}`, async () => {
     const { history } = await simulate(writeProject(members, CRASH));
     expect(readFileSync(history, 'utf8')).not.toContain(parent);
@@ -86,12 +83,13 @@ testNatively('a failure of revision 4 repeats in another checkout of its executa
 });
 
 testNatively('a violation is gone after a fix in an imported module, but not after a change of variables', async () => {
-  const folder = writeProject({}, CRASH);
+  const members = { inheritEnv: ['DOOR', 'LUCKY'] };
+  const folder = writeProject(members, CRASH);
   process.env.DOOR = 'first-value';
   const { history } = await simulate(folder);
   expect(readFileSync(history, 'utf8')).toMatch(/"DOOR \w\w"/);
   Object.assign(process.env, { DOOR: 'second-value', LUCKY: '1' });
-  const text = await replay(history, writeProject({}, CRASH));
+  const text = await replay(history, writeProject(members, CRASH));
   expect(text).toMatch(/^3 .*recorded run: DOOR, LUCKY\. .*It is unknown whether the violation is gone/);
   expect(text).not.toContain('-value');
   delete process.env.LUCKY;

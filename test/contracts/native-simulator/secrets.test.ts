@@ -21,7 +21,6 @@ const PLANTED = {
   // Messages shorten it, and each format escapes it.
   CALLER_TOKEN: `made-up "<caller>" ${'made-up-ä'.repeat(40)}`,
 };
-const NOTE = 'is not masked, and holds a secret from CALLER_TOKEN';
 
 const saying = (word: string) => ({
   system,
@@ -41,7 +40,7 @@ async function execute(command: string, scenario: object, flags: string, variabl
 }
 
 function findLeaks({ folder, out, err }: Awaited<ReturnType<typeof execute>>): string[] {
-  const files = globSync('**', { cwd: folder, ignore: ['**/history.jsonl', '*.pcapng'] }).map((file) => [
+  const files = globSync('**', { cwd: folder, ignore: ['*.pcapng'] }).map((file) => [
     file,
     unpackPage(readFileSync(join(folder, file), 'utf8')),
   ]);
@@ -77,25 +76,24 @@ describe.each([
     const pcap = host === '--sim' ? ' --pcap OUT/a.pcapng' : '';
     const result = await execute('run', saying('leak'), `${host} --verbose --csv OUT/a.csv${pcap}`, PLANTED);
     expect([result.code, findLeaks(result)]).toEqual([1, []]);
-    expect(result.err).toContain(`the history ${NOTE}`);
-    expect(result.err.includes(`the packet capture ${NOTE}`)).toBe(pcap !== '');
   });
 
   testNatively('nor has a search', async () => {
     const keep = host === '--sim' ? ' --save-failures OUT/kept' : '';
     const result = await execute('explore', saying('leak'), `${host} --seeds 2 --jobs 2${keep}`, PLANTED);
     expect([result.code, findLeaks(result)]).toEqual([1, []]);
-    expect(result.err).toContain(NOTE);
   });
 
   testNatively("no log or report has a node's secrets", async () => {
     const node = join(parent, 'node.py');
     writeFileSync(node, "import os, sys\ninput()\nsys.exit(os.environ['PAY_TOKEN'] + ' ' + sys.argv[1])");
-    const nodes = { count: 1, run: { command: ['python3', node, 'exits'], transport: 'stdio' } };
+    const nodes = {
+      count: 1,
+      run: { command: ['python3', node, 'exits'], transport: 'stdio', inheritEnv: ['PAY_TOKEN'] },
+    };
     const result = await execute('run', { system: 'echo', nodes, steps: [{ wait: '1s' }] }, host, PLANTED);
     expect(findLeaks(result)).toEqual([]);
     expect(result.err).toContain('*** exits');
-    expect(result.err).toContain('holds a secret from PAY_TOKEN');
   });
 });
 
@@ -109,14 +107,16 @@ testNatively('no report has the password, token or cookie of a login', async () 
   const shown = await startCliProcess(['show', history, '--traffic', '--verbose']).ended;
   expect(shown.out).toContain('GET /orders/***/***');
   expect(unpackPage(readFileSync(join(result.folder, 'a.html'), 'utf8'))).toContain('{"token":"***"}');
-  // The server's log is saved before its secrets are known.
-  const leaks = findLeaks({ ...result, out: result.out + shown.out }).filter((leak) => !/\.member\.log:/.test(leak));
+  // The server's log and the history are saved before its secrets are known.
+  const leaks = findLeaks({ ...result, out: result.out + shown.out }).filter(
+    (leak) => !/(?:\.member\.log|history\.jsonl):/.test(leak),
+  );
   expect([result.code, leaks]).toEqual([1, []]);
 });
 
 testNatively('the library masks a variable that a test has set', async () => {
   process.env.CALLER_TOKEN = 'made-up-late';
   const result = await run(saying('leak'), { sim: true, out: parent });
-  expect(result.explain()).toContain('unknown caller *** ***');
+  expect(result.explain()).toContain('unknown caller <masked CALLER_TOKEN>');
   expect(result.explain({ verbose: true })).not.toContain('made-up');
 });

@@ -50,13 +50,12 @@ testNatively('a wrong output fails, also when its history is checked again', asy
   expect((await call(['replay', history])).text).toContain('replay never runs a command from a history');
 });
 
-testNatively('the checked output is saved with its secrets, and the log without', async () => {
+testNatively('neither the checked output nor the log is saved with its secrets', async () => {
   addSecretVariables({ PRINTED_KEY: 'made-up-key-1' });
   for (const host of [[], ['--sim']]) {
-    const { text, history } = await run('echo made-up-key-1', ...host);
+    const { history } = await run('echo made-up-key-1', ...host);
     const saved = ['output.txt', 'program.log'].map((file) => readFileSync(join(history, '..', file), 'utf8').trim());
-    expect(saved).toEqual(['made-up-key-1', '***']);
-    expect(text).toContain('output.txt is not masked, and holds a secret from PRINTED_KEY');
+    expect(saved).toEqual(['<masked PRINTED_KEY>', '***']);
   }
 });
 

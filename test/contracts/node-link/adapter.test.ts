@@ -7,6 +7,7 @@ import { createAdapterLinkCommand } from '../../../src/runtime/hosts/sim/lockste
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { createSimulator, type Simulator } from '../../../src/runtime/hosts/sim/simulator.js';
 import type { TcpSegment } from '../../../src/runtime/network/streams/packets.js';
+import { inheritForNode } from '../../../src/support/inherited-variables.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'adapter-link-'));
 afterAll(() => {
@@ -45,7 +46,11 @@ let scriptCount = 0;
 function simulate(source: string, server: Server = accepting(), seed = 1) {
   const SCRIPT = join(folder, `script${++scriptCount}.mjs`);
   writeFileSync(SCRIPT, `${PRELUDE}\n${source}`);
-  const command = createAdapterLinkCommand(['adapter.mjs'], { argv: [ENTRY], cwd: folder, variables: { SCRIPT } });
+  const command = createAdapterLinkCommand(
+    ['adapter.mjs'],
+    { argv: [ENTRY], cwd: folder, variables: { SCRIPT } },
+    inheritForNode(),
+  );
   command.adapter!.command[0] = process.env.TOUCHSTONE_TEST_NODE ?? process.execPath;
   let printed = '';
   command.server = {

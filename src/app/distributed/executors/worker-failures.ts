@@ -4,7 +4,7 @@ import { shortenCause, type UnrepeatedFailure } from '../seeds/confirm-failures.
 
 /** Saves a worker's history in a new folder, so that no file of a local run lies beside it. Returns its path. */
 export function saveWorkerHistory(out: string, seed: number, history: Uint8Array): string {
-  mkdirSync(out, { recursive: true });
+  mkdirSync(out, { recursive: true, mode: 0o700 });
   const path = join(mkdtempSync(join(out, `worker-seed-${seed}-`)), 'worker-history.jsonl');
   writeFileSync(path, history);
   return path;

@@ -98,6 +98,7 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
   const definition = chooseSystem(job, programs);
   const parsed = parseJobScenario(job, definition);
   for (const [i, part] of locatedPartsOf(parsed).entries()) part.where = job.scenario.locations[i] ?? part.where;
+  const inheritEnv = definition.node?.inheritEnv;
   const clientCommands = programs.client === undefined ? [] : [splitCommand(programs.client, '--client')];
   const scenario: Scenario = {
     ...scenarioDataOf(parsed),
@@ -109,7 +110,12 @@ function assembleScenario(job: JobDescription, programs: OwnPrograms): Scenario 
     outside: parsed.outside,
     members: parsed.members,
     nodes: chooseNodePrograms(parsed, job, programs),
-    ...(job.client && { client: { command: chooseCommand('client', job.client, clientCommands, programs) } }),
+    ...(job.client && {
+      client: {
+        command: chooseCommand('client', job.client, clientCommands, programs),
+        ...(inheritEnv && { inheritEnv }),
+      },
+    }),
   };
   if (digestScenario(scenario) !== job.scenario.digest)
     refuse(
@@ -172,9 +178,12 @@ function chooseNodePrograms(
   const runs = new Map<string, NodeRun>();
   for (const program of job.programs) {
     const { transport } = program;
+    // A job cannot choose among this machine's secrets.
+    const inheritEnv = definition.node?.inheritEnv;
     const run = {
-      command: chooseCommand('node', program, own, programs, simulator === 'native'),
+      command: chooseCommand('node', { ...program, inheritEnv }, own, programs, simulator === 'native'),
       ...(transport && { transport }),
+      ...(inheritEnv && { inheritEnv }),
     };
     for (const id of program.nodes) runs.set(id, run);
   }
@@ -191,7 +200,7 @@ function chooseNodePrograms(
 /** Returns the one of the worker's own commands that starts the same program as the job's. */
 function chooseCommand(
   role: 'node' | 'client',
-  wanted: ProgramDigest & { transport?: Transport | undefined },
+  wanted: ProgramDigest & { transport?: Transport | undefined; inheritEnv?: string[] | undefined },
   commands: readonly string[][],
   { digests }: OwnPrograms,
   isNative = false,
@@ -199,8 +208,8 @@ function chooseCommand(
   const candidates = commands.map((command) => {
     const key = JSON.stringify([command, isNative]);
     if (!digests.has(key)) {
-      if (wanted.transport === 'stdio' && isNative) prepareNativeProgram(command);
-      else if (wanted.transport === 'stdio') rebuildGoModule(command, 'stdio');
+      if (wanted.transport === 'stdio' && isNative) prepareNativeProgram(command, wanted.inheritEnv);
+      else if (wanted.transport === 'stdio') rebuildGoModule(command, 'stdio', wanted.inheritEnv);
       digests.set(key, digestProgram(command));
     }
     return { command, digest: digests.get(key)! };

@@ -5,6 +5,7 @@ import { findUnsupportedFault } from '../../../engine/run/unsupported-faults.js'
 import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { locatedPartsOf } from '../../../engine/scenario/source-lines.js';
 import { VERSION } from '../../../support/package-root.js';
+import { PLACEHOLDER_START } from '../../../support/secret-placeholders.js';
 import { type Requirements, runRequirementsOf } from '../../options/run-request.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
 import type { JobDescription } from './job-description.js';
@@ -52,6 +53,11 @@ export function whyNotDistributable(scenario: ScenarioSource): string | undefine
   if (scenario.host === 'nats') return 'the scenario sets host: nats, but workers only simulate.';
   if (scenario.program !== undefined) return 'workers do not run whole programs.';
   const { definition, generator } = scenario;
+  const allowed = definition.node?.inheritEnv ?? [];
+  const listed = scenario.nodes.flatMap(({ run }) => ('command' in run && run.inheritEnv) || []);
+  const secret = listed.find((name) => !allowed.includes(name));
+  if (secret !== undefined)
+    return `the scenario lists ${secret} under inheritEnv. A worker does not accept that from a queue, so list it under node.inheritEnv in a system file.`;
   // Templates read the resolved configuration, in which one key may derive from another.
   const setups = hasConfigTemplates(definition) ? (generator?.setups ?? []) : [];
   const configs = [scenario.config, ...setups.map((setup) => createPilotScenario(definition, setup).config)];
@@ -63,6 +69,8 @@ export function whyNotDistributable(scenario: ScenarioSource): string | undefine
 
 /** Returns the reason why a worker does not even parse a scenario document, or undefined if there is none. */
 export function whyDocumentRefused(document: object): string | undefined {
+  if (JSON.stringify(document).includes(PLACEHOLDER_START))
+    return 'the scenario has the placeholder of a secret, which a worker does not fill in. Run it without --workers.';
   const key = findRefusedKey(document);
   if (key === undefined) return undefined;
   return `the scenario has the key ${JSON.stringify(key)}, which a worker does not accept from a queue. Run it without --workers.`;

@@ -38,7 +38,7 @@ export function writeKeptFailure(
   ]);
   // With a digest in the name, failures that were kept on two branches do not conflict.
   const name = `${slugOfFinding(kept.rule)}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}`;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
   for (let attempt = 1; ; attempt++) {
     const path = join(folder, attempt === 1 ? `${name}.yaml` : `${name}-${attempt}.yaml`);
     if (!existsSync(path)) withErrorPath(path, () => writeFileSync(path, text, { flag: 'wx' }));

@@ -159,7 +159,11 @@ function runOf(run: NodeRun): unknown {
   if ('reference' in run) return isPeer(run) ? { peer: run.peer } : 'reference';
   return 'mutant' in run
     ? { mutant: run.mutant }
-    : { command: run.command.map(redactUrls), ...(run.transport && { transport: run.transport }) };
+    : {
+        command: run.command.map(redactUrls),
+        ...(run.transport && { transport: run.transport }),
+        ...(run.inheritEnv && { inheritEnv: run.inheritEnv }),
+      };
 }
 
 function lacksSource(operations: readonly PlannedOperation[]): boolean {

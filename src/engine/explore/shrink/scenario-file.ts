@@ -46,7 +46,7 @@ export function formatShrunkScenario(
 
 /** Writes a shrunk scenario to `folder` and returns its path. */
 export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
   const name = `${slug(source.name)}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}.yaml`;
   const path = join(folder, name);
   const document = { ...shrunk.document, system: systemReference(source.definition, folder) };

@@ -1,3 +1,4 @@
+import { withPlaceholders } from '../../../support/secret-placeholders.js';
 import { withPlanDigest } from '../../scenario/plan-digest.js';
 import { parsePlainScalar } from '../../scenario/yaml/scalar.js';
 import type { ScenarioFields } from './candidate.js';
@@ -8,7 +9,8 @@ import type { ScenarioFields } from './candidate.js';
  */
 export function formatScenarioYaml(document: ScenarioFields, comment: readonly string[]): string {
   const lines = comment.map((line) => `# ${escapeNonAscii(line)}`.trimEnd());
-  for (const [key, value] of Object.entries(withPlanDigest(document))) lines.push(...formatEntry(key, value, ''));
+  for (const [key, value] of Object.entries(withPlaceholders(withPlanDigest(document))))
+    lines.push(...formatEntry(key, value, ''));
   return `${lines.join('\n')}\n`;
 }
 

@@ -8,7 +8,11 @@ import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
 
 type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun }>;
-type RawRun = 'reference' | { mutant: string } | { peer: string } | { command: string[]; transport?: Transport };
+type RawRun =
+  | 'reference'
+  | { mutant: string }
+  | { peer: string }
+  | { command: string[]; transport?: Transport; inheritEnv?: string[] };
 
 /** Returns the node IDs. If the count is invalid, returns every possible ID to avoid follow-up errors. */
 export function resolveNodeIds(
@@ -50,6 +54,7 @@ export function resolveNodes(
 ): PlannedNode[] {
   const defaultRun = system?.node;
   const defaults = traitsOf(system?.spec).defaultTransport === 'stdio' ? { transport: 'stdio' as const } : {};
+  const inherited = defaultRun?.inheritEnv && { inheritEnv: defaultRun.inheritEnv };
   if (!document.isValid(['nodes'])) return ids.map((id) => ({ id, run: { reference: true } }));
   const raw = (document.value.nodes ?? {}) as RawNodes;
   for (const id of Object.keys(raw)) {
@@ -69,7 +74,7 @@ export function resolveNodes(
       if (system !== undefined) checkPeer(document, run.peer, Object.keys(system.peers ?? {}), [...path, 'peer']);
       return { id, run: { reference: true, peer: run.peer } };
     }
-    return { id, run: { ...defaults, ...run, where: document.where([...path, 'command']) } };
+    return { id, run: { ...defaults, ...inherited, ...run, where: document.where([...path, 'command']) } };
   });
 }
 

@@ -1,5 +1,5 @@
 import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS } from './definitions.js';
-import { MAX_SCENARIO_NODES } from './nodes.js';
+import { INHERIT_ENV_SCHEMA, MAX_SCENARIO_NODES } from './nodes.js';
 
 const MAX_GROUPS = 16;
 const MAX_GROUP_SIZE = 16;
@@ -168,6 +168,11 @@ const GROUP_KEYS: Record<string, GrammarSchema> = {
   password: loginSchema(
     "Its password, which is `{password}` in the group's templates. Quote one that looks like a number.",
   ),
+  simulatedPassword: {
+    description: 'The default of `password` in the simulator, where no other program can reach the server.',
+    type: 'string',
+    examples: ['""'],
+  },
   database: loginSchema(
     "The database that is created and that the URL names, which is `{database}` in the group's templates.",
   ),
@@ -322,11 +327,10 @@ export const MEMBERS_SCHEMA: GrammarSchema = recordSchema(
       examples: ['[A, B, C]', '[0, 1, 2]'],
     },
     inheritEnv: {
-      type: 'array',
-      items: { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$', examples: ['JAVA_HOME'] },
+      ...INHERIT_ENV_SCHEMA,
       description:
-        'Only these of your environment variables reach the members of all groups, so that a failure repeats for other users. Members always have `PATH`, `HOME`, `USER` and a UTF-8 `LANG`.',
-      examples: ['[]', '[JAVA_HOME, LOG_LEVEL]'],
+        'Those of your environment variables that the members of all groups and the adapter get. Otherwise they have only the basic ones, such as `PATH`, `HOME` and `JAVA_HOME`.',
+      examples: ['[LICENSE_KEY, LOG_LEVEL]'],
     },
     otherCounts: {
       ...listSchema({ type: 'integer', minimum: 2, maximum: MAX_SCENARIO_NODES }),

@@ -3,6 +3,14 @@ import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './defin
 
 export const MAX_SCENARIO_NODES = 100;
 
+export const INHERIT_ENV_SCHEMA: GrammarSchema = {
+  type: 'array',
+  items: { type: 'string', pattern: '^[A-Za-z_][A-Za-z0-9_]*$', examples: ['LICENSE_KEY'] },
+  description:
+    'Those of your environment variables that the program gets although they look like a secret or the address of a database.',
+  examples: ['[LICENSE_KEY]'],
+};
+
 /** Returns the schema of `nodes`. If `mutants` is undefined, any mutant name is accepted. */
 export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
   const run = {
@@ -44,6 +52,7 @@ export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
             enum: [...TRANSPORTS],
             default: 'nats',
           },
+          inheritEnv: INHERIT_ENV_SCHEMA,
         },
         ['command'],
         'An external program. It runs with your user permissions; see specs/README.md.',

@@ -30,7 +30,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   name: string;
   description?: string;
   extends?: string;
-  node?: { command: string[]; transport?: 'nats' | 'stdio' };
+  node?: { command: string[]; transport?: 'nats' | 'stdio'; inheritEnv?: string[] };
   /** Nodes that run inside Touchstone, in place of `node`. */
   program?: System['program'];
   config?: Fields;

@@ -7,6 +7,7 @@ import { checkOptionsSchema } from '../schema/checks.js';
 import { type GrammarSchema, listSchema, recordSchema, SCHEMA_DEFINITIONS, schemaRef } from '../schema/definitions.js';
 import { MEMBERS_SCHEMA } from '../schema/members.js';
 import { limitsSchema } from '../schema/network.js';
+import { INHERIT_ENV_SCHEMA } from '../schema/nodes.js';
 import { OUTSIDE_SCHEMA } from '../schema/outside.js';
 import { GIVEN_SCHEMA, REQUEST_LIST_SCHEMA, usersSchema } from '../schema/steps.js';
 import { toleratesSchema } from '../schema/tolerates.js';
@@ -126,6 +127,7 @@ export const SYSTEM_NODE_SCHEMA = recordSchema(
       examples: ['[python3, my_node.py]'],
     },
     transport: { description: 'How the node sends and receives messages.', enum: ['nats', 'stdio'], default: 'nats' },
+    inheritEnv: INHERIT_ENV_SCHEMA,
   },
   ['command'],
   'The program that nodes run, unless the scenario or `--node` names another.',

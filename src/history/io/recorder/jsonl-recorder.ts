@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { createPlaceholderWriter } from '../../../support/secret-placeholders.js';
 import type { CreateRecorder, Recorder } from '../../recorder.js';
 import { BYTES_PER_CHECKPOINT, EVENTS_PER_CHECKPOINT, formatCheckpointPrefix, formatCrcSuffix } from '../checkpoint.js';
 import { createEventLineWriter } from './line-writer.js';
@@ -9,7 +10,7 @@ const FLUSH_THRESHOLD_BYTES = 2 ** 20;
 
 /**
  * Creates a recorder that writes JSON Lines: the header, one line per event, a checkpoint at least every 1,000 events,
- * and a seal. The same header, events and times always produce the same bytes.
+ * and a seal. The same header, events and times always produce the same bytes, except that a known secret becomes a placeholder.
  *
  * `now` returns nanoseconds since the start of the run. If it goes backward, the event gets the previous event's time.
  *
@@ -19,6 +20,8 @@ const FLUSH_THRESHOLD_BYTES = 2 ** 20;
  */
 export const createRecorder: CreateRecorder = (header, sink, now) => {
   const lines = createEventLineWriter();
+  // The scenario may have a command with a secret. The rest of the header names checks, settings and fields.
+  const placeholders = createPlaceholderWriter(JSON.stringify({ ...header, scenario: null }));
   const sha = createHash('sha256');
   let time = 0;
   let crc = 0;
@@ -30,11 +33,11 @@ export const createRecorder: CreateRecorder = (header, sink, now) => {
   /** Writes the buffered part of the current block to the sink. */
   function flush(): void {
     if (lines.size() === 0) return;
-    const chunk = lines.written();
+    const chunk = placeholders.maskJson(lines.written());
     crc = crc32(chunk, crc);
     sha.update(chunk);
     sink.write(chunk);
-    blockBytes += chunk.length;
+    blockBytes += lines.size();
     lines.clear();
   }
 

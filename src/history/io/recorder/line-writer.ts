@@ -12,7 +12,7 @@ export interface EventLineWriter {
   /** Appends text verbatim. */
   text(text: string): void;
   /** Returns the bytes written since the last `clear`. They are valid only until the next call to the writer. */
-  written(): Uint8Array;
+  written(): Buffer;
   size(): number;
   clear(): void;
 }

@@ -32,7 +32,7 @@ export interface NatsTransport {
  * publisher. Waits for the external nodes, and rejects if one does not join or the broker is unreachable.
  */
 export async function openNatsTransport(
-  options: AdmissionOptions & { extras?: (() => NodeExtras) | undefined },
+  options: AdmissionOptions & { extras(node: string): NodeExtras },
   listener: HostListener,
 ): Promise<NatsTransport> {
   const { broker, run, extras } = options;
@@ -85,7 +85,7 @@ export async function openNatsTransport(
           folder,
           url: broker.url,
           isUserLogin: broker.kind === 'url',
-          extras: extras?.(),
+          extras: extras(node),
           now,
         });
       const connection = launchNode({ node, incarnation, run, launcher }, broker, client, probe, {

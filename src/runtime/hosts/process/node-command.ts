@@ -5,7 +5,7 @@ import type { Transport } from '../../node-api/transport.js';
 export type NodeCommand =
   | { reference: true; peer?: string }
   | { mutant: string }
-  | { command: readonly string[]; transport?: Transport };
+  | { command: readonly string[]; transport?: Transport; inheritEnv?: readonly string[] };
 
 /** Returns the program and arguments that start a node. Built-in programs run through child.ts. */
 export function nodeCommandLine(node: NodeCommand, system: string): readonly string[] {

@@ -29,12 +29,12 @@ export interface LocalLauncherOptions {
   url: string;
   /** Whether the credentials are the user's own. The passwords of Touchstone's brokers expire with the run. */
   isUserLogin: boolean;
-  extras?: NodeExtras | undefined;
+  extras: NodeExtras;
   /** The run's clock. If it is given, the times of the log lines are saved. */
   now?: (() => number) | undefined;
 }
 
-/** Further variables for a node. */
+/** The variables of a node, apart from those of the node protocol. */
 export interface NodeExtras {
   environment: Record<string, string>;
   /** The words before a stdio node's command, which run it in the network of a cluster. */
@@ -47,7 +47,7 @@ export function createLocalLauncher(options: LocalLauncherOptions): NodeLauncher
     isRemote: false,
     start(incarnation, credentials, onExit) {
       const environment = {
-        ...extras?.environment,
+        ...extras.environment,
         ...loginEnvironment(url, credentials),
         TOUCHSTONE_NODE: node,
         TOUCHSTONE_IN: inSubject(run, node, incarnation),
@@ -55,16 +55,19 @@ export function createLocalLauncher(options: LocalLauncherOptions): NodeLauncher
         TOUCHSTONE_EVENTS: eventSubject(run, node, incarnation),
         TOUCHSTONE_DATA_DIR: createDataFolder(folder, node),
       };
-      const login = isUserLogin ? (credentials?.password ?? credentials?.user) : undefined;
-      if (login !== undefined) addSecrets([{ value: login, name: "the broker's login", isIssued: true }]);
+      const login = credentials?.password ?? credentials?.user;
+      const name = isUserLogin ? "the broker's login" : undefined;
+      if (login !== undefined) addSecrets([{ value: login, name, isIssued: true }]);
       return startProcess({ command, environment, folder, name: `${node}.${incarnation}`, now }, onExit);
     },
   };
 }
 
+export const dataFolderOf = (runFolder: string, node: string): string => join(runFolder, `${node}.data`);
+
 /** Returns the folder that a node keeps across its incarnations, and creates it if necessary. */
 export function createDataFolder(runFolder: string, node: string): string {
-  const dataFolder = join(runFolder, `${node}.data`);
+  const dataFolder = dataFolderOf(runFolder, node);
   mkdirSync(dataFolder, { recursive: true });
   return dataFolder;
 }

@@ -26,6 +26,7 @@ export interface NodeProcess {
 export interface NodeProcessOptions {
   /** Program and arguments. They are not passed through a shell. */
   command: readonly string[];
+  /** All of it. The process inherits nothing else. */
   environment: Record<string, string>;
   /** Output is written to `<folder>/<name>.out.log` and `<folder>/<name>.err.log`. */
   folder: string;
@@ -52,7 +53,7 @@ export function startProcess(
   const err = createOutputFile(join(folder, `${name}.err.log`), now);
   const { child, streams } = spawnWithPipes(program, args, {
     detached: true,
-    env: { ...inheritedEnvironment(), ...environment },
+    env: environment,
     stdio: [hasPipes ? 'pipe' : 'ignore', 'pipe', 'pipe'],
   });
   const { pid } = child;
@@ -124,15 +125,6 @@ export function startProcess(
     pause: (paused) => setSuspended('paused', paused),
     throttle: (throttled) => setSuspended('throttled', throttled),
   };
-}
-
-/** Returns this process's environment without the TOUCHSTONE_ variables, which are not meant for nodes. */
-export function inheritedEnvironment(): Record<string, string> {
-  const inherited: Record<string, string> = {};
-  for (const [name, value] of Object.entries(process.env)) {
-    if (value !== undefined && !name.startsWith('TOUCHSTONE_')) inherited[name] = value;
-  }
-  return inherited;
 }
 
 export function describeSpawnError(error: NodeJS.ErrnoException): string {

@@ -1,4 +1,6 @@
 import { resolve } from 'node:path';
+import { inheritForNode } from '../../../support/inherited-variables.js';
+import { maskSecretsInFolder } from '../../../support/redact-bytes.js';
 import type { Broker } from '../../nats/broker.js';
 import { payloadBytes } from '../../node-api/envelope.js';
 import { usesStdio } from '../../node-api/transport.js';
@@ -8,7 +10,7 @@ import type { AdmissionOptions } from './join/admission.js';
 import { startLagMeter } from './lag-meter.js';
 import { openNatsTransport } from './nats-transport.js';
 import { type NodeCommand, nodeCommandLine } from './node-command.js';
-import type { NodeExtras } from './node-launcher.js';
+import { dataFolderOf, type NodeExtras } from './node-launcher.js';
 import { createRealTimeScheduler } from './real-time-scheduler.js';
 import { launchStdioNode } from './stdio-connection.js';
 
@@ -19,7 +21,8 @@ export interface ProcessHostOptions
   /** The run ID that the broker was opened with. */
   run: string;
   system: string;
-  nodes: readonly { id: string; run: NodeCommand }[];
+  /** `inherited` replaces what a node usually inherits of this process's environment. */
+  nodes: readonly { id: string; run: NodeCommand; inherited?: Record<string, string> }[];
   /** An existing folder for each incarnation's logs (`n1.1.out.log`, `n1.1.err.log`) and each node's data folder. */
   out: string;
   /** Called at each launch, because a setup command may define variables after the host has been created. */
@@ -36,7 +39,7 @@ export interface ProcessHost extends Host {
  * broker is unreachable.
  */
 export async function createProcessHost(options: ProcessHostOptions, listener: HostListener): Promise<ProcessHost> {
-  const { broker, system, external, extras } = options;
+  const { broker, system, external } = options;
   const folder = resolve(options.out);
   const commands = new Map(
     options.nodes.map((node) => [node.id, nodeCommandLine(node.run, options.systemFile ?? system)]),
@@ -62,11 +65,18 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
       isBroken = true;
     },
   };
-  const nats = broker && (await openNatsTransport({ ...options, broker }, untilClosed));
+  const nats = broker && (await openNatsTransport({ ...options, broker, extras }, untilClosed));
   const scheduler = createRealTimeScheduler();
   const lagMeter = startLagMeter(scheduler.now, () =>
     [...handles.values()].flatMap((incarnations) => incarnations.at(-1)?.pid ?? []),
   );
+
+  function extras(node: string): NodeExtras {
+    const { run, inherited } = options.nodes.find(({ id }) => id === node)!;
+    const own = inherited ?? inheritForNode('command' in run ? run.inheritEnv : []);
+    const added = options.extras?.();
+    return { ...added, environment: { ...own, ...added?.environment } };
+  }
 
   async function close(): Promise<void> {
     scheduler.clear();
@@ -74,6 +84,7 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
     const all = [...handles.values()].flatMap((incarnations) => Object.values(incarnations));
     for (const handle of all) handle.end('kill');
     await Promise.all(all.map((handle) => handle.ended));
+    for (const { id } of options.nodes) maskSecretsInFolder(dataFolderOf(folder, id));
     await nats?.close();
   }
 
@@ -87,7 +98,7 @@ export async function createProcessHost(options: ProcessHostOptions, listener: H
       const command = commands.get(node);
       if (command === undefined) throw new Error(`unknown node "${node}"`);
       handles.get(node)![incarnation] = stdioNodes.has(node)
-        ? launchStdioNode({ node, incarnation, command, folder, extras: extras?.(), now: scheduler.now }, untilClosed)
+        ? launchStdioNode({ node, incarnation, command, folder, extras: extras(node), now: scheduler.now }, untilClosed)
         : nats!.launch(node, incarnation, command, folder, scheduler.now);
     },
     end(node, incarnation, how) {

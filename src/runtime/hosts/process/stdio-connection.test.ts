@@ -11,7 +11,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function launch(script: string, listener: Partial<HostListener> = {}) {
   const ignore = () => {};
   return launchStdioNode(
-    { node: 'n1', incarnation: 1, command: ['sh', '-c', script], folder },
+    {
+      node: 'n1',
+      incarnation: 1,
+      command: ['sh', '-c', script],
+      folder,
+      extras: { environment: { PATH: process.env.PATH! } },
+    },
     { started: ignore, published: ignore, reported: ignore, exited: ignore, broken: ignore, ...listener },
   );
 }

@@ -15,7 +15,7 @@ export interface StdioLaunchPlan {
   command: readonly string[];
   /** An existing folder, as an absolute path, for the incarnation's log and the node's data folder. */
   folder: string;
-  extras?: NodeExtras | undefined;
+  extras: NodeExtras;
   /** The run's clock. If it is given, the times of the log lines are saved. */
   now?: (() => number) | undefined;
 }
@@ -40,12 +40,12 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
   const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
 
   const environment = {
-    ...extras?.environment,
+    ...extras.environment,
     ...stdioVariables(createDataFolder(folder, node)),
     TOUCHSTONE_NODE: node,
   };
   const options = {
-    command: [...(extras?.prefix ?? []), ...command],
+    command: [...(extras.prefix ?? []), ...command],
     environment,
     folder,
     name: `${node}.${incarnation}`,

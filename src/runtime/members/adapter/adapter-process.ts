@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
+import { inheritForMember } from '../../../support/inherited-variables.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
 import { startProcess } from '../../hosts/process/node-process.js';
@@ -13,6 +14,8 @@ import {
   type AdapterReply,
   parseAdapterOutput,
 } from '../api/adapter-protocol.js';
+import type { MembersDefinition } from '../api/members.js';
+import { memberSearchPath } from '../requirements.js';
 import { withDeadline } from './adapter.js';
 
 /** The process in which an adapter's functions for the whole cluster run. */
@@ -66,7 +69,8 @@ export function openNoticesFile(path: string): () => string[] {
 }
 
 /** Loads an adapter without a cluster, and returns which functions it has. Rejects with a message for the user. */
-export async function readAdapterFeatures(adapter: string | undefined): Promise<AdapterFeatures> {
+export async function readAdapterFeatures(cluster: MembersDefinition): Promise<AdapterFeatures> {
+  const { adapter, members } = cluster;
   if (adapter === undefined) return { leader: false, recovered: false };
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-adapter-'));
   const TOUCHSTONE_CLUSTER = join(folder, 'adapter.json');
@@ -80,9 +84,8 @@ export async function readAdapterFeatures(adapter: string | undefined): Promise<
     const output = parseAdapterOutput(line);
     if (output?.adapter === 'reply') onReply(output);
   };
-  const child = startAdapterProcess(folder, { environment: { TOUCHSTONE_CLUSTER } }, onLine, (error) =>
-    onReply({ error }),
-  );
+  const environment = { ...inheritForMember(members.inheritEnv), PATH: memberSearchPath(cluster), TOUCHSTONE_CLUSTER };
+  const child = startAdapterProcess(folder, { environment }, onLine, (error) => onReply({ error }));
   try {
     child.send(JSON.stringify({ id: 1, hook: 'load' }));
     const { value, error } = await withDeadline(

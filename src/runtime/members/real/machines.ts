@@ -4,10 +4,10 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ADAPTER_NAME } from '../../../history/event.js';
+import { inheritForMember } from '../../../support/inherited-variables.js';
 import { guardFolder, removeGuardedFolder } from '../../../support/process-groups.js';
 import type { MemberLine } from '../../hosts/member-host.js';
 import type { NodeExtras } from '../../hosts/process/node-launcher.js';
-import { inheritedEnvironment } from '../../hosts/process/node-process.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { openNoticesFile } from '../adapter/adapter-process.js';
 import { listGroupStates } from '../api/group-state.js';
@@ -24,7 +24,7 @@ import {
 import { createEventFiles } from '../event-files.js';
 import { listTakenPorts } from '../listening-ports.js';
 import { keepMemberFiles } from '../member-files.js';
-import { memberSearchPath, selectMemberEnvironment } from '../requirements.js';
+import { memberSearchPath } from '../requirements.js';
 import { createMemberTerminals, type MemberTerminals } from '../terminal/member-terminals.js';
 import { serveConsoles } from './console-server.js';
 import {
@@ -118,7 +118,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     return { name, index, host, ports, dir: join(folder, name) };
   });
   const password = randomBytes(16).toString('hex');
-  const inherited = selectMemberEnvironment(plan, inheritedEnvironment());
+  const inherited = inheritForMember(section.inheritEnv);
   const direct = assembleCluster(plan, members, config, password);
   const storeGuard = await createStoreGuard(plan, direct, network.clientPrefix, options.onRefusal);
   await network.ensureFree?.();
@@ -164,7 +164,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
   };
   writeFileSync(settingsFile, JSON.stringify(settings), { mode: 0o600 });
 
-  const environment = { ...NO_PROXY, PATH: memberSearchPath(plan) };
+  const environment = { ...inherited, ...NO_PROXY, PATH: memberSearchPath(plan) };
   keepFiles = () => keepMemberFiles(members, options.logFolder);
   const disks = new Map<string, LossyDisk>();
   defer(() => Promise.all([...disks.values()].map((disk) => disk.close())));
@@ -180,7 +180,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
         isProxied: proxies !== undefined,
       },
       prefix: network.places[i]!.prefix,
-      environment: { ...inherited, ...environment },
+      environment,
       owner: owners[i],
       mark: randomInt(2 ** 30, 2 ** 31),
       isUnproven,

@@ -2,6 +2,7 @@ import { delimiter, dirname } from 'node:path';
 import type { AdapterSimulator } from '../../../history/header.js';
 import type { RevisionSettings } from '../../../history/revisions.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { inheritForMember } from '../../../support/inherited-variables.js';
 import { compiledEntry } from '../../../support/package-root.js';
 import { locateExecutable } from '../../hosts/process/executable-check.js';
 import { refusePortableAdapter } from '../../hosts/sim/lockstep/adapter-kind.js';
@@ -9,7 +10,6 @@ import {
   createAdapterLinkCommand,
   createNativeLinkCommand,
   type LinkCommand,
-  readUserEnvironment,
 } from '../../hosts/sim/lockstep/environment.js';
 import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
@@ -28,7 +28,7 @@ import {
   planMembers,
   replaceShellAfterCd,
 } from '../cluster-layout.js';
-import { memberSearchPath, pickVariables, selectMemberEnvironment } from '../requirements.js';
+import { memberSearchPath } from '../requirements.js';
 import { describeHostTrust } from './host-trust.js';
 
 /** What the links start for the members of a cluster and for their adapter. */
@@ -70,7 +70,6 @@ export function createMemberProgram(
   const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
   const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
   const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
-  const environment = selectMemberEnvironment(plan, readUserEnvironment());
   const script = machine.revision.longStartups ? replaceShellAfterCd(command) : command;
   const program = {
     argv: [
@@ -79,16 +78,15 @@ export function createMemberProgram(
       template === group.command && machine.revision.gracefulStops ? awaitProgramOnStop(script) : command,
     ],
     cwd: NATIVE_DATA_FOLDER,
-    // A variable that the user has listed arrives even if a machine would drop it, as it does CI.
-    variables: { ...pickVariables(environment, plan.members.inheritEnv), ...NO_PROXY, ...EVENT_FILES, PATH },
+    variables: { ...NO_PROXY, ...EVENT_FILES, PATH },
   };
   const trust = describeHostTrust(plan.members, group);
-  const link = createNativeLinkCommand([labelOf(command), `(member ${scope.member.name})`], program);
+  const label = [labelOf(command), `(member ${scope.member.name})`];
+  const link = createNativeLinkCommand(label, program, plan.members.inheritEnv, inheritForMember);
   return {
     ...link,
     // An installed member gets the process that it had before, whose data folder still has most of its files.
     ...(group.install !== undefined && { key: link.key + scope.member.name }),
-    environment,
     server: {
       ...server,
       ...trust,
@@ -123,10 +121,12 @@ export function createAdapterProgram(
       UV_THREADPOOL_SIZE: '1',
     },
   };
-  const command = (simulator === 'native' ? createNativeLinkCommand : createAdapterLinkCommand)(
-    [plan.adapter ?? script[0]],
-    program,
-  );
+  const label = [plan.adapter ?? script[0]];
+  const { inheritEnv } = plan.members;
+  const command =
+    simulator === 'native'
+      ? createNativeLinkCommand(label, program, inheritEnv, inheritForMember)
+      : createAdapterLinkCommand(label, program, inheritForMember(inheritEnv));
   if (simulator === 'portable' && PRELOAD_FLAG.test(command.environment.NODE_OPTIONS ?? ''))
     throw refusePortableAdapter(command, 'NODE_OPTIONS preloads a module');
   return {

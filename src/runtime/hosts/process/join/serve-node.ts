@@ -13,6 +13,8 @@ export interface ServeNodeOptions {
   grant: JoinGrant;
   /** Program and arguments, chosen on this machine. */
   command: readonly string[];
+  /** What the node inherits on this machine. */
+  environment: Record<string, string>;
   /** An existing folder, as an absolute path, for the node's logs and data. */
   folder: string;
   /** Receives a line for each thing that happens to the node. */
@@ -27,10 +29,18 @@ const SILENCE_LIMIT_MS = 120_000;
 
 /** Starts and signals one node as the run commands. Resolves when the run has ended or is lost, and the node has exited. */
 export async function serveNode(options: ServeNodeOptions): Promise<ServeOutcome> {
-  const { ticket, grant, command, folder, log, signal } = options;
+  const { ticket, grant, command, environment, folder, log, signal } = options;
   const { run, node } = ticket;
   const isUserLogin = ticket.access !== 'ticket';
-  const launcher = createLocalLauncher({ run, node, command, folder, url: grant.url, isUserLogin });
+  const launcher = createLocalLauncher({
+    run,
+    node,
+    command,
+    folder,
+    url: grant.url,
+    isUserLogin,
+    extras: { environment },
+  });
   const client = await connectNats(grant.url, grant.login, `touchstone-join-${node}`).catch((error: Error) => error);
   if (client instanceof Error) return { kind: 'lost', why: client.message };
 

@@ -1,10 +1,11 @@
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { getOrCreate } from '../../../../support/collections.js';
+import { inheritForNode, pickVariables } from '../../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
 import { RUNNER_VARIABLE } from '../../../../support/typescript/runner-command.js';
 import { eventSubject, inSubject, outSubject } from '../../../nats/subjects.js';
 import type { Transport } from '../../../node-api/transport.js';
-import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
 import { findNativeLink } from '../native/build.js';
 import { findTraceFile } from '../native/call-trace.js';
@@ -44,11 +45,15 @@ const ADAPTER_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'adapter', 'mai
 const ADAPTER_LINK_FLAGS = ['--trace-sigint', '--single-threaded', '--min-semi-space-size=16'];
 
 /** Returns a function that prepares commands. It captures the environment once, because reading it is slow. */
-export function createLinkCommandFactory(): (command: readonly string[], transport?: Transport) => LinkCommand {
-  let shared: SharedSettings | undefined;
+export function createLinkCommandFactory(): (
+  command: readonly string[],
+  transport?: Transport,
+  inheritEnv?: readonly string[],
+) => LinkCommand {
+  const captured = new Map<string, SharedSettings>();
   const typescriptLaunches = new Map<string, TypeScriptLaunch | undefined>();
-  return (command, transport = 'nats') => {
-    shared ??= captureEnvironment();
+  return (command, transport = 'nats', inheritEnv = []) => {
+    const shared = getOrCreate(captured, inheritEnv.join(), () => captureEnvironment(inheritEnv));
     const wasi = findWasiLaunch(command, transport);
     const key = JSON.stringify(wasi ? [command, wasi] : command) + transport + shared.key;
     const words = command.join('\0');
@@ -61,29 +66,37 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
 }
 
 /** Prepares a stdio program for the native link. One process of that link can serve any program. Throws NotSimulableError. */
-export function createNativeLinkCommand(command: readonly string[], program = findNativeProgram(command)): LinkCommand {
+export function createNativeLinkCommand(
+  command: readonly string[],
+  located = findNativeProgram(command),
+  inheritEnv: readonly string[] = [],
+  inherit = inheritForNode,
+): LinkCommand {
+  const environment = inherit(inheritEnv);
+  // A variable that the user has listed arrives even if a machine would drop it, as it does CI.
+  const program = { ...located, variables: { ...pickVariables(environment, inheritEnv), ...located.variables } };
   const trace = findTraceFile();
   const variables: Record<string, string> = trace ? { TOUCHSTONE_NATIVE_TRACE: trace } : {};
   const native = { command: [findNativeLink()], variables, program };
   const key = JSON.stringify([native.command, variables]);
-  return { command, transport: 'stdio', cwd: process.cwd(), environment: readUserEnvironment(), native, key };
+  return { command, transport: 'stdio', cwd: process.cwd(), environment, native, key };
 }
 
 /** Prepares a cluster's adapter for the Node.js link. `program.argv` is a script and its arguments. One process can serve any cluster. */
-export function createAdapterLinkCommand(command: readonly string[], program: NativeProgram): LinkCommand {
+export function createAdapterLinkCommand(
+  command: readonly string[],
+  program: NativeProgram,
+  inherited: Record<string, string>,
+): LinkCommand {
   const link = [process.execPath, ...NODE_LINK_FLAGS, ...ADAPTER_LINK_FLAGS, ADAPTER_LINK, ...program.argv];
-  const environment = { ...readUserEnvironment(), TZ: 'UTC' };
+  const environment = { ...inherited, TZ: 'UTC' };
   const key = JSON.stringify([link, environment]);
   return { command, transport: 'stdio', cwd: PACKAGE_ROOT, environment, adapter: { command: link, program }, key };
 }
 
-export function readUserEnvironment(): Record<string, string> {
-  return Object.fromEntries(Object.entries(inheritedEnvironment()).filter((entry) => !isNatsLogin(entry)));
-}
-
 /** Returns the current directory and environment, with the variables that make Python and Node.js load our links. */
-function captureEnvironment(): SharedSettings {
-  const inherited = readUserEnvironment();
+function captureEnvironment(inheritEnv: readonly string[]): SharedSettings {
+  const inherited = inheritForNode(inheritEnv);
   const preload = `${NODE_LINK_FLAGS.join(' ')} --trace-sigint --import=${pathToFileURL(NODE_LINK)}`;
   const environment = {
     ...inherited,
@@ -96,11 +109,6 @@ function captureEnvironment(): SharedSettings {
   };
   const cwd = process.cwd();
   return { cwd, environment, key: JSON.stringify([cwd, environment]) };
-}
-
-/** A simulated program reaches no server, so it does not need the login for the workers' queue, and might print it. */
-function isNatsLogin([name, value]: [string, string]): boolean {
-  return /^NATS_(USER|PASSWORD|TOKEN|CREDS|NKEY|CERT|KEY)$/.test(name) || (name === 'NATS_URL' && value.includes('@'));
 }
 
 /** Returns the node protocol's variables that are the same for all incarnations that a process serves. */

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { inheritForNode } from '../../../../support/inherited-variables.js';
 import { locateExecutable, readFileStart } from '../../process/executable-check.js';
 import { type GoRunCommand, parseGoRunCommand } from '../lockstep/wasi/go-command.js';
 import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
@@ -63,13 +64,13 @@ export function findNativeProgram(command: readonly string[]): NativeProgram {
 }
 
 /** Builds the program of `go run` or `cargo run` from its current sources, or locates another. Throws NotSimulableError. */
-export function prepareNativeProgram(command: readonly string[]): NativeProgram {
+export function prepareNativeProgram(command: readonly string[], inheritEnv?: readonly string[]): NativeProgram {
   const go = parseGoRunCommand(command);
   if (go) forgetGoModule(command);
   const program = go
-    ? buildWithGo(command, go)
+    ? buildWithGo(command, go, inheritEnv)
     : isCargoRun(command)
-      ? buildWithCargo(command)
+      ? buildWithCargo(command, inheritEnv)
       : locateProgram(command);
   process.env[PROGRAMS_VARIABLE] = JSON.stringify({ ...readPrograms(), [keyOf(command)]: program });
   return program;
@@ -79,7 +80,7 @@ function isCargoRun([program, ...args]: readonly string[]): boolean {
   return basename(program!) === 'cargo' && args.find((word) => !/^[-+]/.test(word)) === 'run';
 }
 
-function buildWithGo(command: readonly string[], go: GoRunCommand): NativeProgram {
+function buildWithGo(command: readonly string[], go: GoRunCommand, inheritEnv?: readonly string[]): NativeProgram {
   const { variables, flags, targets, args } = go;
   const cwd = resolve(go.directory);
   // A program can read its own path, so that must be the same in every run.
@@ -87,22 +88,26 @@ function buildWithGo(command: readonly string[], go: GoRunCommand): NativeProgra
     findCachedFolder('go', [cwd, variables, flags, targets], () => {}),
     'main',
   );
-  runBuild(command, {
-    argv: [go.go, 'build', '-buildvcs=false', '-o', executable, ...flags, ...targets],
-    cwd,
-    variables,
-  });
+  runBuild(
+    command,
+    {
+      argv: [go.go, 'build', '-buildvcs=false', '-o', executable, ...flags, ...targets],
+      cwd,
+      variables,
+    },
+    inheritEnv,
+  );
   return { argv: [executable, ...args], cwd, variables };
 }
 
-function buildWithCargo(command: readonly string[]): NativeProgram {
+function buildWithCargo(command: readonly string[], inheritEnv?: readonly string[]): NativeProgram {
   const end = command.includes('--') ? command.indexOf('--') : command.length;
   const argv = [
     ...command.slice(0, end).with(command.indexOf('run'), 'build'),
     '--message-format=json-render-diagnostics',
   ];
   const place = { cwd: process.cwd(), variables: {} };
-  const executables = runBuild(command, { argv, ...place })
+  const executables = runBuild(command, { argv, ...place }, inheritEnv)
     .split('\n')
     .flatMap((line): string | [] => (line.startsWith('{"reason"') ? (JSON.parse(line).executable ?? []) : []));
   if (executables.length !== 1)
@@ -113,10 +118,14 @@ function buildWithCargo(command: readonly string[]): NativeProgram {
 }
 
 /** Returns the build's standard output. */
-function runBuild(command: readonly string[], { argv, cwd, variables }: NativeProgram): string {
+function runBuild(
+  command: readonly string[],
+  { argv, cwd, variables }: NativeProgram,
+  inheritEnv?: readonly string[],
+): string {
   const { status, stdout, stderr, error } = spawnSync(argv[0]!, argv.slice(1), {
     cwd,
-    env: { ...process.env, ...variables },
+    env: { ...inheritForNode(inheritEnv), ...variables },
     encoding: 'utf8',
     maxBuffer: Infinity,
     timeout: BUILD_TIMEOUT_MS,
@@ -143,7 +152,7 @@ export function resolveShim(path: string): string | undefined {
   const [, root, name, program] = SHIM.exec(path) ?? [];
   const manager = root && (locateExecutable(join(root, 'bin', name!)) ?? locateExecutable(name!));
   if (!manager) return undefined;
-  const env = { ...process.env, [`${name!.toUpperCase()}_ROOT`]: root };
+  const env = { ...inheritForNode(), [`${name!.toUpperCase()}_ROOT`]: root };
   const { status, stdout } = spawnSync(manager, ['which', program!], { env, encoding: 'utf8' });
   return status === 0 ? locateExecutable(stdout.trim()) : undefined;
 }

@@ -7,6 +7,7 @@ members:
   count: 1
   ports: [tcp]
   command: python3 {folder}/server.py {port.tcp}
+  inheritEnv: [PAY_TOKEN, DATABASE_URL, SECRET_KEY_BASE, CALLER_TOKEN]
   env: {JWT_SECRET: made-up-own}
   prints:
     monotonic: '(?<key>offset) (?<value>\d+)'

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { inheritForNode } from '../../../../../support/inherited-variables.js';
 import { PACKAGE_ROOT } from '../../../../../support/package-root.js';
 import type { Transport } from '../../../../node-api/transport.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
@@ -61,11 +62,15 @@ export function findGoModule(command: readonly string[], transport: Transport): 
  * Builds the module of a `go run` command from its current sources. Returns undefined for other commands, and for a program
  * with its own link. Throws NotSimulableError.
  */
-export function rebuildGoModule(command: readonly string[], transport: Transport): GoModule | undefined {
+export function rebuildGoModule(
+  command: readonly string[],
+  transport: Transport,
+  inheritEnv?: readonly string[],
+): GoModule | undefined {
   const parsed = parseGoRunCommand(command);
   if (parsed === undefined) return undefined;
   moduleFolder ??= createScratchFolder();
-  const result = runBuilder({ command: parsed, transport, folder: moduleFolder });
+  const result = runBuilder({ command: parsed, transport, folder: moduleFolder }, inheritForNode(inheritEnv));
   if (result.kind === 'unlinked') throw refuseNats(command);
   if (result.kind === 'failed') {
     // The terminal would show a tab as an escape.
@@ -90,9 +95,9 @@ export function refuseNats(command: readonly string[]): NotSimulableError {
   );
 }
 
-function runBuilder(request: GoBuildRequest): GoBuildResult {
+function runBuilder(request: GoBuildRequest, env: Record<string, string>): GoBuildResult {
   const { status, signal, stdout, stderr, error } = spawnSync(process.execPath, [BUILDER, JSON.stringify(request)], {
-    env: process.env,
+    env,
     encoding: 'utf8',
     maxBuffer: Infinity,
     timeout: BUILD_TIMEOUT_MINUTES * 60_000,

@@ -1,0 +1,100 @@
+/** Gives the command line made-up secrets and addresses, and searches what the programs got and what the run saved. */
+
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { startCliProcess } from '../../support/cli/cli-process.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
+import { probeNativeLink } from '../../support/native-link.js';
+
+const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/secrets/testdata');
+const NODE = join(TESTDATA, 'echo-node.mjs');
+const parent = mkdtempSync(join(tmpdir(), 'secret-programs-'));
+afterAll(() => rmSync(parent, { recursive: true, force: true }));
+
+const env = {
+  DEPLOY_TOKEN: 'made-up-token-123456',
+  DEPLOY_STAGE: 'staging',
+  DATABASE_URL: 'postgres://app:made-up-pw-654321@db.invalid/app',
+  CACHE_URL: 'redis://cache.invalid',
+  REDIS_URL: 'redis://cache.invalid',
+};
+
+/** Runs `scenario` in a new folder. `saved` is the text of all files under `runs/`. */
+async function run(scenario: object, flags: string[], system?: object) {
+  const cwd = mkdtempSync(join(parent, 'project-'));
+  writeFileSync(join(cwd, 'scenario.yaml'), JSON.stringify(scenario));
+  if (system !== undefined) writeFileSync(join(cwd, 'system.yaml'), JSON.stringify(system));
+  const { code, out, err } = await startCliProcess(['run', 'scenario.yaml', ...flags], { cwd, env }).ended;
+  const files = globSync('runs/**', { cwd, absolute: true });
+  const path = files.find((file) => file.endsWith('history.jsonl'));
+  return {
+    code,
+    path: path!,
+    text: (out + err).replace(/\s+/g, ' '),
+    history: path === undefined ? '' : readFileSync(path, 'utf8'),
+    saved: files.map((file) => readFileSync(file, 'utf8')).join('\n'),
+    mode: statSync(join(cwd, 'runs')).mode & 0o777,
+  };
+}
+
+const echoWith = (node: object) => ({ system: 'echo', nodes: { count: 1, run: node }, workload: { operations: 2 } });
+
+describe.each([
+  ['in real time', [], test],
+  ['in the portable simulator', ['--sim'], test],
+  ['in the native simulator', ['--sim', '--simulator', 'native'], testUnlessMissing(probeNativeLink())],
+])('a node %s', (_, host, testOnHost) => {
+  testOnHost('gets only the secrets that are listed, and no file has them', async () => {
+    const scenario = echoWith({ command: ['true'], inheritEnv: ['DEPLOY_TOKEN'] });
+    const { code, history, saved, mode, path } = await run(scenario, [...host, '--node', `node ${NODE}`]);
+    const started = JSON.parse(history.split('\n').find((line) => line.includes('"DEPLOY_STAGE":'))!);
+    expect(started.body.env).toEqual({ DEPLOY_TOKEN: '<masked DEPLOY_TOKEN>', DEPLOY_STAGE: 'staging' });
+    expect(saved).not.toContain('made-up');
+    expect([code, (await runCli(['check', path])).code, mode]).toEqual([0, 0, 0o700]);
+  });
+});
+
+test('a node that does not start is reported with the withheld variable that it reads', async () => {
+  const { text } = await run(echoWith({ command: ['node', NODE, 'strict'] }), ['--sim']);
+  expect(text).toMatch(/withheld DEPLOY_TOKEN of your environment.*inheritEnv: \[DEPLOY_TOKEN\]/);
+});
+
+const LOOK = { system: './system.yaml', steps: [{ client: 'c1', do: 'look', expect: { status: 200 } }] };
+const serviceWith = (members: object) => ({
+  name: 'service',
+  operations: { look: { http: 'POST /look' } },
+  limits: { patience: '1s' },
+  members: {
+    command: `node ${TESTDATA}/service.cjs`,
+    ports: ['http'],
+    env: { PORT: '{port.http}', HOST: '{host}' },
+    ...members,
+  },
+});
+
+test('a member gets no address that its file does not name', async () => {
+  const { history, saved } = await run(LOOK, [], serviceWith({ inheritEnv: ['DEPLOY_TOKEN'] }));
+  expect(history).toContain('"DEPLOY_TOKEN":"<masked DEPLOY_TOKEN>"');
+  expect(saved).not.toMatch(/made-up|\.invalid|staging/);
+});
+
+test.each(['command', 'install'])('a failing %s is reported with the withheld variable', async (key) => {
+  const { text } = await run(LOOK, [], serviceWith({ [key]: 'test -n "$CACHE_URL"' }));
+  expect(text).toMatch(/withheld CACHE_URL of your environment.*inheritEnv: \[CACHE_URL\]/);
+  expect(text).not.toContain('cache.invalid');
+});
+
+testUnlessMissing(
+  probeProgram('Redis', parent, 'redis-server', '--version'),
+  probeProgram('NATS', parent, 'nats-server', '--version'),
+)('Redis and NATS need a generated login, which no file has', async () => {
+  const groups = { cache: { use: 'redis' }, broker: { use: 'nats' } };
+  const { history, saved } = await run(LOOK, [], serviceWith({ groups }));
+  expect(history).toContain('"pings":["NOAUTH","PONG","Violation","PONG"]');
+  expect(history).toContain('"REDIS_URL":"redis://default:<masked password>@');
+  expect(saved).not.toMatch(/[:/"][\da-f]{32}[@"]/);
+});
