@@ -35,12 +35,13 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
     prompt.open(plan.setup).load(text, file);
   }
 
-  const { results, isInterrupted } = await console.interruptible((signal) =>
+  const { results, isInterrupted, hasSkippedLine } = await console.interruptible((signal) =>
     runSession(plan, { system, flags, request, console }, signal),
   );
   for (const { report, history } of results) reports.add(report, history);
   const code = reports.finish();
-  return isInterrupted ? EXIT.interrupted : code;
+  if (isInterrupted) return EXIT.interrupted;
+  return hasSkippedLine ? EXIT.badInput : code;
 }
 
 /** Starts the deployment, runs lines until the session ends, and stops the deployment whatever happens. */
@@ -48,12 +49,13 @@ async function runSession(
   plan: DeploymentPlan,
   options: SessionOptions,
   interruption: AbortSignal,
-): Promise<{ results: CheckedDeployment[]; isInterrupted: boolean }> {
+): Promise<{ results: CheckedDeployment[]; isInterrupted: boolean; hasSkippedLine: boolean }> {
   const { system, flags, console } = options;
   const abortRun = new AbortController();
   let session: ShellSession | undefined;
   let isAtPrompt = false;
   let isInterrupted = false;
+  let failed = 0;
 
   /** At the prompt, nothing is cut short, so the run can still settle and get a full verdict. */
   function interrupt(): void {
@@ -77,7 +79,6 @@ async function runSession(
   async function runLines(session: ShellSession): Promise<void> {
     if (input.isInteractive) screen.print(`${formatDeploymentHeading(session)}. Type "help" to list the commands.`);
     if (flags.input !== undefined) loadInputSets(session, flags.input);
-    let failed = 0;
     for (let number = 1; !session.isOver; number++) {
       isAtPrompt = true;
       const line = await input.read();
@@ -102,5 +103,6 @@ async function runSession(
     input.close();
     if (session !== undefined) results = await screen.withProgress('stopping', session.close);
   }
-  return { results, isInterrupted };
+  // At a terminal, the user has seen each error and typed the line again.
+  return { results, isInterrupted, hasSkippedLine: failed > 0 && !input.isInteractive };
 }
