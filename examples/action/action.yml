@@ -2,7 +2,7 @@
 # It runs on the job's Node.js, so select a supported one first (actions/setup-node@v7 with node-version: 24), and install
 # your node's own dependencies.
 name: Touchstone
-description: Tests your node against all reference scenarios of its system and suggests what to fix next
+description: Runs the conformance suite of your node in the simulator, and suggests what to fix next
 inputs:
   system:
     description: The system that the node implements, such as mutex-ledger
@@ -29,4 +29,4 @@ runs:
       # The inputs are passed as environment variables, so the shell never executes them. FLAGS is only split on whitespace.
       run: |
         set -f
-        node "$GITHUB_ACTION_PATH/../../dist/src/cli/main.js" conform "$SYSTEM" --node "$NODE_PROGRAM" $FLAGS
+        node "$GITHUB_ACTION_PATH/../../dist/src/cli/main.js" conform "$SYSTEM" --node "$NODE_PROGRAM" --sim $FLAGS

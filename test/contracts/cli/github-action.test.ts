@@ -42,6 +42,7 @@ test('has the required fields of a composite action and uses only declared input
 test('the last step runs conform without expanding or executing its inputs', async () => {
   const rejected = await runLastStep({ system: 'shard-bank', node: 'false', flags: '--out runs\n*' });
   expect([rejected.code, rejected.err]).toEqual([EXIT.badInput, expect.stringContaining('too many arguments')]);
+  expect(runs.steps.at(-1)!.run).toContain(' --sim ');
   const executed = await runLastStep({
     system: 'shard-bank',
     node: 'false $(touch made)',
