@@ -1,10 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, extname } from 'node:path';
-import { makeDirectories } from '../app/reports/make-directories.js';
+import { readFileSync } from 'node:fs';
+import { extname } from 'node:path';
 import { readNodeLogs } from '../app/reports/node-logs.js';
+import { ensureOutputFile } from '../app/reports/output-kinds.js';
+import { writeOutputFile } from '../app/reports/output-paths.js';
 import { readTraffic } from '../app/reports/run-traffic.js';
 import { UsageError } from '../app/usage-error.js';
-import { describeWriteFailure } from '../app/write-errors.js';
 import { renderJunit } from '../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../report/ci/tables.js';
 import { renderHtmlReport } from '../report/html/page.js';
@@ -15,8 +15,8 @@ import { describeArgument } from './arguments.js';
 import { type Result, reportOfApiResult } from './result.js';
 import { withTrimmedStack } from './trim-stack.js';
 
-const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => string>> = {
-  '.html': (report, { history }) =>
+const RENDERERS = {
+  html: (report, { history }) =>
     renderHtmlReport(
       report,
       history,
@@ -26,14 +26,22 @@ const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => str
       '',
       readTraffic(report.history, history),
     ),
-  '.json': (report) => renderJsonReport(VERSION, [report]),
-  '.xml': (report, result) => renderJunit([report], [], () => result.explain()),
-  '.csv': (report) => renderCsv([report]),
-  '.md': (report) => renderMarkdown([report]),
+  json: (report) => renderJsonReport(VERSION, [report]),
+  junit: (report, result) => renderJunit([report], [], () => result.explain()),
+  csv: (report) => renderCsv([report]),
+  markdown: (report) => renderMarkdown([report]),
+} satisfies Record<string, (report: Report, result: Result) => string>;
+
+const KIND_BY_EXTENSION: Readonly<Record<string, keyof typeof RENDERERS>> = {
+  '.html': 'html',
+  '.json': 'json',
+  '.xml': 'junit',
+  '.csv': 'csv',
+  '.md': 'markdown',
 };
 
 /**
- * Writes a result to a file, creating its directory if necessary.
+ * Writes a result to a file, creating its directory if necessary. It replaces only an earlier report of the same format.
  *
  * @param result The result of `check` or `run`.
  * @param file The extension selects the format: `.html`, `.xml` (JUnit), `.json`, `.csv` or `.md`.
@@ -45,17 +53,12 @@ export function writeReport(result: Result, file: string): void {
     const report = reportOfApiResult(result);
     if (report === undefined)
       throw new UsageError(`writeReport expects the result of check or run, but got ${describeArgument(result)}.`);
-    const render = typeof file === 'string' ? RENDERERS[extname(file)] : undefined;
-    if (render === undefined)
+    const kind = typeof file === 'string' ? KIND_BY_EXTENSION[extname(file)] : undefined;
+    if (kind === undefined)
       throw new UsageError(
-        `writeReport expects a file name that ends in ${Object.keys(RENDERERS).join(', ')}, but got ${describeArgument(file)}.`,
+        `writeReport expects a file name that ends in ${Object.keys(KIND_BY_EXTENSION).join(', ')}, but got ${describeArgument(file)}.`,
       );
-    const text = render(report, result);
-    try {
-      makeDirectories(dirname(file));
-      writeFileSync(file, text);
-    } catch (error) {
-      throw new UsageError(`writeReport cannot write ${file}: ${describeWriteFailure(error)}.`);
-    }
+    ensureOutputFile('writeReport', file, kind);
+    writeOutputFile('writeReport', file, RENDERERS[kind](report, result));
   });
 }

@@ -8,6 +8,7 @@ import type { AddCommand } from './command.js';
 import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { groupFlags } from './flags/flag-groups.js';
+import { guardOutputFlags } from './flags/output-flags.js';
 
 /** The commands in the order of the help. Each is imported lazily, so that startup loads only the code that the command needs. */
 const COMMAND_TABLE: Readonly<Record<string, { summary: string; load(): Promise<AddCommand> }>> = {
@@ -133,6 +134,7 @@ async function createProgram(
       writeErr: console.err,
       outputError: (text, write) => write(maskSecrets(redactUrls(text))),
     })
+    .hook('preAction', (_, command) => guardOutputFlags(command))
     .addHelpText('after', EXIT_CODES);
   for (const name of commands) {
     const { summary, load } = COMMAND_TABLE[name];

@@ -51,7 +51,10 @@ export function describeBenchmark(system: string, request: RunRequest): Benchmar
     scenario,
     gates: parseGateFlags(request, source.workload.rate),
     warmupNs: parseDuration(source.workload.warmup) ?? 0,
-    toYaml: (folder) => formatScenarioYaml({ ...source, system: systemReference(scenario.definition, folder) }, []),
+    toYaml: (folder) =>
+      formatScenarioYaml({ ...source, system: systemReference(scenario.definition, folder) }, [
+        'Saved by touchstone bench.',
+      ]),
   };
 }
 

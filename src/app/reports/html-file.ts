@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
@@ -16,7 +16,7 @@ import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { pluralize } from '../../support/pluralize.js';
 import { readNodeLogs } from './node-logs.js';
-import { ensureFileWritable, writeOutputFile } from './output-paths.js';
+import { isStream, writeOutputFile } from './output-paths.js';
 import { openPageFolder } from './page-folder.js';
 import { readTraffic } from './run-traffic.js';
 
@@ -61,9 +61,7 @@ const MAX_DETAILS_SIZE = 4e6;
 const MAX_PAGES_SIZE = 250e6;
 const FIRST_RUNS_OF_GROUP = 3;
 
-/** Throws UsageError at once if the file cannot be written. */
 export function createHtmlWriter(file: string | undefined): HtmlWriter {
-  ensureFileWritable('--html', file);
   if (file === undefined) return { add() {}, write() {} };
   const overview = createOverviewBuilder(file);
   let canBeSingle = true;
@@ -87,11 +85,6 @@ export function createHtmlWriter(file: string | undefined): HtmlWriter {
       writeOutputFile('--html', file, page);
     },
   };
-}
-
-/** Whether a path is a pipe or a device. /dev/stdout counts even if it is redirected to a regular file. */
-function isStream(file: string): boolean {
-  return /^\/(dev\/(std|fd\/)|proc\/)/.test(file) || statSync(file, { throwIfNoEntry: false })?.isFile() === false;
 }
 
 function createOverviewBuilder(file: string) {

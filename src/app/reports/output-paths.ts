@@ -3,7 +3,6 @@ import {
   closeSync,
   constants,
   openSync,
-  readSync,
   realpathSync,
   rmdirSync,
   statSync,
@@ -55,39 +54,19 @@ export function ensureFileWritable(flag: string, file: string | undefined): void
   }
 }
 
-/**
- * Like ensureFileWritable, but also refuses to replace a file that has content and does not begin with `start`, the
- * text with which the command's own files begin.
- */
-export function ensureFileReplaceable(command: string, file: string, start: string): void {
-  ensureFileWritable(command, file);
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (stats === undefined || !stats.isFile() || stats.size === 0 || fileBeginsWith(file, start)) return;
-  throw new UsageError(`${file} exists, and "${command}" did not write it. Choose another name, or remove the file.`);
-}
-
-/** Returns false if the file cannot be read. */
-export function fileBeginsWith(file: string, start: string): boolean {
-  const found = Buffer.alloc(Buffer.byteLength(start));
-  let fd: number | undefined;
-  try {
-    fd = openSync(file, 'r');
-    readSync(fd, found);
-    return found.toString() === start;
-  } catch {
-    return false;
-  } finally {
-    if (fd !== undefined) closeSync(fd);
-  }
-}
-
 /** Writes the file given with `flag`. Throws UsageError. */
 export function writeOutputFile(flag: string, file: string, text: string): void {
   try {
-    writeFileSync(file, text);
+    // Standard output may be redirected to a log, which must not be truncated.
+    writeFileSync(file, text, { flag: isStream(file) ? 'a' : 'w' });
   } catch (error) {
     throw unwritableFileError(flag, file, error);
   }
+}
+
+/** Whether a path is a pipe or a device. /dev/stdout counts even if it is redirected to a regular file. */
+export function isStream(file: string): boolean {
+  return /^\/(dev\/(std|fd\/)|proc\/)/.test(file) || statSync(file, { throwIfNoEntry: false })?.isFile() === false;
 }
 
 function unwritableFileError(flag: string, file: string, error: unknown): UsageError {

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { linkToOverview } from '../../report/html/overview-page.js';
 import { describeWriteFailure } from '../write-errors.js';
 import { makeDirectories } from './make-directories.js';
-import { fileBeginsWith } from './output-paths.js';
+import { readFileHead } from './output-kinds.js';
 
 /** The folder beside an overview that holds the pages to which it links. */
 export interface PageFolder {
@@ -31,7 +31,7 @@ export function openPageFolder(overviewFile: string): PageFolder {
     isCleared = true;
     try {
       const paths = readdirSync(folder).flatMap((name) => (PAGE_NAME.test(name) ? join(folder, name) : []));
-      const oldPages = paths.filter((path) => lstatSync(path).isFile() && fileBeginsWith(path, MARKER));
+      const oldPages = paths.filter((path) => lstatSync(path).isFile() && readFileHead(path)?.startsWith(MARKER));
       for (const path of oldPages) unlinkSync(path);
       if (oldPages.length > 0) rmdirSync(folder);
     } catch {

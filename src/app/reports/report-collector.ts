@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { History } from '../../history/history.js';
 import { type ExcuseTest, renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
 import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
@@ -7,14 +6,11 @@ import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { exitCodeOf } from '../exit-code.js';
-import { UsageError } from '../usage-error.js';
 import { createHtmlWriter, type HtmlWriteOptions } from './html-file.js';
-import { ensureFileWritable, writeOutputFile } from './output-paths.js';
+import { writeOutputFile } from './output-paths.js';
 
 /** The paths of the requested report files. */
-export type ReportFiles = Partial<Record<(typeof FORMATS)[number], string | undefined>>;
-
-const FORMATS = ['junit', 'csv', 'markdown', 'html'] as const;
+export type ReportFiles = Partial<Record<'junit' | 'csv' | 'markdown' | 'html', string | undefined>>;
 
 /** What a command adds to the files. */
 export interface ReportExtras {
@@ -45,9 +41,7 @@ export interface ReportCollector {
   write(extras?: ReportExtras): void;
 }
 
-/** Throws UsageError at once if a file cannot be written. */
 export function createReportCollector(files: ReportFiles, isVerbose?: boolean): ReportCollector {
-  ensureReportFilesWritable(files);
   const htmlWriter = createHtmlWriter(files.html);
   const reports: Report[] = [];
   const codes: number[] = [];
@@ -86,19 +80,4 @@ export function createReportCollector(files: ReportFiles, isVerbose?: boolean): 
       htmlWriter.write(extras.html);
     },
   };
-}
-
-/** Throws UsageError if a file cannot be written, or if two formats name the same one. */
-export function ensureReportFilesWritable(files: ReportFiles): void {
-  const formatByPath = new Map<string, string>();
-  for (const format of FORMATS) {
-    const file = files[format];
-    // A device such as /dev/stdout can take several reports.
-    if (file === undefined || file.startsWith('/dev/')) continue;
-    const other = formatByPath.get(resolve(file));
-    if (other !== undefined)
-      throw new UsageError(`--${other} and --${format} both name ${file}. Give each report its own file.`);
-    formatByPath.set(resolve(file), format);
-  }
-  for (const format of FORMATS) ensureFileWritable(`--${format}`, files[format]);
 }

@@ -1,10 +1,8 @@
 import { hasSimulatedNetwork } from '../../engine/run/native-nodes.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { ensureFileReplaceable } from '../reports/output-paths.js';
+import { ensureOutputFile } from '../reports/output-kinds.js';
 import { UsageError } from '../usage-error.js';
 import type { HostChoice } from './host-choice.js';
-
-const PCAPNG_START = '\n\r\r\n';
 
 /** Throws UsageError unless the runs are one simulation with sockets, and the file can be written. */
 export function ensurePcapPossible(
@@ -22,8 +20,7 @@ export function ensurePcapPossible(
       (nameOf) => `${nameOf('--pcap')} captures the simulator's network, so it requires ${nameOf('--sim')}.`,
     );
   if (!hasSimulatedNetwork(scenario)) throw noSocketsError(scenario.system);
-  // If the name was forgotten, this is the first scenario file.
-  ensureFileReplaceable('--pcap', file, PCAPNG_START);
+  ensureOutputFile('--pcap', file, 'pcap');
 }
 
 export function noSocketsError(system: string): UsageError {

@@ -1,7 +1,6 @@
 import type { CheckSelection } from '../../app/check-selection.js';
 import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
-import { ensureFileWritable } from '../../app/reports/output-paths.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
@@ -34,7 +33,6 @@ export function checkAllInputs(
   }
   const inputs = resolveCheckInputs(files, options);
   const reports = openReports(options, console);
-  ensureFileWritable('--certificate', options.certificate);
   let hasAbortedRun = false;
   for (const [index, input] of inputs.entries()) {
     const { name, again } = input;

@@ -15,7 +15,6 @@ import { PROGRAM_OPTIONS, VERDICT_OPTIONS, WHOLE_PROGRAM_OPTIONS } from '../../a
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -130,7 +129,7 @@ on at least one seed, because a bug may need an unlucky schedule, and must never
 nodes' output are saved for the first seeds that violate each rule.
 
 Some seeds are repeated to confirm that the nodes are deterministic. The exploration ends at once if a node is not (exit
-code 1, or 4 in the native simulator), cannot be simulated (2) or hangs (4).
+code 4), cannot be simulated (2) or hangs (4).
 
 With --shard, --seeds is the total of all shards. A shard exits with 0 even if an expected violation did not occur in it,
 so always merge. Give the merge the same system or scenario, programs, --nats, --black-box and --min-ok as the shards. Its result
@@ -153,7 +152,6 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
   const context = contextOf(console);
   const { print, layout } = textOutputOf(flags, console);
-  ensureReportFilesWritable(flags);
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
     htmlWriter.write({ isOverview: true, arrange: (saved, addPage) => buildExploreOverview(report, saved, addPage) });

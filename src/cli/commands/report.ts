@@ -6,15 +6,14 @@ import { EXIT } from '../../app/exit-code.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { flagOfOption, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { writeHtmlReport } from '../../app/reports/html-file.js';
-import { ensureFileReplaceable, ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
-import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
+import { ensureOutputFile } from '../../app/reports/output-kinds.js';
+import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { CheckOverrides } from '../../engine/run/check-run.js';
 import { rememberHistorySecrets } from '../../history/output-masking.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
-import { HTML_DOCUMENT_START } from '../../report/html/document.js';
 import { numberViolations } from '../../report/violations.js';
 import { pluralize } from '../../support/pluralize.js';
 import { areSubmissions } from '../assignment/check-submissions.js';
@@ -90,12 +89,10 @@ async function reportInputs(files: string[], options: Options, console: CliConso
   if (!isSingle && options.violation !== undefined) throw new UsageError('--violation requires exactly one history.');
   const html =
     options.html ?? (isSingle ? defaultOutputPath(options.output?.[0] ?? inputs[0]!.name) : DEFAULT_OVERVIEW);
-  ensureFileWritable('--output', html);
+  ensureOutputFile('report', html, 'html');
   let code: number = EXIT.asExpected;
   if (isSingle) reportOneInput(inputs[0]!, selection, { ...options, html }, console);
   else {
-    // The user did not choose this name, and the working directory may have such a file already.
-    if (options.html === undefined) ensureFileReplaceable('report', html, HTML_DOCUMENT_START);
     const quiet = options.json === true ? console : { ...console, out() {} };
     if (checkAllInputs(files, selection, { ...options, html }, quiet) === EXIT.badInput) code = EXIT.badInput;
   }
@@ -111,10 +108,8 @@ function reportOneInput(
 ): void {
   const violationNumber =
     options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
-  ensureReportFilesWritable(options);
   // This command writes its own page, which may show a single violation.
   const reports = openReports({ ...options, html: undefined }, console);
-  ensureFileWritable('--certificate', options.certificate);
   const { report, history } = checkInput(input, selection, options, console);
   const listed = numberViolations(report.checks).length;
   if (violationNumber !== undefined && violationNumber > listed)
@@ -152,7 +147,7 @@ function compareHistories(file: string, other: string, options: Options, console
     console,
   );
   const outputPath = options.html ?? defaultOutputPath(file, 'difference');
-  ensureFileWritable('--output', outputPath);
+  ensureOutputFile('report', outputPath, 'html');
   const [first, second] = [file, other].map((name) => ({ name, history: readLogWithFlags(name, options) }));
   const runs = [first!, second!] as const;
   for (const { name, history } of runs) printImportWarnings(history, name, console, options);

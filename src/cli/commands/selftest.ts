@@ -7,6 +7,7 @@ import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import type { Requirements } from '../../app/options/run-request.js';
 import { formatOptions } from '../../app/options/run-request.js';
+import { ensureOutputFile } from '../../app/reports/output-kinds.js';
 import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
@@ -177,6 +178,7 @@ function saveSurvivors({ tried }: MutationReport, out: string): Map<string, stri
   for (const { mutation, row, duties, bytes } of tried) {
     if (duties.every(({ isFound }) => isFound)) continue;
     const path = join(out, `${mutation}-${row}.jsonl`);
+    ensureOutputFile('--out', path, 'history');
     writeFileSync(path, bytes());
     savedHistories.set(`${mutation} ${row}`, path);
   }

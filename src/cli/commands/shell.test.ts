@@ -52,7 +52,7 @@ test('each bad line costs one line of output, and the session continues', async 
   ]);
   expect(err).toMatch(/^line 1: /);
   expect(out).toMatch(/^Balance before/);
-  expect(code).toBe(EXIT.asExpected);
+  expect(code).toBe(EXIT.badInput);
 });
 
 test('an overlong line is rejected before it ends, and its remainder is discarded', async () => {
@@ -67,7 +67,7 @@ test('an overlong line is rejected before it ends, and its remainder is discarde
     },
   });
   expect(err).toMatch(/^line 1: the line is longer than 10000 characters.\nline 3: no node is paused.\n2 lines failed/);
-  expect(code).toBe(EXIT.asExpected);
+  expect(code).toBe(EXIT.badInput);
 });
 
 test('faults start and end, and status shows them', async () => {
@@ -165,7 +165,7 @@ test.each(['save', 'report'])('%s replaces its own file, but no other', async (c
   writeFileSync(other, '<!doctype html>\n');
   const { out, err } = await pipe(LEDGER, 'transfer 1 2 4', ...[own, own, other].map((file) => `${command} ${file}`));
   expect(out.match(/^(Saved|Wrote)/gm)).toHaveLength(2);
-  expect(err).toMatch(/^line 4: .* exists, and "\w+" did not write it/);
+  expect(err).toMatch(/^line 4: \w+ would overwrite /);
   expect(readFileSync(other, 'utf8')).toBe('<!doctype html>\n');
 });
 

@@ -12,7 +12,7 @@ import { EXIT, outcomeOfExitCode } from '../../app/exit-code.js';
 import { asPathArgument } from '../../app/options/command-line.js';
 import { formatOptions, type RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import { createReportCollector, ensureReportFilesWritable } from '../../app/reports/report-collector.js';
+import { createReportCollector } from '../../app/reports/report-collector.js';
 import { escapeTerminal, escapeXml } from '../../report/escape.js';
 import { renderHtmlDocument } from '../../report/html/document.js';
 import { renderJsonReport } from '../../report/json.js';
@@ -45,7 +45,6 @@ export async function printDryRun(
   flags: ReportFlags,
   console: CliConsole,
 ): Promise<number> {
-  ensureReportFilesWritable(flags);
   const { print, layout } = textOutputOf(flags, console);
   const table = createOperationTable(print, layout);
   const outcome = await performDryRun(system, request, contextOf(console), table.add);
@@ -81,6 +80,9 @@ function summarize({ operations, code }: DryRunOutcome): string {
   return isUnseen ? 'No update was refused.' : 'Every update had an effect.';
 }
 
+/** By this line, the next command knows that it may replace the file. */
+const MARKDOWN_START = '<!-- A dry run of touchstone conform -->';
+
 /** In JUnit and CSV, each scenario is skipped. The pages have the text of the terminal. */
 function writeReportFiles(
   outcome: DryRunOutcome,
@@ -93,7 +95,8 @@ function writeReportFiles(
   table.finish();
   text += formatEnding(outcome, PLAIN_LAYOUT);
   const title = `A dry run of ${outcome.system}`;
-  if (markdown !== undefined) writeOutputFile('--markdown', markdown, text.replace(/^(?=.)/gm, '    '));
+  if (markdown !== undefined)
+    writeOutputFile('--markdown', markdown, `${MARKDOWN_START}\n\n${text.replace(/^(?=.)/gm, '    ')}`);
   if (html !== undefined) writeOutputFile('--html', html, renderHtmlDocument(title, [`<pre>${escapeXml(text)}</pre>`]));
   const why = outcome.stopped ?? summarize(outcome);
   createReportCollector({ junit, csv }).write({

@@ -63,7 +63,6 @@ export interface CommandReports extends ReportCollector, ReturnType<typeof textO
   finish(extras?: ReportExtras & { json?: object | undefined }): number;
 }
 
-/** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
 export function openReports(flags: ReportFlags, console: CliConsole): CommandReports {
   const collector = createReportCollector(flags, flags.verbose);
   const reports: CommandReports = {

@@ -8,11 +8,6 @@ export interface ObservedStep {
   idleMs: number;
 }
 
-const HEADING = 'Saved by touchstone shell.';
-
-/** The text with which every saved scenario begins. */
-export const SAVED_SCENARIO_START = `# ${HEADING}`;
-
 /** The fields of a result that a saved scenario expects. Others, such as clocks and versions, depend on timing. */
 const EXPECTED_FIELDS = ['result', 'balance', 'amount'];
 /** A shorter pause is the time between two piped lines, and is not saved. */
@@ -40,7 +35,7 @@ export function formatSavedScenario(
     steps.length === 0
       ? { ...settings, ...(placeholder !== undefined && { steps: placeholder }) }
       : { ...settings, recorded: true, steps },
-    [`${HEADING} Each operation expects the result that it had in the session.`],
+    ['Saved by touchstone shell. Each operation expects the result that it had in the session.'],
   );
 }
 

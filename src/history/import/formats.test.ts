@@ -97,7 +97,7 @@ test.each([
   const path = join(folder, name);
   writeFileSync(path, typeof bytes === 'string' ? bytes : Uint8Array.from(bytes));
   expect(() => readLog(path)).toThrow(message);
-  if (typeof bytes !== 'string') expect(() => readLog(path, 'edn')).toThrow(message);
+  if (typeof bytes !== 'string') expect(() => readLog(path, 'edn')).toThrow('the text is not valid UTF-8');
 });
 
 test('suggests the detected format if the requested one fails', () => {

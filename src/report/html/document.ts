@@ -5,8 +5,7 @@ import { PICTURE_CSS } from './pictures/style.js';
 import { STORY_CSS } from './story/style.js';
 import { REPORT_CSS } from './style.js';
 
-/** The text with which every report begins. */
-export const HTML_DOCUMENT_START = [
+const HTML_DOCUMENT_START = [
   '<!doctype html>',
   '<html lang="en"><head><meta charset="utf-8">',
   '<meta name="viewport" content="width=device-width, initial-scale=1">',

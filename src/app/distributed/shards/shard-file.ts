@@ -16,7 +16,7 @@ import { withErrorPath } from '../../../support/error-path.js';
 import { VERSION } from '../../../support/package-root.js';
 import { formatByteLimit, readBounded } from '../../../support/read-bounded.js';
 import { createAjv } from '../../../support/schema-fast-path.js';
-import { ensureFileWritable } from '../../reports/output-paths.js';
+import { ensureOutputFile } from '../../reports/output-kinds.js';
 import type { HostChoice } from '../../run/host-choice.js';
 import { UsageError } from '../../usage-error.js';
 import { type JobDescription, parseJobDescription } from '../job/job-description.js';
@@ -47,7 +47,7 @@ export function prepareShardFile(
   header: Pick<ShardFile, 'shard' | 'whole' | 'host' | 'job'>,
 ): { file: string; write(exploration: Exploration): void } {
   const file = join(directory, `shard-${header.shard.index}-of-${header.shard.count}.json`);
-  ensureFileWritable('--shard', file);
+  ensureOutputFile('--shard', file, 'shard');
   function write(exploration: Exploration): void {
     const { durationMs, seconds, interrupted } = exploration;
     const results = { durationMs, seconds, interrupted, result: maskDocument(toSeedBatch(exploration)) };

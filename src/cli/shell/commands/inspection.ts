@@ -1,14 +1,12 @@
 import { dirname, join } from 'node:path';
 import { writeHtmlReport } from '../../../app/reports/html-file.js';
-import { ensureFileReplaceable } from '../../../app/reports/output-paths.js';
+import { ensureOutputFile } from '../../../app/reports/output-kinds.js';
 import { describeHostChoice } from '../../../app/run/host-choice.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { quoteShellWord } from '../../../report/escape.js';
-import { HTML_DOCUMENT_START } from '../../../report/html/document.js';
 import { formatHeadline, renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { pluralize } from '../../../support/pluralize.js';
 import type { ShellDeployment } from '../deployment.js';
-import { SAVED_SCENARIO_START } from '../saved-scenario.js';
 import type { ShellSession } from '../session.js';
 import { TRACE_LEVELS } from '../trace.js';
 import { findDisconnected, formatStartedFault } from './faults.js';
@@ -73,7 +71,7 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
     async run({ deployment, screen }, argument) {
       const file =
         argument === '' ? join(dirname(deployment.run.path ?? ''), 'report.html') : parseFileArgument(argument);
-      ensureFileReplaceable('report', file, HTML_DOCUMENT_START);
+      ensureOutputFile('report', file, 'html');
       const { report, history } = await deployment.check();
       if (history === undefined) throw new UsageError('there is no history, because the cluster did not start.');
       writeHtmlReport('report', file, report, history);
@@ -91,7 +89,7 @@ export const INSPECTION_COMMANDS: readonly ShellCommand[] = [
       const file = parseFileArgument(argument);
       if (!deployment.isUsed())
         throw new UsageError('there is nothing to save, because nothing has run on this cluster.');
-      ensureFileReplaceable('save', file, SAVED_SCENARIO_START);
+      ensureOutputFile('save', file, 'session');
       screen.print(`Saved. To run it: ${[...program, ...deployment.save(file)].map(quoteShellWord).join(' ')}`);
     },
   },
