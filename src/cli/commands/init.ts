@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Option } from 'commander';
-import { createOutputDirectory } from '../../app/reports/output-paths.js';
+import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
@@ -9,7 +9,7 @@ import { collectFlagValues } from '../flags/option-flags.js';
 import { createComposeStarter } from '../starters/compose/starter.js';
 import { createDatabaseStarter, DATABASES } from '../starters/database.js';
 import { createNodeStarter, STARTER_LANGUAGES } from '../starters/node.js';
-import { type Starter, WORKFLOW_PATH } from '../starters/starter.js';
+import { ignoreRunsFolder, type Starter, WORKFLOW_PATH } from '../starters/starter.js';
 import { createTemplateStarter, TEMPLATES } from '../starters/templates.js';
 
 interface Options {
@@ -54,7 +54,7 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
     .addHelpText('after', HELP)
     .action((folder: string, options: Options) => {
       const starter = createStarter(folder, options);
-      createOutputDirectory(folder);
+      ensureDirectoryWritable(folder);
       for (const [file, text] of Object.entries(starter.files)) {
         const path = join(folder, file);
         const exists = existsSync(path);
@@ -64,6 +64,8 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
         }
         console.out(`${exists ? 'exists ' : 'created'}  ${escapeTerminal(path)}\n`);
       }
+      const change = ignoreRunsFolder(folder);
+      if (change !== undefined) console.out(`${change}  ${escapeTerminal(join(folder, '.gitignore'))}\n`);
       const invocation = [...console.program].map(quoteShellWord).join(' ');
       const steps = [...(folder === '.' ? [] : [`cd ${quoteShellWord(folder)}`]), ...starter.listSteps(invocation)];
       console.out(`\nNext steps:\n${steps.map((step) => `  ${step}\n`).join('')}`);

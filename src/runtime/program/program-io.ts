@@ -1,5 +1,6 @@
 import { decodeLossily } from '../../support/plain-text.js';
 import { maskSecrets } from '../../support/redact.js';
+import { createPlaceholderWriter } from '../../support/secret-placeholders.js';
 import { createBoundedLog } from '../hosts/process/bounded-log.js';
 import { createLogWindow, quoteLogTail } from '../hosts/process/log-tail.js';
 import { MAX_PROGRAM_OUTPUT, type ProgramEnd } from '../hosts/program-host.js';
@@ -10,9 +11,9 @@ const INPUT_PLACEHOLDER = '{input}';
 /** The name of the checked output in a run's folder. */
 export const PROGRAM_OUTPUT_FILE = 'output.txt';
 
-/** Returns the text to save in a run's folder. The checked output stays raw, because masking could change its verdict. */
+/** Returns the text to save in a run's folder. The checked output gets placeholders, which keep its verdict. */
 export function maskUnlessChecked(file: string, text: string): string {
-  return file === PROGRAM_OUTPUT_FILE ? text : maskSecrets(text);
+  return file === PROGRAM_OUTPUT_FILE ? createPlaceholderWriter().maskText(text) : maskSecrets(text);
 }
 
 /** Returns the program's arguments, and the file that must be its stdin. */
