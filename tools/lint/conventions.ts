@@ -242,6 +242,7 @@ export const TOP_LEVEL = [
   '.clang-tidy',
   '.github',
   '.gitignore',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   'LICENSE',
   'README.md',

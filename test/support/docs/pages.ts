@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
-export const MANUAL_PAGES = ['README.md', 'CONTRIBUTING.md', ...markdownIn('docs')];
+export const MANUAL_PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...markdownIn('docs')];
 
 export const GUIDES = ['README.md', ...markdownIn('docs').filter((page) => !page.startsWith('docs/reference/'))];
 
