@@ -120,7 +120,7 @@ const DIRECT_PORT = `Number(/port (.*)/.exec(require('fs').readFileSync('../stor
 
 testWith(WALLET)('a bypassed proxy leaves even a faulty service undecided, also under check', async () => {
   const undecided = [3, expect.stringContaining('n1 connected to store1 without its proxy')];
-  const result = await runVariant(DIRECT_PORT, {}, {}, { config: { mode: 'lost-update' } });
+  const result = await runVariant(DIRECT_PORT, {}, { password: '' }, { config: { mode: 'lost-update' } });
   expect(result).toEqual(undecided);
   const checked = await runCli(['check', /\S+history\.jsonl/.exec(result[1])![0]]);
   expect([checked.code, checked.out.replace(/\s+/g, ' ')]).toEqual(undecided);

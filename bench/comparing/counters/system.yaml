@@ -9,4 +9,4 @@ operations:
 members:
   command: node {folder}/server.cjs
   ports: {http: 3000}
-  groups: {redis: {use: redis}}
+  groups: {redis: {use: redis, password: ""}}

@@ -9,10 +9,12 @@ import { injectsFault, whyNoLossyDisk, whyNoNamespaces } from '../../runtime/mem
 import { createOutsideSystem, type MemberNeeds, type OutsideSystem } from '../../runtime/outside/outside-system.js';
 import { groupByKey } from '../../support/collections.js';
 import { maskPasswords } from '../../support/redact.js';
+import { listInheritedNames } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { findRequestConventions } from './members/request-conventions.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { hasRules } from './open-system.js';
+import { explainWithheldVariables } from './withheld-variables.js';
 
 interface OutsideRunOptions extends Pick<MemberNeeds, 'afterVerdict' | 'proxyUse'> {
   folder: string;
@@ -32,7 +34,7 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
   const { outside: plan, members, config } = scenario;
   if ((plan ?? members) === undefined) return work();
   const outside = createOutsideSystem(
-    plan ?? createEmptyOutsidePlan(),
+    { ...(plan ?? createEmptyOutsidePlan()), inheritEnv: listInheritedNames(scenario) },
     folder,
     config,
     members && { plan: members, needs: { ...findMemberNeeds(scenario, proxyUse), afterVerdict } },
@@ -44,14 +46,19 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
     return outside.close();
   };
   let outcome: Outcome;
+  let hint = '';
   try {
     onProgress?.(members === undefined ? 'running setup' : 'starting the members');
     await outside.open(signal);
-    if (outside.problems.length > 0) throw new RunNotStartedError(outside.problems[0]);
+    if (outside.problems.length > 0) {
+      if (plan?.setup !== undefined && !signal?.aborted)
+        hint = explainWithheldVariables(scenario, outside.problems.join());
+      throw new RunNotStartedError(outside.problems[0]);
+    }
     outcome = await work(outside);
   } catch (error) {
     await close();
-    if (error instanceof Error) error.message = withProblems(error.message);
+    if (error instanceof Error) error.message = withProblems(error.message) + hint;
     throw outside.refusal() ?? error;
   }
   await close();

@@ -69,7 +69,8 @@ export async function runProcesses(
   const { external } = host as ProcessHostChoice;
   const system = scenario.definition;
   // The node of a system with members is their adapter.
-  const forAdapters = scenario.members && inheritForMember(scenario.members.members.inheritEnv);
+  const section = system.cluster?.members;
+  const forAdapters = section && inheritForMember(section.inheritEnv);
   const nodes = scenarioProcesses(scenario).map((node) =>
     forAdapters && isSystemCommand(system, node.run) ? { ...node, inherited: forAdapters } : node,
   );

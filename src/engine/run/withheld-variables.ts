@@ -1,6 +1,7 @@
 /** Guesses which of the caller's variables a program that did not start has missed. The guess only chooses a hint. */
 
 import { readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { listMemberGroups } from '../../runtime/members/api/members.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { inheritForMember, inheritForNode, readCallerVariables } from '../../support/inherited-variables.js';
@@ -12,10 +13,10 @@ const SHELL_VARIABLE = /^(?:.{0,2}|PATH|(?:OLD)?PWD|SHELL|SHLVL|TERM|LANG|LC_\w+
 const MAX_NAMES = 5;
 const MAX_SOURCE_BYTES = 64 * 2 ** 20;
 
-/** Returns a line to append to `problem`, or nothing. It names those that the problem mentions, or else those that the sources do. */
-export function explainWithheldVariables(scenario: Scenario, problem: string): string {
+/** Returns a line to append to an error that quotes the program's `output`, or nothing. It names those in the output, or else those in the sources. */
+export function explainWithheldVariables(scenario: Scenario, output: string): string {
   const withheld = listWithheld(scenario);
-  const mentioned = withheld.filter((name) => new RegExp(String.raw`\b${name}\b`).test(problem));
+  const mentioned = withheld.filter((name) => new RegExp(String.raw`\b${name}\b`).test(output));
   const names = (mentioned.length > 0 ? mentioned : findInSources(scenario, withheld)).slice(0, MAX_NAMES);
   if (names.length === 0) return '';
   const list = `inheritEnv: [${names.join(', ')}]`;
@@ -43,14 +44,17 @@ function findInSources(scenario: Scenario, names: readonly string[]): string[] {
   const commands = scenario.members
     ? listMemberGroups(scenario.members.members).map(({ group }) => [group.command, group.install, group.migrate])
     : scenario.nodes.map(({ run }) => 'command' in run && run.command);
-  const texts = [JSON.stringify(commands), ...listProgramSources(scenario).map(readSource)];
+  const setup = scenario.outside?.setup;
+  const scripts = setup?.text.split(/\s+/).map((word) => resolve(setup.folder, word)) ?? [];
+  const texts = [JSON.stringify(commands), ...[...listProgramSources(scenario), ...scripts].map(readSource)];
   const found = new Set(texts.flatMap((text) => text.match(pattern) ?? []));
   return names.filter((name) => found.has(name));
 }
 
 function readSource(file: string): string {
   try {
-    return statSync(file).size > MAX_SOURCE_BYTES ? '' : readFileSync(file, 'latin1');
+    const stats = statSync(file);
+    return stats.isFile() && stats.size <= MAX_SOURCE_BYTES ? readFileSync(file, 'latin1') : '';
   } catch {
     return '';
   }

@@ -48,8 +48,11 @@ export function withNodeCommand(
   };
 }
 
-/** Returns what the files list under `inheritEnv` for these nodes. A command that replaces theirs gets the same. */
-function listInheritedNames({ nodes, definition }: Scenario, ids: readonly string[]): string[] {
+/** Returns what the files list under `inheritEnv` for these nodes. A command that replaces or accompanies theirs gets the same. */
+export function listInheritedNames(
+  { nodes, definition }: Scenario,
+  ids: readonly string[] = nodes.map(({ id }) => id),
+): string[] {
   const listed = nodes.flatMap(({ id, run }) => (ids.includes(id) && 'command' in run && run.inheritEnv) || []);
   return [...new Set([...((definition.cluster?.members ?? definition.node)?.inheritEnv ?? []), ...listed])];
 }
@@ -71,10 +74,7 @@ export function withMutant(scenario: Scenario, mutant: string): Scenario {
 
 /** Returns a copy of the scenario in which every client runs `command`. */
 export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
-  const inheritEnv = listInheritedNames(
-    scenario,
-    scenario.nodes.map(({ id }) => id),
-  );
+  const inheritEnv = listInheritedNames(scenario);
   return { ...scenario, client: { command: [...command], ...(inheritEnv.length > 0 && { inheritEnv }) } };
 }
 

@@ -3,6 +3,8 @@ import type { FaultTargets, OutsideAction } from './fault.js';
 
 /** A scenario's `outside` section, merged with its system's and with the defaults filled in. */
 export interface OutsidePlan {
+  /** What the files list for the nodes. The commands get these variables too. */
+  inheritEnv?: readonly string[];
   setup?: OutsideCommand;
   teardown?: OutsideCommand;
   /** The values may refer to variables, and may hold passwords. So may the targets of `proxies`. */

@@ -65,7 +65,7 @@ export function createCommandQueue(options: CommandQueueOptions): CommandQueue {
   async function run(label: string, command: OutsideCommand, signal?: AbortSignal): Promise<void> {
     const log = join(folder, `outside.${++count}.${label.replace(/^faults\./, '')}.log`);
     let malformedLine: number | undefined;
-    const inherited = inheritForNode(listReferencedVariables(command.text));
+    const inherited = inheritForNode([...(plan.inheritEnv ?? []), ...listReferencedVariables(command.text)]);
     const finished = await runOutsideCommand(command, {
       environment: { ...inherited, ...variables.values(), ...commandVariables },
       timeoutMs,

@@ -63,6 +63,13 @@ test('a node that does not start is reported with the withheld variable that it 
   expect(text).toMatch(/withheld DEPLOY_TOKEN of your environment.*inheritEnv: \[DEPLOY_TOKEN\]/);
 });
 
+test('an outside command gets the secrets that it names, or that are listed for the nodes', async () => {
+  const outside = { setup: 'test -n "$CACHE_URL" && printenv DEPLOY_TOKEN && ! printenv DATABASE_URL' };
+  const scenario = echoWith({ command: ['node', NODE], inheritEnv: ['DEPLOY_TOKEN'] });
+  const { code, saved } = await run({ ...scenario, outside }, []);
+  expect([code, saved]).toEqual([0, expect.not.stringContaining('made-up')]);
+});
+
 const LOOK = { system: './system.yaml', steps: [{ client: 'c1', do: 'look', expect: { status: 200 } }] };
 const serviceWith = (members: object) => ({
   name: 'service',

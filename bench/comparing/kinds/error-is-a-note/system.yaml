@@ -7,4 +7,4 @@ members:
   command: node {folder}/server.cjs
   ports: {http: 3000}
   env: {PORT: "{port.http}", FIXED: "{config.fixed}"}
-  groups: {redis: {use: redis}}
+  groups: {redis: {use: redis, password: ""}}

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { maskReportText } from '../../../history/output-masking.js';
 import { WORKLOAD_REVISION } from '../../../history/revisions.js';
-import { withErrorPath } from '../../../support/error-path.js';
+import { writeNewFile } from '../../../support/write-new-file.js';
 import { relativizeCommandPaths } from '../../run/command-paths.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { isSystemCommand, systemReference } from '../../run/open-system.js';
@@ -38,12 +38,7 @@ export function writeKeptFailure(
   ]);
   // With a digest in the name, failures that were kept on two branches do not conflict.
   const name = `${slugOfFinding(kept.rule)}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}`;
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  for (let attempt = 1; ; attempt++) {
-    const path = join(folder, attempt === 1 ? `${name}.yaml` : `${name}-${attempt}.yaml`);
-    if (!existsSync(path)) withErrorPath(path, () => writeFileSync(path, text, { flag: 'wx' }));
-    if (readFileSync(path, 'utf8') === text) return path;
-  }
+  return writeNewFile(folder, name, '.yaml', text);
 }
 
 /** Returns the kept failures in `folder` that have the system and the programs of `searched`, and why any other does not count. */

@@ -1,11 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { listFindingIds, ruleOfFinding, selectsFinding } from '../../../../checkers/core/finding-id.js';
 import { maskReportText } from '../../../history/output-masking.js';
-import { withErrorPath } from '../../../support/error-path.js';
 import { pluralize } from '../../../support/pluralize.js';
 import { slugify } from '../../../support/slug.js';
+import { writeNewFile } from '../../../support/write-new-file.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
@@ -46,12 +44,9 @@ export function formatShrunkScenario(
 
 /** Writes a shrunk scenario to `folder` and returns its path. */
 export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const name = `${slug(source.name)}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}.yaml`;
-  const path = join(folder, name);
+  const name = `${slug(source.name)}-${slugOfFinding(shrunk.rule)}-seed-${source.seed}`;
   const document = { ...shrunk.document, system: systemReference(source.definition, folder) };
-  withErrorPath(path, () => writeFileSync(path, formatShrunkScenario({ ...shrunk, document }, source)));
-  return path;
+  return writeNewFile(folder, name, '.yaml', formatShrunkScenario({ ...shrunk, document }, source));
 }
 
 /** A scenario file to run in a separate process, with the user's client if there is one. */

@@ -33,7 +33,7 @@ test("the user's keys override the file's, and env overrides an export", () => {
   const { members } = load(
     'cache: {use: redis, files: {extra.conf: hz 1}}, worker: {command: w, env: {REDIS_URL: own}}',
   ).cluster!;
-  expect(members.env).toEqual({ REDIS_URL: '{first cache:{url}}' });
+  expect(members.env).toEqual({ REDIS_URL: '{first cache:{url}}', REDIS_PASSWORD: '{first cache:{password}}' });
   expect(members.groups).toMatchObject({
     cache: { files: { 'extra.conf': 'hz 1', 'redis.conf': expect.any(String) } },
     worker: { env: { REDIS_URL: 'own' } },

@@ -7,4 +7,4 @@ members:
   ports: [http]
   env: {COUNTS: "1", HOST: "{host}", PORT: "{port.http}"}
   state: ./state.mjs
-  groups: {cache: {use: redis}}
+  groups: {cache: {use: redis, password: ""}}

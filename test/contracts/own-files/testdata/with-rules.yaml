@@ -6,5 +6,5 @@ members:
   command: python3 {folder}/server.py
   ports: [http]
   env: {HOST: "{host}", PORT: "{port.http}"}
-  groups: {cache: {use: redis}} # In real time, only a system with a server is traced.
+  groups: {cache: {use: redis, password: ""}} # In real time, only a system with a server is traced.
 checks: [./rules.mjs]
