@@ -17,6 +17,7 @@ let id;
 let primary;
 let backups;
 let balances;
+let allowsOverdraft = false;
 /** The transfers on this node's disk. A backup's log is a prefix of the primary's. */
 let log;
 /** How many entries of the log are applied to the balances. */
@@ -81,6 +82,7 @@ function start({ node_id, node_ids, config }) {
   id = node_id;
   [primary, ...backups] = node_ids;
   balances = config.balances;
+  allowsOverdraft = config.negativeBalances === true;
   // A crash can cut off the last line, or leave zeros in place of unsynced data.
   const [saved] = readFileSync(LOG_PATH, 'utf8').split('\0');
   ftruncateSync(logFile, Buffer.from(saved).lastIndexOf('\n') + 1);
@@ -129,7 +131,7 @@ function whenCommitted(action) {
 function apply({ tx, from, to, amount }) {
   report('agree', { key: `entry/${committed}`, value: tx });
   if (results.has(tx)) return report('reached', { name: 'repeated transfer' });
-  const isCovered = balances[from] >= amount;
+  const isCovered = allowsOverdraft || balances[from] >= amount;
   if (isCovered) {
     balances[from] -= amount;
     balances[to] += amount;

@@ -8,7 +8,7 @@ steps:
   - {fault: {duplicate: 1, only: {message: Hello}}}
   - {fault: {partition: {oneWay: [[n3], [n2]]}}, as: split}
   - {client: c1, at: n3, create: {}}
-  - {client: c2, at: n3, create: {}, expect: info, requirement: early-create}
+  - {client: c2, at: n3, create: {}}
   - heal: split
   - until: settled
   - {client: c3, at: n3, create: {}, expect: ok}

@@ -23,11 +23,16 @@ type message struct {
 		request
 		// In init.
 		NodeIDs []string `json:"node_ids"`
-		Config  struct{ Balances map[string]int }
+		Config  config
 		// In forward.
 		Client  string
 		Request request
 	}
+}
+
+type config struct {
+	Balances         map[string]int
+	NegativeBalances bool
 }
 
 type request struct {
@@ -41,7 +46,8 @@ type request struct {
 }
 
 type bank struct {
-	id, primary string
+	id, primary     string
+	allowsOverdraft bool
 
 	mutex    sync.Mutex
 	file     *os.File
@@ -65,10 +71,11 @@ func main() {
 		switch {
 		case msg.Body.Type == "init":
 			node = &bank{
-				id:       msg.Dest,
-				primary:  msg.Body.NodeIDs[0],
-				balances: msg.Body.Config.Balances,
-				results:  map[string]string{},
+				id:              msg.Dest,
+				primary:         msg.Body.NodeIDs[0],
+				allowsOverdraft: msg.Body.Config.NegativeBalances,
+				balances:        msg.Body.Config.Balances,
+				results:         map[string]string{},
 			}
 			node.replayLog()
 			node.send(msg.Src, fields{"type": "init_ok", "in_reply_to": msg.Body.MsgID})
@@ -144,7 +151,7 @@ func (b *bank) execute(req request) fields {
 
 func (b *bank) apply(transfer request) {
 	b.results[transfer.Tx] = "refused"
-	if b.balances[transfer.From] >= transfer.Amount {
+	if b.allowsOverdraft || b.balances[transfer.From] >= transfer.Amount {
 		b.balances[transfer.From] -= transfer.Amount
 		b.balances[transfer.To] += transfer.Amount
 		b.results[transfer.Tx] = "applied"

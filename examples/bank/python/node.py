@@ -18,6 +18,7 @@ class Bank:
         self.id = init['node_id']
         self.primary = init['node_ids'][0]
         self.balances = dict(init['config']['balances'])
+        self.allows_overdraft = init['config'].get('negativeBalances', False)
         self.results = {}  # By tx, so that a repeated request is not applied twice.
         self.log = open(os.path.join(os.environ['TOUCHSTONE_DATA_DIR'], 'transfers.jsonl'), 'a+b')
         self.log.seek(0)
@@ -74,7 +75,7 @@ class Bank:
         os.fsync(self.log.fileno())
 
     def apply(self, transfer):
-        is_covered = self.balances[transfer['from']] >= transfer['amount']
+        is_covered = self.allows_overdraft or self.balances[transfer['from']] >= transfer['amount']
         if is_covered:
             self.balances[transfer['from']] -= transfer['amount']
             self.balances[transfer['to']] += transfer['amount']

@@ -9,7 +9,7 @@ type Protocol = BankProtocol & { messages: { forward: { request: Request } } };
 const MALFORMED_REQUEST = 12;
 const NO_SUCH_ACCOUNT = 20;
 
-serve<Protocol>((node, { balances }): Handlers<Protocol> => {
+serve<Protocol>((node, { balances, negativeBalances = false }): Handlers<Protocol> => {
   const [primary] = [node.id, ...node.peers].sort();
   /** By tx, so that a repeated request is not applied twice. */
   const results = new Map<string, 'applied' | 'refused'>();
@@ -24,7 +24,7 @@ serve<Protocol>((node, { balances }): Handlers<Protocol> => {
   }
 
   function apply({ tx, from, to, amount }: Transfer): void {
-    const isCovered = balances[from] >= amount;
+    const isCovered = negativeBalances || balances[from] >= amount;
     if (isCovered) {
       balances[from] -= amount;
       balances[to] += amount;

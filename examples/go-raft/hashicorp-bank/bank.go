@@ -37,6 +37,8 @@ type arguments struct {
 
 // bank is the replicated state machine.
 type bank struct {
+	allowsOverdraft bool
+
 	mutex    sync.Mutex
 	balances map[string]int
 	outcomes map[string]outcome // by tx, so that a repeated transfer is applied once
@@ -47,8 +49,13 @@ type outcome struct {
 	position uint64
 }
 
-func newBank(balances map[string]int) *bank {
-	return &bank{balances: balances, outcomes: map[string]outcome{}}
+type config struct {
+	Balances         map[string]int
+	NegativeBalances bool
+}
+
+func newBank(settings config) *bank {
+	return &bank{allowsOverdraft: settings.NegativeBalances, balances: settings.Balances, outcomes: map[string]outcome{}}
 }
 
 // Apply implements raft.FSM.
@@ -92,7 +99,7 @@ func (b *bank) execute(c command, position uint64) stdio.Fields {
 
 func (b *bank) transfer(c command, position uint64) {
 	result := "refused"
-	if b.balances[c.From] >= c.Amount {
+	if b.allowsOverdraft || b.balances[c.From] >= c.Amount {
 		b.balances[c.From] -= c.Amount
 		b.balances[c.To] += c.Amount
 		result = "applied"

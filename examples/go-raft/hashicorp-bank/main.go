@@ -27,8 +27,8 @@ type body struct {
 	Type  string `json:"type"`
 	MsgID int    `json:"msg_id"`
 	// In init.
-	NodeIDs []string                          `json:"node_ids"`
-	Config  struct{ Balances map[string]int } `json:"config"`
+	NodeIDs []string `json:"node_ids"`
+	Config  config   `json:"config"`
 	// From clients.
 	arguments
 	// From other nodes.
@@ -55,7 +55,7 @@ func main() {
 		}
 		switch {
 		case m.Body.Type == "init":
-			s = start(m.Dest, m.Body.NodeIDs, m.Body.Config.Balances)
+			s = start(m.Dest, m.Body.NodeIDs, m.Body.Config)
 			reply(stdio.Fields{"type": "init_ok"})
 		case m.Body.Payload != nil:
 			s.transport.receive(m.Src, m.Body.Type, m.Body.Call, m.Body.Payload)
@@ -65,7 +65,7 @@ func main() {
 	})
 }
 
-func start(id string, nodeIDs []string, balances map[string]int) *server {
+func start(id string, nodeIDs []string, settings config) *server {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(id)
 	config.LogLevel = "INFO"
@@ -86,7 +86,7 @@ func start(id string, nodeIDs []string, balances map[string]int) *server {
 	for _, id := range nodeIDs {
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
 	}
-	s := &server{bank: newBank(balances), transport: newTransport(id)}
+	s := &server{bank: newBank(settings), transport: newTransport(id)}
 	// BootstrapCluster makes two writes, and refuses to run again after a crash between them. Its result is always the
 	// same, so each incarnation bootstraps in memory, and then replays its log on top.
 	memory, snapshots := raft.NewInmemStore(), raft.NewDiscardSnapshotStore()

@@ -11,7 +11,7 @@ export const BANK_REQUIREMENT_BUGS: RequirementBugs = {
   },
   durable: { mutant: 'no-sync', scenario: 'reference-power-failure' },
   'any-size': {
-    scenario: 'should-edge-size-1',
+    scenario: 'reference-edge-size-1',
     diff: `
       ${NODE}
       -primary = init.node_ids[0];
@@ -25,8 +25,13 @@ export const BANK_REQUIREMENT_BUGS: RequirementBugs = {
   refusal: {
     diff: `
       ${NODE}
-      -const isCovered = balances[from] >= amount;
+      -const isCovered = allowsOverdraft || balances[from] >= amount;
       +const isCovered = true;`,
+  },
+  'overdraft-allowed': {
+    diff: `
+      ${NODE}
+      -allowsOverdraft = init.config.negativeBalances === true;`,
   },
   'atomic-read': {
     diff: `

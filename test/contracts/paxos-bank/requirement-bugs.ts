@@ -187,6 +187,12 @@ export const PAXOS_REQUIREMENT_BUGS: RequirementBugs = {
       +if (isNewEnough) return replyWithBalance(request);`,
   },
   'hidden-holds': { mutant: 'held-money-read', scenario: 'reference-must-locks' },
+  'foreign-balance': {
+    changeReply: (reply, { type, account }) =>
+      type === 'balance' && reply.code === 12
+        ? { type: 'balance_ok', result: 'read', account, version: 0, balance: 10 }
+        : reply,
+  },
   'foreign-read': {
     diff: `
       ${NODE}

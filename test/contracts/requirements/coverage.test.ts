@@ -30,7 +30,7 @@ const BUGS: Record<string, RequirementBugs> = {
 /** These keys only change how Touchstone prints an assignment's output. */
 const KEYS_FOR_OUTPUT = ['decimals', 'original', 'labels', 'accountLetters'];
 /** With these, the author of a `bank` describes it. No scenario may choose them for every bank. */
-const KEYS_OF_THE_AUTHOR = ['consistency', 'negativeBalances', 'node'];
+const KEYS_OF_THE_AUTHOR = ['consistency', 'node'];
 
 /** A sentence that several banks share needs a bug in only one of them. */
 const LINKS_WITH_BUGS = Object.entries(BANK_SYSTEMS).flatMap(([name, bank]) =>

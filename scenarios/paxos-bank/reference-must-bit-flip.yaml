@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Bits flip in the log of a follower, which then restarts. It may have forgotten anything, but it should start.
+# Bits flip in the log of a follower, which then restarts. It may have forgotten anything, but it must start.
 scenario: node restarts with a corrupted log
 system: paxos-bank
 host: sim
