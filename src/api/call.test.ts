@@ -75,7 +75,12 @@ test('conform applies a custom checker, and a baseline excuses its failures', as
     [['never/ever'], ['never/ever']],
   ]);
   expect(failed.explain()).toContain('Fix next: never/ever');
-  const excused = await conform('mutex-ledger', { ...options, checkers: [never], baseline: join(out, 'known.txt') });
+  const excused = await conform('mutex-ledger', {
+    ...options,
+    checkers: [never],
+    baseline: join(out, 'known.txt'),
+    updateBaseline: true,
+  });
   expect([excused.asExpected, excused.summary.scenarios.passed]).toEqual([true, 0]);
   const passed = await conform('mutex-ledger', { ...options, jobs: 1 });
   expect([passed.asExpected, passed.summary.scenarios.passed]).toEqual([true, 2]);

@@ -62,6 +62,7 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
     'shrinkTimeout',
     'saveFailures',
     'baseline',
+    'updateBaseline',
   ] as const;
   return await performCall(
     { apiFunction: conform, name: 'conform', subject: system, options, names },

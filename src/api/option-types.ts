@@ -149,8 +149,10 @@ export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 
   shrinkTimeout?: string;
   /** With `sim`: a folder in which to keep each finding of the comparison, and the shrunk failure, as tests for `run`. */
   saveFailures?: string;
-  /** A file of known failures to ignore. If it does not exist, the current failures are written to it. */
+  /** A file of known failures, which excuses those that it lists. It must exist, unless `updateBaseline` is set. */
   baseline?: string;
+  /** Write the current failures to `baseline`. Its lines for scenarios that did not run stay. */
+  updateBaseline?: boolean;
 }
 
 /** The options of `bench`. They correspond to the flags of `touchstone bench`, and override those of the preset. */

@@ -4,20 +4,25 @@
  * Without a baseline, the code is the worst of the runs, of the generated search, and of what the suite must meet as a whole.
  * For example, if every run passes but the steps of the operation "book" are unknown, the suite is undecided.
  *
- * A baseline is a file of known failures. With `--baseline`, the code says only whether the runs have a failure that the file
- * lacks, or whether the file could be written. Members that do not repeat in the simulator break the suite in either case.
+ * A baseline is a file of known failures. What it lists is left out of that code, and everything else counts as it does without one.
  */
 
-import { decide, type Obligation, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
+import { decide, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import type { ExcuseTest } from '../../report/ci/junit.js';
+import { isInconclusive } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { System } from '../../systems/api/system.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
 import { formatOptions, type RunRequest } from '../options/run-request.js';
-import { compareWithBaseline, createBaseline, createExcuseTest } from './baseline/apply-baseline.js';
+import {
+  type BaselineResult,
+  compareWithBaseline,
+  isSelection,
+  type SuiteEvidence,
+  updateBaseline,
+} from './baseline/apply-baseline.js';
 import { chooseRunToFix, formatSearchConclusion } from './conclusion.js';
 import type { ConformanceResults } from './conform-hooks.js';
 import { completedSearchOf } from './generated-search.js';
@@ -31,8 +36,6 @@ export interface TestedSuite extends FinishedSuite {
   system: System;
   request: RunRequest;
   suite: PlannedSuite;
-  /** The first run that failed in the generated search. */
-  searchFailure?: Report | undefined;
 }
 
 export interface SuiteVerdict {
@@ -49,33 +52,35 @@ export interface SuiteVerdict {
 
 const STEPS_KNOWN = obligate('search', 'the steps of every operation are known', 'operations');
 
-/** Writes the baseline file if it is requested and does not exist. `program` begins the commands that reports suggest. */
+/** Writes the baseline file if that is requested. `program` begins the commands that reports suggest. */
 export function concludeSuite(tested: TestedSuite, program: Report['program']): SuiteVerdict {
-  const { request, suite, guard, searchFailure } = tested;
+  const { suite, guard } = tested;
   const { runs, summary, interrupted } = tested.results;
-  const search = completedSearchOf(tested.results.search);
   const command = { program, again: formatConformArguments(tested) };
   const whyStepsUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
-  const lacksSteps = whyStepsUnknown !== '' && doUnknownStepsCount(tested);
+  const stepsUnknown = whyStepsUnknown !== '' && doUnknownStepsCount(tested) ? [STEPS_KNOWN.open(whyStepsUnknown)] : [];
+  const evidence = {
+    runs,
+    search: completedSearchOf(tested.results.search),
+    obligations: [...tested.obligations, ...stepsUnknown],
+  };
 
-  const obligations: Obligation[] = [...tested.obligations, ...(lacksSteps ? [STEPS_KNOWN.open(whyStepsUnknown)] : [])];
+  const baseline = applyBaseline(tested, evidence);
+  const { isExcused, notes: baselineNotes = '', obligations = evidence.obligations } = baseline ?? {};
+  const search = baseline?.isSearchExcused ? undefined : evidence.search;
+  const searchFailure = search?.failures.find((report) => !isExcused?.(report));
+  const lacksSteps = stepsUnknown.some((one) => obligations.includes(one));
   const searchOutcome = searchFailure ? undefined : search?.report.outcome;
   let suiteReport = reportOnSuite({ system: summary.system, obligations, search: searchOutcome, interrupted }, command);
 
-  let code = worstExitCode(tested.codes);
-  if (suiteReport !== undefined) code = worstExitCode([code, exitCodeOf(suiteReport)]);
-  if (search !== undefined) code = worstExitCode([code, search.code]);
-  const baseline = applyBaseline(tested);
-  if (baseline !== undefined) code = baseline.code;
-  // A baseline lists only runs, so it would hide members that do not repeat.
-  if (guard.stopReason() === 'nondeterministic') code = worstExitCode([code, EXIT.broken]);
-
-  let baselineNotes = baseline?.notes ?? '';
-  if (request.baseline !== undefined && code === EXIT.asExpected && whyStepsUnknown !== '')
-    baselineNotes += `The suite is incomplete, which does not count with --baseline: ${whyStepsUnknown}\n`;
+  const code = worstExitCode([
+    baseline?.code ?? worstExitCode([...tested.codes, search?.code ?? EXIT.asExpected]),
+    suiteReport === undefined ? EXIT.asExpected : exitCodeOf(suiteReport),
+    // A baseline may list the run at which the suite has stopped, but not the scenarios after it.
+    guard.stopReason() === 'nondeterministic' || (baseline && guard.stopReason()) ? EXIT.broken : EXIT.asExpected,
+  ]);
 
   // Every exit code but 0 needs a report that explains it.
-  const isExcused = baseline?.isExcused;
   const hasFailingRun = runs.some(({ report }) => exitCodeOf(report) !== EXIT.asExpected && !isExcused?.(report));
   if (code !== EXIT.asExpected && !hasFailingRun && searchFailure === undefined)
     suiteReport ??= reportOnStop(summary.system, guard.explain() ?? baselineNotes.trim(), command);
@@ -89,7 +94,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
     results: { ...tested.results, suiteReport, ...(isExcused && { isExcused }) },
     baselineNotes,
     advice: guard.explain() ?? searchAdvice,
-    toFix: guard.explain() ?? searchFix ?? chooseRunToFix(runs, suite.baseline)?.report,
+    toFix: guard.explain() ?? searchFix ?? chooseRunToFix(runs, isExcused)?.report,
   };
 }
 
@@ -108,10 +113,11 @@ function formatConformArguments({ nameOrPath, request: { flags } }: TestedSuite)
 }
 
 /** Unknown steps are reported only if the user has asked for the whole suite, and no run shows a more specific problem. */
-function doUnknownStepsCount({ request, suite, results: { runs, summary }, codes }: TestedSuite): boolean {
-  const isSelection = summary.notRun.some(({ reason }) => ['first', 'only', 'for'].includes(reason));
-  if (request.baseline !== undefined || isSelection) return false;
-  const worstRunCode = worstExitCode(codes);
+function doUnknownStepsCount(tested: TestedSuite): boolean {
+  const { suite } = tested;
+  const { runs, summary } = tested.results;
+  if (isSelection(summary)) return false;
+  const worstRunCode = exitCodeOfRuns(tested);
   if (worstRunCode === EXIT.asExpected) return true;
   // A diagnostic suite has one scenario, which should show why no trials could be derived. If it runs without a problem, it is
   // undecided only because it has no safety check, and that advice would mislead.
@@ -122,30 +128,23 @@ function doUnknownStepsCount({ request, suite, results: { runs, summary }, codes
   );
 }
 
-interface AppliedBaseline {
-  code: number;
-  notes: string;
-  isExcused: ExcuseTest | undefined;
+/** Returns the exit code of the scenarios alone, without the failures that a baseline lists or is about to list. */
+export function exitCodeOfRuns({ suite, codes, results: { runs, summary } }: TestedSuite): number {
+  if (suite.baseline !== undefined) return compareWithBaseline(suite.baseline, { runs }).code;
+  const hasAllResults = !runs.some(isInconclusive) && summary.notRun.every(({ reason }) => reason !== 'fail-fast');
+  return suite.outdatedBaseline !== undefined && hasAllResults ? EXIT.asExpected : worstExitCode(codes);
 }
 
-/** Compares the runs with the baseline, or writes it if the file does not exist. Returns undefined without `--baseline`. */
-function applyBaseline({ system, request, suite, results, guard }: TestedSuite): AppliedBaseline | undefined {
-  const { runs, summary, interrupted } = results;
-  let notes = '';
-  function addNote(text: string): void {
-    notes += text;
-  }
-  if (suite.baseline !== undefined) {
-    const code = compareWithBaseline(suite.baseline, runs, addNote);
-    return { code, notes, isExcused: createExcuseTest(suite.baseline, runs) };
-  }
-  if (request.baseline === undefined) return undefined;
-  const scope = {
-    system: system.inheritsScenariosOf ?? system.name,
-    notRun: summary.notRun,
-    hasStopped: guard.stopReason() === 'nondeterministic',
-  };
-  const code = createBaseline(request.baseline, runs, scope, interrupted, addNote);
-  // A baseline that has just been written lists every failure of these runs.
-  return { code, notes, isExcused: code === EXIT.asExpected ? ({ asExpected }) => !asExpected : undefined };
+/** Compares the suite with the baseline, or updates the file. Returns undefined without `--baseline`. */
+function applyBaseline(
+  { request, suite, results, guard }: TestedSuite,
+  evidence: SuiteEvidence,
+): BaselineResult | undefined {
+  if (suite.outdatedBaseline === undefined) return suite.baseline && compareWithBaseline(suite.baseline, evidence);
+  return updateBaseline(request.baseline!, suite.outdatedBaseline, evidence, {
+    scenarios: suite.plan.scenarios.map(({ name }) => name),
+    notRun: results.summary.notRun,
+    interrupted: results.interrupted,
+    hasStopped: guard.stopReason() !== undefined,
+  });
 }

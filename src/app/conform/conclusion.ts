@@ -1,6 +1,7 @@
 /** The last lines that `conform` prints: the results, and the one thing to fix next. */
 
 import { isLikelyRootCause, violationsInReportOrder } from '../../../checkers/core/violation-order.js';
+import type { ExcuseTest } from '../../report/ci/junit.js';
 import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { hasFailed, quoteRequirement } from '../../report/conformance/render-requirements.js';
 import { formatSummaryText } from '../../report/conformance/render-summary.js';
@@ -20,8 +21,6 @@ import { splitMessageLines } from '../../support/plain-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { EXIT } from '../exit-code.js';
 import { formatExploreReport } from '../explore/explore-report.js';
-import { findNewGaps } from './baseline/apply-baseline.js';
-import type { Baseline } from './baseline/parse-baseline.js';
 import type { CompletedSearch, ConformanceSearch } from './generated-search.js';
 
 /** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
@@ -47,7 +46,7 @@ function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout)
   return `\n${wrapText('', 2, `No generated search ran: ${search.problem}`, layout, 0).join('\n')}\n`;
 }
 
-/** Returns the conclusion if the generated search did not pass. It runs only if no scenario failed. */
+/** Returns the conclusion if the generated search did not pass. It runs only if no scenario has a new failure. */
 export function formatSearchConclusion(search: CompletedSearch | undefined): string | undefined {
   if (search === undefined || search.code === EXIT.asExpected) return undefined;
   if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
@@ -57,20 +56,21 @@ export function formatSearchConclusion(search: CompletedSearch | undefined): str
 }
 
 /** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */
-export function failsConformance(run: ConformanceRun, baseline: Baseline | undefined): boolean {
+export function failsConformance(run: ConformanceRun, isExcused: ExcuseTest | undefined): boolean {
   if (isInconclusive(run)) return true;
-  if (baseline !== undefined) return findNewGaps([run], baseline).length > 0;
+  if (isExcused?.(run.report)) return false;
   return !run.report.asExpected && deriveReportOutcome(run.report).kind !== 'unknown';
 }
 
 /** Returns the easiest run that makes the test fail, or else the easiest one that did not pass. */
 export function chooseRunToFix(
   runs: readonly ConformanceRun[],
-  baseline: Baseline | undefined,
+  isExcused: ExcuseTest | undefined,
 ): ConformanceRun | undefined {
   const unpassed = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
   return (
-    unpassed.find((run) => failsConformance(run, baseline)) ??
+    unpassed.find((run) => failsConformance(run, isExcused)) ??
+    unpassed.find(({ report }) => !isExcused?.(report)) ??
     unpassed.find((run) => failsConformance(run, undefined)) ??
     unpassed[0]
   );
@@ -80,11 +80,11 @@ export function chooseRunToFix(
 export function formatConformanceConclusion(
   runs: readonly ConformanceRun[],
   suiteSummary: ConformanceSummary,
-  baseline: Baseline | undefined,
+  isExcused: ExcuseTest | undefined,
   program: readonly string[],
   layout?: TextLayout,
 ): string {
-  const first = chooseRunToFix(runs, baseline);
+  const first = chooseRunToFix(runs, isExcused);
   if (first === undefined) return formatSuccess(suiteSummary);
   const { host, derived } = suiteSummary;
   const { history, checks, broken, showFlags = [] } = first.report;

@@ -16,8 +16,8 @@ import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 
-/** A search that has run, with its exit code. */
-export type CompletedSearch = { report: ExploreReport; code: number };
+/** A search that has run, with its exit code and the failing runs that it saved. */
+export type CompletedSearch = { report: ExploreReport; code: number; failures: Report[] };
 
 /** The search with which `conform --sim` ends, or why the system has none. */
 export type ConformanceSearch = CompletedSearch | { problem: string };
@@ -52,12 +52,20 @@ export async function searchAfterScenarios(
   const search: RunRequest = {
     ...{ out, jobs, node, transport, simulator, mix, client, blackBox, config },
     ...{ sim: true, firstSeed: 1, seeds, shrink: false, checkers: [], flags: searchFlagsOf(nameOrPath, request) },
+    // A known failure on an early seed must not hide a new one.
+    failFast: request.baseline === undefined,
   };
+  const failures: Report[] = [];
   try {
-    const { report, code, error } = await exploreSystem(nameOrPath, search, context, { onSaved });
+    const { report, code, error } = await exploreSystem(nameOrPath, search, context, {
+      onSaved(saved, history) {
+        if (saved.verdict === 'fail') failures.push(saved);
+        onSaved(saved, history);
+      },
+    });
     // The report says which seed could not be simulated.
     if (error !== undefined && report.exploration.stop?.reason !== 'not-simulable') throw error;
-    return { report, code };
+    return { report, code, failures };
   } catch (error) {
     // A system file may leave its programs or its configuration to its scenarios.
     if (error instanceof UsageError) return { problem: error.message };
@@ -76,11 +84,14 @@ function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
   };
 }
 
-/** Returns the failure that a search found, if it can be shrunk. */
-export function findSearchFailure({ scenario, exploration }: ExploreReport): FailureToShrink | undefined {
+/** Returns the first new failure that a search found, if it can be shrunk. */
+export function findSearchFailure(
+  { scenario, exploration }: ExploreReport,
+  isNew: (finding: string) => boolean,
+): FailureToShrink | undefined {
   const { tally, stop } = exploration;
-  const rule = chooseRuleToShrink(scenario, listViolatedRules(tally));
-  if (rule === undefined || stop?.reason !== 'failure') return undefined;
+  const rule = chooseRuleToShrink(scenario, listViolatedRules(tally).filter(isNew));
+  if (rule === undefined || (stop !== undefined && stop.reason !== 'failure')) return undefined;
   return { rule, seeded: tally.rules[rule]!.seeds.map((seed) => scenarioOfSeed(scenario, seed)) };
 }
 

@@ -9,6 +9,7 @@ import { openScenario } from '../../engine/run/open-scenario.js';
 import { withSeed } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { maskReportText } from '../../history/output-masking.js';
+import type { ExcuseTest } from '../../report/ci/junit.js';
 import type { SuiteFinding } from '../../report/conformance/comparison.js';
 import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
@@ -17,7 +18,6 @@ import { chooseRuleToShrink } from '../explore/shrink-failures.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { withReportedSimulator } from '../run/native-fallback.js';
 import { formatScenarioFor } from '../scenario-files.js';
-import { formatGap, isNewGap } from './baseline/apply-baseline.js';
 import type { TestedSuite } from './conclude-suite.js';
 import { failsConformance } from './conclusion.js';
 import { completedSearchOf, type FailureToShrink, findSearchFailure } from './generated-search.js';
@@ -45,20 +45,24 @@ export function chooseFailureToShrink({
     guard.stopReason() === undefined;
   if (!canShrink) return undefined;
   const search = completedSearchOf(results.search);
-  return findScenarioFailure(results.runs, suite) ?? (search && findSearchFailure(search.report));
+  const { isExcused = () => false } = results;
+  const isNew = (id: string) =>
+    search!.failures.some((report) => listFindingIds(report.checks).includes(id) && !isExcused(report, id));
+  return findScenarioFailure(results.runs, suite, isExcused) ?? (search && findSearchFailure(search.report, isNew));
 }
 
 /** Returns the first new failure that violates one of its scenario's own checks. Unmet expectations cannot be shrunk. */
 function findScenarioFailure(
   runs: readonly ConformanceRun[],
-  { selected, baseline }: PlannedSuite,
+  { selected }: PlannedSuite,
+  isExcused: ExcuseTest,
 ): FailureToShrink | undefined {
-  const failures = runs.filter((run) => failsConformance(run, baseline));
+  const failures = runs.filter((run) => failsConformance(run, isExcused));
   for (const { number, report } of failures) {
     const { scenario } = selected[number - 1]!;
     const unexcused = violationsInReportOrder(report.checks)
       .map(({ checker, violation }) => findingIdOf(checker, violation))
-      .filter((id) => baseline === undefined || isNewGap(formatGap(report, id), baseline));
+      .filter((id) => !isExcused(report, id));
     const rule = chooseRuleToShrink(scenario, unexcused);
     if (rule === undefined || scenario.trials !== undefined) continue;
     const alike = failures.filter((run) => run.number === number && listFindingIds(run.report.checks).includes(rule));
@@ -80,13 +84,13 @@ export function keepComparisonFindings({ comparison }: ConformanceSummary, folde
  * a notice that names the copy, or that says why a suite that has failed left no file at all.
  */
 export function keepFailedSteps(
-  { request, suite, results: { runs, summary } }: TestedSuite,
+  { request, suite, results: { runs, summary, isExcused } }: TestedSuite,
   shrunk: readonly ShrunkFile[],
   hasSuiteFailed: boolean,
 ): string | undefined {
   if (request.saveFailures === undefined) return undefined;
   const failed = runs
-    .filter((run) => failsConformance(run, suite.baseline) && run.report.verdict === 'fail')
+    .filter((run) => failsConformance(run, isExcused) && run.report.verdict === 'fail')
     .map(({ number, report }) => withSeed(suite.selected[number - 1]!.scenario, report.seed))
     .find(({ steps, trials }) => steps !== undefined && trials === undefined);
   if (summary.host !== 'sim' && failed !== undefined)

@@ -1,6 +1,5 @@
 /** Decides which scenarios `conform` runs: those written in files, and those derived from the operations of a system file. */
 
-import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -13,12 +12,12 @@ import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import type { RunRequest } from '../options/run-request.js';
-import { ensureDirectoryWritable, ensureFileWritable } from '../reports/output-paths.js';
+import { ensureDirectoryWritable } from '../reports/output-paths.js';
 import { MAX_PLANNED_RUNS, type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { countRealTimeJobs } from '../run/shared-run.js';
 import { hasDerivedSuite } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
-import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
+import { type Baseline, readBaseline } from './baseline/baseline-file.js';
 import { type DerivationOptions, saveDerivedSuite } from './derived-scenarios.js';
 import { planRequirements } from './plan-requirements.js';
 import { openConformanceScenarios, selectScenarios, testsDetails } from './select-scenarios.js';
@@ -34,7 +33,10 @@ export interface PlannedSuite {
   selected: (PlannedRun & { isDerived: boolean; seeds: number | undefined })[];
   /** The titles of the scenarios that `--only` leaves out, or whose operations were not traced. */
   unselected: { name: string; reason: SkipReason }[];
+  /** The known failures that this test excuses. */
   baseline: Baseline | undefined;
+  /** In place of that, with `--update-baseline`: what the file has so far. */
+  outdatedBaseline: Baseline | undefined;
   defaultJobs: number;
   /** How long each trace for the derived scenarios took. */
   traceSeconds: number[];
@@ -57,6 +59,7 @@ export async function planSuite(
 ): Promise<PlannedSuite> {
   const { host, seeds: usualSeeds } = conformanceScopeOf(request);
   checkSimulatorOptions(system, request, host);
+  const baseline = readBaseline(request, system.inheritsScenariosOf ?? system.name);
   const written = openConformanceScenarios(system);
   if (request.config !== undefined && written.length > 0)
     throw new UsageError(
@@ -110,7 +113,8 @@ export async function planSuite(
       ...unobserved.map(({ title }) => ({ name: title, reason: whyUnobserved })),
     ],
     defaultJobs: countDefaultJobs(host, selected, suite, request),
-    baseline: readBaseline(request.baseline, system, plan, suite),
+    baseline: request.updateBaseline ? undefined : baseline,
+    outdatedBaseline: request.updateBaseline ? baseline : undefined,
     selected: runs.map((run, i) => ({
       ...run,
       isDerived: derived.includes(selected[i]),
@@ -184,24 +188,4 @@ function selectClaims({ definition: { spec }, checks }: Scenario): ConformancePl
     checks: spec.checks.filter((check) => !isOff(check)),
     promises: (spec.promises ?? []).filter(({ rules }) => !rules.every((rule) => isOff(rule.split('/')[0]))),
   };
-}
-
-/** Returns the baseline if its file exists. Otherwise checks that it can be written. Throws UsageError. */
-function readBaseline(
-  file: string | undefined,
-  system: System,
-  { scenarios }: ConformancePlan,
-  suite: DerivedSuite | undefined,
-): Baseline | undefined {
-  if (file === undefined || !existsSync(file)) return void ensureFileWritable('--baseline', file);
-  try {
-    return parseBaseline(
-      readFileSync(file, 'utf8'),
-      system.inheritsScenariosOf ?? system.name,
-      scenarios.map(({ name }) => name),
-      suite?.scenarios,
-    );
-  } catch (error) {
-    throw new UsageError((nameOf) => `${nameOf('--baseline')} cannot read ${file}: ${(error as Error).message}.`);
-  }
 }

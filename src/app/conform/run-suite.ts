@@ -19,9 +19,8 @@ import type { History } from '../../history/history.js';
 import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { matchesIgnored } from '../../history/trials.js';
 import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../../report/conformance/causes.js';
-import { type ConformanceRun, measureCoverage, scenarioNameOf } from '../../report/conformance/conformance-run.js';
+import { type ConformanceRun, hasOnlyWarning, measureCoverage } from '../../report/conformance/conformance-run.js';
 import { describeUnsupportedFeature, SKIP_REASONS } from '../../report/conformance/render-summary.js';
-import { isAdvisory } from '../../report/conformance/requirements.js';
 import { type SkipReason, summarizeConformance } from '../../report/conformance/summary.js';
 import type { Report } from '../../report/report.js';
 import type { AppContext } from '../context.js';
@@ -31,13 +30,15 @@ import { executeRuns, type FinishedRun } from '../run/execute-runs.js';
 import { describeInterruptedRun } from '../run/interrupted-run.js';
 import { type PlannedRun, planSeeds } from '../run/plan-runs.js';
 import { canShareMembers } from '../run/session-pool.js';
-import { listKnownFindings } from './baseline/apply-baseline.js';
+import { compareWithBaseline } from './baseline/apply-baseline.js';
+import { listKnownFindings } from './baseline/gaps.js';
 import { failsConformance } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import { type FirstRaces, repeatFirstRequests, type SuiteContext } from './first-races.js';
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
+import { setAsideShoulds } from './should-expectations.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
 
@@ -81,7 +82,15 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const isUnordered = planned.length === selected.length && selected.every(({ scenario }) => canShareMembers(scenario));
   const groups = groupScenarios(selected, isUnordered);
   const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
-  const toRun = (finished: FinishedRun) => toConformanceRun(finished, planned[finished.index]);
+  const toRun = (finished: FinishedRun) =>
+    toConformanceRun(finished, planned[finished.index], fullReports.get(finished.index));
+  /** The reports from before their `should` expectations were set aside, by the index of the run. */
+  const fullReports = new Map<number, Report>();
+  function withoutShoulds(finished: FinishedRun): FinishedRun {
+    const counted = setAsideShoulds(finished, plan.requirements);
+    if (counted !== finished) fullReports.set(finished.index, finished.report);
+    return counted;
+  }
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const onVerdict: ConformHooks['onVerdict'] = (run, errorText) => {
@@ -137,14 +146,13 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
       cannotStart ||= groupOf(finished).id === 'derived' && !wasNeverOnWorker && hasNotStarted(finished.report);
       hasFailedFast ||=
         request.failFast === true &&
-        !isAdvisoryRun(plan, finished) &&
-        failsConformance(toRun(finished), baseline) &&
+        isNewFailure(toRun(withoutShoulds(finished)), baseline) &&
         missingFeatureOf(finished) === undefined;
       // Other scenarios would flood too, each for seconds. A baseline needs their results all the same.
       hasFlooded ||= request.baseline === undefined && hasEndedInFlood(finished);
       return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
     },
-    onRun: seedMerger.add,
+    onRun: (finished) => seedMerger.add(withoutShoulds(finished)),
   });
   seedMerger.flush();
   await sessions.close();
@@ -181,12 +189,20 @@ function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean
   );
 }
 
-function toConformanceRun({ report, code }: FinishedRun, { number, seeds, scenario }: SuiteRun): ConformanceRun {
+function toConformanceRun(
+  { report, code }: FinishedRun,
+  { number, seeds, scenario }: SuiteRun,
+  warning: Report | undefined,
+): ConformanceRun {
   const interrupted = code === EXIT.interrupted;
   // An interrupt is the user's choice, so the run does not count as broken.
   const shown = interrupted ? { ...report, broken: undefined } : report;
   const hasPeers = scenario.nodes.some(({ run }) => isPeer(run));
-  return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }) };
+  return { number, seeds, report: shown, interrupted, ...(hasPeers && { hasPeers }), ...(warning && { warning }) };
+}
+
+function isNewFailure(run: ConformanceRun, baseline: PlannedSuite['baseline']): boolean {
+  return failsConformance(run, baseline && compareWithBaseline(baseline, { runs: [run] }).isExcused);
 }
 
 /** Returns the summary, and the scenarios that did not run with the reason for each. */
@@ -236,13 +252,13 @@ function createRunCollector(
       if (!unsupported.has(run.number)) hooks.onUnsupported?.(run, feature);
       return void unsupported.set(run.number, feature);
     }
-    if (!run.report.asExpected && !run.interrupted && isAdvisoryRun(plan, finished)) {
-      warnings.push({ ...run, isWarning: true });
-      return hooks.onVerdict?.(warnings.at(-1)!, undefined);
-    }
     if (finished.coverage !== undefined) run.coverage = finished.coverage;
     else if (history !== undefined && run.report.broken === undefined && !run.interrupted)
       run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
+    if (hasOnlyWarning(run)) {
+      warnings.push(run);
+      return hooks.onVerdict?.(run, undefined);
+    }
     codes.push(finished.code);
     const { seed, history: path } = run.report;
     if (run.interrupted && path !== undefined) context.onNotice(describeInterruptedRun(seed, dirname(path)));
@@ -270,11 +286,6 @@ function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
   return (
     history !== undefined && rowsOfKind(history, 'run', 'misbehaved').some((row) => history.body(row).isFlood === true)
   );
-}
-
-/** A node that does not even start has not merely ignored a `should`. */
-function isAdvisoryRun({ requirements = [] }: PlannedSuite['plan'], { report }: FinishedRun): boolean {
-  return !hasNotStarted(report) && isAdvisory(requirements, scenarioNameOf(report.file ?? ''));
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

@@ -2,24 +2,23 @@
  * `conform` has four stages:
  *
  * 1. Running: plan the suite, and run its scenarios (run-suite.ts).
- * 2. Searching: if no scenario failed in the simulator, try some generated scenarios too (generated-search.ts).
+ * 2. Searching: if no scenario has a new failure in the simulator, try some generated scenarios too (generated-search.ts).
  * 3. Concluding: apply the baseline, and decide the exit code and what to fix next (conclude-suite.ts).
  * 4. Keeping: shrink the first failure, and save failures as scenario files (keep-findings.ts).
  */
 
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
-import type { Report } from '../../report/report.js';
 import { PLAIN_LAYOUT } from '../../report/terminal/layout.js';
 import { addIfAbsent } from '../../support/collections.js';
 import type { System } from '../../systems/api/system.js';
 import { type AppContext, withSignal } from '../context.js';
-import { EXIT, worstExitCode } from '../exit-code.js';
+import { EXIT } from '../exit-code.js';
 import { shrinkFailure } from '../explore/shrink-failures.js';
 import type { RunRequest } from '../options/run-request.js';
 import { probeLanguageLinks, withNativeFallback } from '../run/native-fallback.js';
 import { createSessionPool } from '../run/session-pool.js';
 import { resolveSystemArgument } from '../system-argument.js';
-import { concludeAfterShrinking, concludeSuite, type TestedSuite } from './conclude-suite.js';
+import { concludeAfterShrinking, concludeSuite, exitCodeOfRuns, type TestedSuite } from './conclude-suite.js';
 import { formatConformanceConclusion } from './conclusion.js';
 import type { ConformanceResults, ConformHooks } from './conform-hooks.js';
 import { createFirstRaces } from './first-races.js';
@@ -51,7 +50,7 @@ export async function testConformance(
   // The scenarios and the search run the same programs, whose notices should appear once.
   const quietContext = withDistinctNotices(context);
   const ran = await planAndRunSuite(nameOrPath, system, given, { context, quietContext, hooks });
-  const { request, suite } = ran;
+  const { request } = ran;
   if (request.saveFailures !== undefined) keepComparisonFindings(ran.results.summary, request.saveFailures);
 
   const tested = isSearchDue(ran, hooks) ? await addGeneratedSearch(ran, quietContext, hooks) : ran;
@@ -59,19 +58,20 @@ export async function testConformance(
   const verdict = concludeSuite(tested, context.program);
   const { results } = verdict;
   hooks.onSummary?.(results, verdict.toFix);
-  const target = chooseFailureToShrink(tested);
+  const concluded = { ...tested, results };
+  const target = chooseFailureToShrink(concluded);
   // A shrunk scenario comes with its own explanation.
   const layout = target === undefined ? (hooks.layout ?? PLAIN_LAYOUT) : undefined;
   const advice =
     verdict.advice ??
-    formatConformanceConclusion(results.runs, results.summary, suite.baseline, context.program, layout);
+    formatConformanceConclusion(results.runs, results.summary, results.isExcused, context.program, layout);
   const conclusion = verdict.baselineNotes + advice;
   hooks.onConclusion?.(conclusion);
 
   const shrinking = { ...request, deadline: ran.deadline };
   const shrunk =
     target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, shrinking, context, hooks)];
-  const notice = keepFailedSteps(tested, shrunk, verdict.code === EXIT.notAsExpected);
+  const notice = keepFailedSteps(concluded, shrunk, verdict.code === EXIT.notAsExpected);
   if (notice !== undefined) context.onNotice(notice);
 
   const nextStep = suggestsLongerSearch(tested, verdict.code)
@@ -139,24 +139,22 @@ function canSearch({ system, suite, results, guard }: TestedSuite): boolean {
 }
 
 function isSearchDue(tested: TestedSuite, hooks: ConformHooks): boolean {
-  const { request, results, codes } = tested;
-  // A baseline has no line for a known bug that a search finds again, and the other options ask to spare this machine.
-  const optionsAgainstSearch = [request.baseline, request.first, request.for, request.only?.[0], hooks.distribute];
+  const { request, results } = tested;
+  // These options ask to spare this machine.
+  const optionsAgainstSearch = [request.first, request.for, request.only?.[0], hooks.distribute];
   const isWanted = optionsAgainstSearch.every((option) => option === undefined);
-  const worstRunCode = worstExitCode(codes);
+  const worstRunCode = exitCodeOfRuns(tested);
   const hasNoFailure = worstRunCode === EXIT.asExpected || worstRunCode === EXIT.undecided;
   return canSearch(tested) && isWanted && !results.interrupted && hasNoFailure;
 }
 
 async function addGeneratedSearch(tested: TestedSuite, context: AppContext, hooks: ConformHooks): Promise<TestedSuite> {
   const { nameOrPath, request, results } = tested;
-  let searchFailure: Report | undefined;
-  const search = await searchAfterScenarios(nameOrPath, results.summary, request, context, (report, history) => {
-    if (report.verdict === 'fail') searchFailure ??= report;
-    hooks.onSearchFailure?.(report, history);
-  });
+  const search = await searchAfterScenarios(nameOrPath, results.summary, request, context, (report, history) =>
+    hooks.onSearchFailure?.(report, history),
+  );
   const interrupted = results.interrupted || completedSearchOf(search)?.code === EXIT.interrupted;
-  return { ...tested, results: { ...results, search, interrupted }, searchFailure };
+  return { ...tested, results: { ...results, search, interrupted } };
 }
 
 /** A longer search is suggested after a short one, or after a suite that has passed without one. */

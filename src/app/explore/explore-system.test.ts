@@ -126,7 +126,9 @@ test('conform --sim fails if only its generated search does, and ends with the c
   expect([code, conformance.scenarios.passed, search.runs]).toEqual([1, 1, lowestFailing]);
   expect(err).toMatch(/explore echo --generate --node '.*' --for 10m\n$/);
   expect(readFileSync(badge, 'utf8')).toContain('search failed');
-  expect((await conform('--baseline', join(root, 'gaps.txt'))).code).toBe(0);
+  const baseline = join(root, 'gaps.txt');
+  writeFileSync(baseline, '');
+  expect((await conform('--baseline', baseline)).code).toBe(1);
 });
 
 test.each([

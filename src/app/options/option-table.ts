@@ -68,7 +68,7 @@ export const RUN_OPTIONS = {
   },
   pcap: {
     flag: '--pcap <file>',
-    help: "write a simulated run's packets for Wireshark; passwords in them are not masked",
+    help: "write a simulated run's packets for Wireshark; only known secrets in them are masked",
     value: VALUES.text,
   },
 
@@ -227,8 +227,13 @@ export const RUN_OPTIONS = {
   },
   baseline: {
     flag: '--baseline <file>',
-    help: 'ignore the known failures in this file; if it does not exist, write the current failures to it',
+    help: 'excuse the known failures that this file lists, and no others',
     value: VALUES.text,
+  },
+  updateBaseline: {
+    flag: '--update-baseline',
+    help: 'write the current failures to the file of --baseline, and keep its lines for scenarios that did not run',
+    value: VALUES.switch,
   },
 
   preset: {

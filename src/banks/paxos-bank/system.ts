@@ -58,7 +58,6 @@ export const paxosBank: Bank<ClusterBankConfig> = {
   createResharder,
   forMembers: (members) => adaptBankToMembers(paxosBank, members, createMemberShardedBank),
   definesSections: ['postings'],
-  addedScenarios: ['reference-abort-after-restart', 'reference-forward-after-restart', 'reference-lock-waits'],
   legacyTitles: {
     'reference-clusters-apart': 'clusters that cannot hear each other',
     'reference-coordinator-falls': 'the coordinator falls before it decides',

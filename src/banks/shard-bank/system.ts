@@ -33,7 +33,6 @@ export const shardBank: Bank<ClusterBankConfig> = {
   searchSetups: createClusterSetups({ transfer: 6, balance: 2, 'balance-copy': 1 }),
   createPrinter: createClusterPrinter('S'),
   forMembers: (members) => adaptBankToMembers(shardBank, members, createMemberShardedBank),
-  addedScenarios: ['reference-confirmed-during-pause'],
   legacyTitles: {
     'reference-all-that-it-has': 'all that an item has, and more',
     'reference-back-from-absence': 'asked after an absence',

@@ -21,12 +21,12 @@ const conform = (flags: string[], console?: Partial<CliConsole>) =>
 
 test('writes a baseline, suggests a fix, and then fails only for a failure that is not in the baseline', async () => {
   const env = { GITHUB_ACTIONS: 'true' };
-  const first = await conform(['--baseline', baseline], { env });
+  const first = await conform(['--baseline', baseline, '--update-baseline'], { env });
   expect(first.err).not.toContain('::');
-  expect([first.code, first.out]).toEqual([0, expect.stringMatching(/that --first left out\.\nFix next: /)]);
+  expect([first.code, first.out]).toEqual([0, expect.stringMatching(/Wrote 3 known failures to .*\nFix next: /)]);
   const gaps = readFileSync(baseline, 'utf8').match(/^[^#\n].*/gm)!;
   expect(gaps).toHaveLength(3);
-  for (const gap of gaps) expect(gap).toMatch(/^reference-[\w-]+: [\w/-]+$/);
+  for (const gap of gaps) expect(gap).toMatch(/^reference-[\w-]+: protocol\/died\b/);
   writeFileSync(baseline, `${gaps.slice(1).join('\n')}\n`);
   const second = await conform(['--baseline', baseline], { env });
   expect([second.code, second.out]).toEqual([1, expect.stringContaining(`not in the baseline: ${gaps[0]}`)]);
@@ -53,7 +53,7 @@ test('a run that the broker refuses neither enters a baseline nor is excused by 
   const broker = await startEmbeddedBroker({ users: [{ user: 'u', password: 'right' }] });
   try {
     const flags = ['--nats', `nats://u:wrong@127.0.0.1:${broker.port}`, '--baseline', baseline];
-    const first = await conform(flags);
+    const first = await conform([...flags, '--update-baseline']);
     expect([first.code, existsSync(baseline)]).toEqual([4, false]);
     expect(first.out).toMatch(/Did not write the baseline .*: 3 runs did not complete\./);
     writeFileSync(
@@ -72,7 +72,7 @@ test('a run that the broker refuses neither enters a baseline nor is excused by 
 test('an interrupt between two runs writes no baseline and names the scenarios that did not run', async () => {
   const controller = new AbortController();
   let out = '';
-  const { code } = await conform(['--baseline', baseline], {
+  const { code } = await conform(['--baseline', baseline, '--update-baseline'], {
     interruptible: (work) => work(controller.signal),
     out(text) {
       out += text;
@@ -85,7 +85,17 @@ test('an interrupt between two runs writes no baseline and names the scenarios t
 
 test('--fail-fast writes no incomplete baseline, and every format says what did not run', async () => {
   const [markdown, html, badge] = ['r.md', 'r.html', 'r.svg'].map((name) => join(folder, name));
-  const files = ['--markdown', markdown!, '--html', html!, '--badge', badge!, '--baseline', baseline];
+  const files = [
+    '--markdown',
+    markdown!,
+    '--html',
+    html!,
+    '--badge',
+    badge!,
+    '--baseline',
+    baseline,
+    '--update-baseline',
+  ];
   const { code, out, err } = await conform(['--fail-fast', '--json', ...files]);
   expect([code, existsSync(baseline)]).toEqual([1, false]);
   expect(err).toContain('Did not write the baseline');
@@ -110,6 +120,8 @@ test.each([
   [['conform', 'shard-bank', '--jobs', '0'], '--jobs must be'],
   [['conform', 'shard-bank', '--seeds', '1000000000'], 'Use fewer seeds'],
   [['conform', 'shard-bank', '--baseline', tmpdir()], '--baseline cannot read'],
+  [['conform', 'shard-bank', '--baseline', 'no-such-file.txt'], 'no-such-file.txt does not exist'],
+  [['conform', 'shard-bank', '--update-baseline'], '--update-baseline requires --baseline'],
   [['conform', 'shard-bank', '--node', './no-such-program'], 'no-such-program'],
 ])('rejects %j', async (args, why) => {
   expect(await runCli(args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
@@ -146,8 +158,8 @@ describe('--only', () => {
   });
 
   test('a baseline keeps its entries for the other scenarios', async () => {
-    const args = [...only, '--node', 'false', '--out', folder, '--baseline', baseline];
-    expect((await runCli(args)).out).toMatch(/does not cover the \d+ scenarios that --only left out/);
+    const args = [...only, '--node', 'false', '--out', folder, '--baseline', baseline, '--update-baseline'];
+    expect((await runCli(args)).code).toBe(0);
     const gaps = `${readFileSync(baseline, 'utf8')}reference-crashes: protocol/died\n`;
     writeFileSync(baseline, gaps);
     expect([(await runCli(args)).code, readFileSync(baseline, 'utf8')]).toEqual([0, gaps]);

@@ -9,7 +9,7 @@ import { explorationToJson } from '../../app/explore/explore-report.js';
 import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
 import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
-import { ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
+import { writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { renderSummaryHtml, renderSummaryMarkdown } from '../../report/conformance/render-summary.js';
@@ -82,6 +82,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     'nats',
     declareOption('out', 'the directory in which each run gets a subdirectory'),
     'baseline',
+    'updateBaseline',
   ])
     .option(
       '--dry-run',
@@ -111,13 +112,14 @@ Examples for a node:
   touchstone conform paxos-bank --node ./my_node --jobs 4 --fail-fast
   touchstone conform shard-bank --client "python3 my_client.py"
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
+  touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt --update-baseline
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
 
 The scenarios of a bank test the requirements of its specification: see "touchstone list requirements SYSTEM".
 
-With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
-It is left out with --first, --only, --for, --baseline or --workers.
+With --sim, if no scenario has a new failure, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
+It is left out with --first, --only, --for or --workers.
 
 For a system file, conform runs the scenarios of that system in the folder "scenarios" beside it, except those that
 expect a failure. If the file extends a built-in system, it also runs that system's reference scenarios. To test a bank
@@ -140,14 +142,18 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     throw new UsageError('--jobs cannot be combined with --workers. Pass it to each "touchstone worker" instead.');
   const request = await parseRunRequest(flags);
   if (flags.dryRun === true) {
-    const verdictFlags = { '--workers': workers, '--badge': flags.badge, '--baseline': request.baseline };
+    const verdictFlags = {
+      '--workers': workers,
+      '--badge': flags.badge,
+      '--baseline': request.baseline,
+      '--update-baseline': request.updateBaseline,
+    };
     const [flag] = Object.entries(verdictFlags).find(([, value]) => value !== undefined) ?? [];
     if (flag !== undefined) throw new UsageError(`${flag} cannot be combined with --dry-run, which runs no scenario.`);
     return printDryRun(system, request, flags, console);
   }
   const context = contextOf(console);
   const reports = openReports(flags, console);
-  ensureFileWritable('--badge', flags.badge);
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
   const operations = createOperationTable(print, layout);
@@ -167,7 +173,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     onRun: (run, history) => reports.add(run.report, history),
     onVerdict(run, errorText) {
       lines.add(run);
-      if (run.isWarning) warnings.push(run.report);
+      if (run.warning !== undefined) warnings.push(run.warning);
       if (errorText !== undefined) console.err(errorText);
     },
     onSearchFailure: (report, history) => reports.add(report, history),

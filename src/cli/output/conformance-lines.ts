@@ -1,4 +1,4 @@
-import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
+import { type ConformanceRun, hasOnlyWarning } from '../../report/conformance/conformance-run.js';
 import type { ConformancePlan } from '../../report/conformance/summary.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
@@ -39,9 +39,9 @@ export function createRunLinePrinter(
 /** The labels of a run, most important first. */
 const LABELS = ['fail', 'missed', 'unreadable', 'broken', 'stopped', 'unknown', 'warning', 'pass'] as const;
 
-function labelOf({ report, interrupted, isWarning }: ConformanceRun): (typeof LABELS)[number] {
-  if (isWarning) return 'warning';
-  return interrupted === true ? 'stopped' : deriveReportOutcome(report).kind;
+function labelOf(run: ConformanceRun): (typeof LABELS)[number] {
+  if (hasOnlyWarning(run)) return 'warning';
+  return run.interrupted === true ? 'stopped' : deriveReportOutcome(run.report).kind;
 }
 
 /** Formats the most important result among some runs of one scenario. */

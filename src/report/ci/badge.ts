@@ -1,3 +1,4 @@
+import { pluralize } from '../../support/pluralize.js';
 import { type ConformanceSummary, type SkipReason, seedsOfScenario } from '../conformance/summary.js';
 import { escapeXml } from '../escape.js';
 
@@ -13,15 +14,14 @@ const CHARACTER_WIDTH = 6.6;
  */
 export function renderBadge(summary: ConformanceSummary, rest?: 'search failed' | 'undecided'): string {
   const { system: name, notRun } = summary;
-  const { passed, warned = 0 } = summary.scenarios;
-  const started = summary.scenarios.started - warned;
+  const { passed, started, warned = 0 } = summary.scenarios;
   const isRequired = (reason: SkipReason) => reason !== 'simulation-only' && reason !== 'unsupported-feature';
   const skipped = notRun.filter(
     ({ scenario, reason, runs }) => isRequired(reason) && runs === seedsOfScenario(summary, scenario),
   ).length;
-  const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}${rest === undefined ? '' : `, ${rest}`}`;
+  const score = `${passed} of ${started}${warned === 0 ? '' : `, ${pluralize(warned, 'warning')}`}${skipped === 0 ? '' : `, ${skipped} not run`}${rest === undefined ? '' : `, ${rest}`}`;
   const isIncomplete = skipped > 0 || rest === 'undecided' || summary.derived?.hasUnknownSteps;
-  const color = passed < started || rest === 'search failed' ? RED : isIncomplete ? GRAY : GREEN;
+  const color = passed + warned < started || rest === 'search failed' ? RED : isIncomplete ? GRAY : GREEN;
   const [leftWidth, rightWidth] = [name, score].map((text) => Math.round(text.length * CHARACTER_WIDTH) + 12) as [
     number,
     number,

@@ -8,8 +8,7 @@ import { mayFollowFrom } from '../../../checkers/core/violation-order.js';
 import { maskReportText } from '../../history/output-masking.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
-import { scenarioNameOf } from '../conformance/conformance-run.js';
-import { findOwnerOfRule, type RequirementResult } from '../conformance/requirements.js';
+import { expectsShould, findOwnerOfRule, type RequirementResult, unmetFindingOf } from '../conformance/requirements.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
 import { formatSeedSuffix, formatUnmetExpectation, type Report, reportTitle, rerunCommandOf } from '../report.js';
@@ -30,7 +29,7 @@ export interface GithubAnnotation {
 export interface SuiteFindings {
   isExcused?: ExcuseTest | undefined;
   requirements?: readonly RequirementResult[] | undefined;
-  /** The runs that did not pass a scenario which tests only what a node should do. */
+  /** The runs that missed the expectation of a `should`. */
   warnings?: readonly Report[] | undefined;
 }
 
@@ -90,14 +89,20 @@ function listViolations(report: Report, { isExcused, requirements = [] }: SuiteF
 
 /** Returns the requirement of the first unmet step, or else the outcome of a run in which no rule explains it. */
 function listOtherProblems(report: Report, hasViolations: boolean, suite: SuiteFindings): RunProblem[] {
-  const [unmet] = report.unmet;
-  // A baseline has no lines for the steps of a run that violates a rule, so they may be known failures.
-  const mayBeKnown = hasViolations && suite.isExcused !== undefined;
-  if (unmet?.requirement === undefined || mayBeKnown) return hasViolations ? [] : [describeOutcome(report)];
+  const unmet = report.unmet.find((one) => !suite.isExcused?.(report, unmetFindingOf(one)));
+  if (unmet?.requirement === undefined) return hasViolations ? [] : [describeOutcome(report)];
+  return [describeUnmet(report, unmet, suite.requirements)];
+}
+
+function describeUnmet(
+  report: Report,
+  unmet: Report['unmet'][number],
+  requirements: SuiteFindings['requirements'],
+): RunProblem {
   const title = `requirement ${unmet.requirement}`;
-  const requirement = suite.requirements?.find(({ name }) => name === unmet.requirement);
+  const requirement = requirements?.find(({ name }) => name === unmet.requirement);
   const summary = `missed: ${formatUnmetExpectation(report, unmet)}`;
-  return [{ level: 'error', key: title, title, summary, report, requirement }];
+  return { level: 'error', key: title, title, summary, report, requirement };
 }
 
 function describeOutcome(report: Report): RunProblem {
@@ -115,13 +120,10 @@ function describeOutcome(report: Report): RunProblem {
 }
 
 function listWarnings(report: Report, { requirements = [] }: SuiteFindings): RunProblem[] {
-  const outcome: RunProblem = { ...describeOutcome(report), level: 'warning' };
-  const broken = requirements.filter(({ failedIn }) => failedIn?.includes(scenarioNameOf(report.file!)));
-  if (broken.length === 0) return [outcome];
-  return broken.map((requirement) => {
-    const title = `requirement ${requirement.name}`;
-    return { ...outcome, key: title, title, requirement };
-  });
+  return report.unmet
+    .filter((unmet) => expectsShould(requirements, unmet))
+    .slice(0, 1)
+    .map((unmet) => ({ ...describeUnmet(report, unmet, requirements), level: 'warning' }));
 }
 
 function toAnnotation(same: readonly RunProblem[]): GithubAnnotation {

@@ -105,12 +105,12 @@ function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals
   return renderPlainSuite(name, [{ name: 'expectation', children: [`<skipped message="${escapeXml(why)}"/>`] }], 0);
 }
 
-/** A requirement fails only if it is certainly broken in one of the `failing` scenarios, which affect the exit code. */
+/** A `must` fails only if it is certainly broken in one of the `failing` scenarios, which affect the exit code. */
 function requirementCase(requirement: RequirementResult, failing: readonly string[]): TestCase {
   const { name, level, status, sentence, link, why = '', failedIn } = requirement;
   if (status === 'passed') return { name, children: systemOut([sentence, link]) };
   const text = escapeXml([sentence, link, ...(failedIn ? [`In ${failedIn[0]}, ${why}`] : [])].join('\n'));
-  if (status === 'broken' && failedIn!.some((scenario) => failing.includes(scenario)))
+  if (status === 'broken' && level === 'must' && failedIn!.some((scenario) => failing.includes(scenario)))
     return { name, children: [`<failure type="requirement" message="${escapeXml(sentence)}">${text}</failure>`] };
   const reasons = { 'not-tested': `not tested: ${why}`, suspected: 'suspected to be broken', broken: EXCUSED };
   const message = failedIn && level === 'should' ? 'a warning, which does not affect the exit code' : reasons[status];

@@ -22,8 +22,8 @@ export interface ConformanceRun {
   interrupted?: boolean;
   /** True if some nodes were peers, which may withhold evidence on purpose. */
   hasPeers?: boolean;
-  /** True if it did not pass a scenario that tests only what a node should do. It then counts for nothing but a warning. */
-  isWarning?: boolean;
+  /** Set if the run missed the expectation of a `should`: its report with those expectations, which `report` leaves out. */
+  warning?: Report;
   /** Absent if the run did not complete, because such a run confirms nothing. */
   coverage?: RunCoverage;
 }
@@ -40,6 +40,11 @@ interface DeclinedRequirement {
   requirement: string;
   /** The type of the request that got error 10. */
   request: string;
+}
+
+/** Whether the run met everything except the expectations of a `should`. */
+export function hasOnlyWarning({ report, warning }: ConformanceRun): boolean {
+  return warning !== undefined && report.asExpected;
 }
 
 export function measureCoverage(

@@ -7,12 +7,13 @@
  */
 
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { formatFindingId } from '../../../checkers/core/finding-id.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { Requirement } from '../../history/requirement.js';
 import { groupByKey } from '../../support/collections.js';
 import type { Report } from '../report.js';
-import { type ConformanceRun, type RunCoverage, scenarioNameOf } from './conformance-run.js';
+import { type RunCoverage, scenarioNameOf } from './conformance-run.js';
 
 export interface PlannedRequirement extends Requirement {
   /** The names of the scenarios that test it. */
@@ -30,7 +31,7 @@ export interface RequirementResult
 
 /** What the assessment reads of a run's report. */
 type RunOutcome = Pick<Report, 'file' | 'asExpected' | 'checks' | 'unmet'> &
-  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'> & Pick<ConformanceRun, 'isWarning'>>;
+  Partial<Pick<Report, 'because'> & Pick<RunCoverage, 'declined'> & { isWarning: boolean }>;
 
 /** A violated rule or an unmet expectation of one run. */
 interface Problem {
@@ -59,7 +60,9 @@ export function assessRequirements(
     const isHint = ({ broken }: Problem) => rules.length === 0 || broken === undefined;
     const hints = kinds.filter(isOnlyInItsScenarios).flat().filter(isHint);
     const own = scenarios.flatMap((scenario) => byScenario.get(scenario) ?? []);
-    const unexplained = hints.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
+    // Only its own expectation can break a `should`. Any other problem in its scenario is no mere warning.
+    const suspects = level === 'should' ? [] : hints;
+    const unexplained = suspects.filter(({ scenario }) => !hasBrokenStep(byScenario.get(scenario)!));
     if (unexplained.length > 0) return { ...fields, status: 'suspected', ...describeProblems(unexplained) };
     const why = whyNotTested(requirement, own);
     return why === undefined ? { ...fields, status: 'passed' } : { ...fields, status: 'not-tested', why };
@@ -74,17 +77,18 @@ function hasBrokenStep(reports: readonly RunOutcome[]): boolean {
 function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome): Problem[] {
   if (report.asExpected) return [];
   const scenario = scenarioNameOf(report.file!);
-  // What an advisory scenario provokes is beyond what the rules require.
-  const owners = isAdvisory(planned, scenario) ? [] : planned;
   const violations = violationsInReportOrder(report.checks).map(({ name, violation }) => ({
     kind: name,
     scenario,
     summary: violation.summary,
-    broken: findOwnerOfRule(owners, name),
+    broken: findOwnerOfRule(planned, name),
   }));
-  // A later step may fail only because an earlier one did.
-  const unmet = report.unmet
-    .slice(0, 1)
+  // A later step may fail only because an earlier one did. But a missed `should` does no harm, so it explains no other failure.
+  const isShould = (step: RunOutcome['unmet'][number]) => expectsShould(planned, step);
+  const unmet = [
+    ...report.unmet.filter((step) => !isShould(step)).slice(0, 1),
+    ...report.unmet.filter(isShould).slice(0, 1),
+  ]
     .filter((step) => !followsExit(report, step))
     .map(({ summary, requirement }) => ({
       kind: scenario,
@@ -96,16 +100,26 @@ function listProblems(planned: readonly PlannedRequirement[], report: RunOutcome
 }
 
 /** Whether a node had exited before the step began, which explains any result. */
-function followsExit({ checks }: RunOutcome, { events: [first = Infinity] }: RunOutcome['unmet'][number]): boolean {
+export function followsExit(
+  { checks }: Pick<Report, 'checks'>,
+  { events: [first = Infinity] }: RunOutcome['unmet'][number],
+): boolean {
   return violationsInReportOrder(checks).some(
     ({ name, violation }) => name === 'protocol/died' && violation.events.every((event) => event < first),
   );
 }
 
-/** Whether a scenario tests only requirements of the level `should`. If it does not pass, that is a warning. */
-export function isAdvisory(planned: readonly PlannedRequirement[], scenario: string): boolean {
-  const tested = planned.filter(({ scenarios }) => scenarios.includes(scenario));
-  return tested.length > 0 && tested.every(({ level }) => level === 'should');
+/** Names an unmet expectation as a baseline does: by its requirement, or else by its position in the scenario. */
+export function unmetFindingOf({ requirement, where }: Report['unmet'][number]): string {
+  return formatFindingId({ rule: 'missed', name: requirement ?? where });
+}
+
+/** Whether an expectation is that of a requirement of the level `should`. */
+export function expectsShould(
+  requirements: readonly Pick<Requirement, 'name' | 'level'>[],
+  { requirement }: Report['unmet'][number],
+): boolean {
+  return requirements.some(({ name, level }) => name === requirement && level === 'should');
 }
 
 /** Returns the requirement that lists a rule, or else the one that lists its checker. */

@@ -157,6 +157,7 @@ test.each([
   const unmet = [{ where: 'step 1', summary: 'no reply', events: [], requirement: 'broken' }];
   const run = passingRun(1);
   const report = { ...run.report, file: 'a.yaml', asExpected: false, unmet };
-  const summary = summarizeConformance({ ...PLAN, requirements }, [{ ...run, report, isWarning }], 'fail-fast');
+  const counted = isWarning ? { ...run, warning: report } : { ...run, report };
+  const summary = summarizeConformance({ ...PLAN, requirements }, [counted], 'fail-fast');
   expect(summary.requirements).toMatchObject([{ status: 'broken' }, { status: 'not-tested', why }]);
 });

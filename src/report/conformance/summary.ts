@@ -10,7 +10,7 @@ import type { SystemSpec } from '../../history/header.js';
 import { groupByKey } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type ComparisonPlan, type ComparisonSummary, summarizeComparison } from './comparison.js';
-import { type ConformanceRun, scenarioNameOf } from './conformance-run.js';
+import { type ConformanceRun, hasOnlyWarning, scenarioNameOf } from './conformance-run.js';
 import { assessRequirements, type PlannedRequirement, type RequirementResult } from './requirements.js';
 import { isNotExercised } from './table.js';
 
@@ -71,7 +71,7 @@ export interface UntestedItem {
 /** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
 export interface ConformanceSummary
   extends Pick<ConformancePlan, 'system' | 'userNodes' | 'host' | 'seeds' | 'oneSeed'> {
-  /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those with a warning. */
+  /** The numbers of scenarios in all, of those that started, of those that passed with every seed, and of those that did so except for a warning. */
   scenarios: { total: number; started: number; passed: number; warned?: number };
   /** Present if the system's specification names its requirements. */
   requirements?: RequirementResult[];
@@ -143,13 +143,18 @@ export function summarizeConformance(
     own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
   }));
   const hasPassed = ({ report, coverage }: ConformanceRun) => report.asExpected && coverage !== undefined;
-  const passed = results.flatMap(({ scenario, own, seeds }) =>
-    own.filter(hasPassed).length === seeds ? scenario : [],
-  );
+  const accepted = results.filter(({ own, seeds }) => own.filter(hasPassed).length === seeds);
+  const passed = accepted.filter(({ own }) => !own.some(hasOnlyWarning)).map(({ scenario }) => scenario);
   const completed = runs.filter(({ coverage }) => coverage !== undefined);
-  const warned = results.filter(({ own }) => own.some(({ isWarning }) => isWarning)).length;
-  const finished = runs.flatMap(({ report, interrupted, coverage, isWarning = false }) =>
-    interrupted ? [] : { ...report, isWarning, declined: coverage?.declined ?? [] },
+  const warned = accepted.length - passed.length;
+  const finished = runs.flatMap(({ report, interrupted, coverage, warning }) =>
+    interrupted
+      ? []
+      : {
+          ...(warning ?? report),
+          isWarning: warning !== undefined && report.asExpected,
+          declined: coverage?.declined ?? [],
+        },
   );
   const exits = listNotes(completed, 'member-exit');
   const elections = listNotes(completed, 'election');
@@ -172,7 +177,7 @@ export function summarizeConformance(
       .filter((entry) => entry.runs > 0),
     ...(unsupported.size > 0 && { notSupported: [...new Set(unsupported.values())] }),
     incomplete: results
-      .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage && !run.isWarning).length }))
+      .map(({ scenario, own }) => ({ scenario, runs: own.filter((run) => !run.coverage).length }))
       .filter((entry) => entry.runs > 0),
     ineffectiveFaults: results.flatMap(({ scenario, own }) =>
       isDerived(scenario) ? [] : countIneffectiveFaults(scenario, own),

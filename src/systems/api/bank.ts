@@ -10,8 +10,6 @@ export interface Bank<Config> extends System<Config> {
   definesSections?: readonly string[];
   /** The titles by which old baselines name the reference scenarios, by file name. Never reword one, and add none. */
   legacyTitles?: Readonly<Record<string, string>>;
-  /** The reference scenarios that a released version lacked. A baseline says which of them it has seen. */
-  addedScenarios?: readonly string[];
 }
 
 /** What `init` needs besides the bank's example nodes. */

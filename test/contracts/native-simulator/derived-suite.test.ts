@@ -35,7 +35,7 @@ testConsumer('passes the correct consumer, with a fault at every step', async ()
 
 testConsumer('runs in real time, with a badge and a baseline', async () => {
   const [badge, baseline] = ['badge.svg', 'baseline.txt'].map((name) => join(folder, name));
-  const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline);
+  const { code, out } = await conform('--first', '1', '--badge', badge, '--baseline', baseline, '--update-baseline');
   expect(out).toMatch(/1 +pass +order alone.*Work that a timer begins/s);
   expect(readFileSync(badge, 'utf8')).toMatch(/1 of 1, \d+ not run/);
   expect([code, existsSync(baseline)]).toEqual([0, true]);

@@ -108,7 +108,7 @@ testService('same-label')('counts and names the steps that a limit leaves out', 
 });
 
 testService('blocking-pop')(
-  'a baseline of the last release excuses its bug at a step that it did not know',
+  'a baseline of the last release does not excuse its bug at a step that it did not know',
   async () => {
     const { code, out } = await conform(
       'blocking-pop',
@@ -119,8 +119,8 @@ testService('blocking-pop')(
       join(TESTDATA, 'blocking-pop/old-baseline.txt'),
     );
     expect([code, out]).toEqual([
-      0,
-      expect.stringMatching(/newer than the baseline: derived-crash-upload-worker-brpop-jobs/),
+      1,
+      expect.stringMatching(/not in the baseline: derived-crash-upload-worker-brpop-jobs/),
     ]);
   },
 );

@@ -52,8 +52,7 @@ testService('is undecided if an update never does anything', async () => {
   ]);
 });
 
-testService('names such an update although a baseline lets the suite pass', async () => {
-  const flags = ['--first', '1', '--baseline', join(folder, 'known.txt')];
-  const { code, out } = await conform('system.yaml', flags, REFUSE_CANCEL);
-  expect([code, out]).toEqual([0, expect.stringMatching(/The suite is incomplete.*"cancel" never did/)]);
+testService('names such an update although a part of the suite passes', async () => {
+  const { code, out } = await conform('system.yaml', ['--first', '1'], REFUSE_CANCEL);
+  expect([code, out]).toEqual([0, expect.stringMatching(/"cancel"\s+never\s+did/)]);
 });

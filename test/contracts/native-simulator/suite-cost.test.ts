@@ -118,7 +118,14 @@ testWith(QUOTES)('--for ends the tracing too, and lists what that leaves out', a
 });
 
 testWith(QUOTES)('with a baseline, --for does not change which scenarios the suite has', async () => {
-  const { code, text } = await conformWith(QUOTES, '--for', '1ms', '--baseline', join(out, 'baseline.txt'));
+  const { code, text } = await conformWith(
+    QUOTES,
+    '--for',
+    '1ms',
+    '--baseline',
+    join(out, 'baseline.txt'),
+    '--update-baseline',
+  );
   expect([code, text.includes('would have used up --for')]).toEqual([0, false]);
 });
 

@@ -63,13 +63,18 @@ test('breaking a should gives a warning, and fails nothing', async () => {
     pathOf('b.xml'),
     '--baseline',
     pathOf('b.txt'),
+    '--update-baseline',
+    '--badge',
+    pathOf('b.svg'),
   );
   expect(code).toBe(0);
   expect(out).toMatch(/1 {2}warning {2}the critical section lasts holdMs/);
   expect(out).toMatch(/Warnings, which do not affect the exit code:\n- hold-time: "Inside the critical section/);
   expect(err.match(/^::.*?::/gm)).toEqual(['::warning title=requirement hold-time::']);
   expect(read('b.xml')).toContain('failures="0" errors="0"');
-  expect(read('b.txt')).toBe('');
+  expect(read('b.txt')).not.toMatch(/^[^#\n]/m);
+  expect(read('b.svg')).toContain('0 of 1, 1 warning');
+  expect(out).not.toMatch(/no run completed/i);
 });
 
 test('a node that does not start fails even a scenario for a should', async () => {
@@ -119,13 +124,6 @@ test('a node that dies during a step is quoted the requirement on exits', async 
   const { out, err } = await conformWith(diff, 'outcome');
   expect(out.slice(out.indexOf('Fix next'))).toMatch(/^Fix next: protocol\/died.*\nRequirement no-exit: /s);
   expect(err.match(/^::.*/gm)).toEqual([expect.stringMatching(/protocol\/died.* run scenarios\/mutex-ledger\//)]);
-});
-
-test('a baseline of an earlier release excuses a wrong result in a scenario that it could not know', async () => {
-  writeFileSync(pathOf('old.txt'), 'reference-reused-ids: exactly-once/twice\n');
-  expect((await conform('foreign-tx', '--baseline', pathOf('old.txt'))).code).toBe(0);
-  writeFileSync(pathOf('new.txt'), '# includes reference-must-*\nreference-reused-ids: exactly-once/twice\n');
-  expect((await conform('foreign-tx', '--baseline', pathOf('new.txt'))).code).toBe(1);
 });
 
 test('a requirement on a request that the node does not support is not tested', async () => {

@@ -123,13 +123,16 @@ createInterface({ input: process.stdin }).on('line', (line) => {
     });
   });
 
-  test('is excused by name in a baseline, unless the line has only the rule', async () => {
+  test('is excused by name in a baseline, and a line without a name excuses no second one', async () => {
     const baseline = join(folder, 'baseline.txt');
     const flags = ['--sim', '--first', '1', '--seeds', '1', '--jobs', '1', '--no-shrink', '--baseline', baseline];
-    const conform = async (kind: string) => (await runCli(['conform', 'echo', ...flags, ...node(kind)])).code;
-    expect([await conform('note'), await conform('note'), await conform('assert')]).toEqual([0, 0, 1]);
+    const conform = async (kind: string, ...more: string[]) =>
+      (await runCli(['conform', 'echo', ...flags, ...more, ...node(kind)])).code;
+    expect([await conform('note', '--update-baseline'), await conform('note'), await conform('assert')]).toEqual([
+      0, 0, 1,
+    ]);
     writeFileSync(baseline, readFileSync(baseline, 'utf8').replace(' "known"', ''));
-    expect(await conform('assert')).toBe(0);
+    expect([await conform('note'), await conform('assert')]).toEqual([0, 1]);
   });
 
   test('does not hide the warning about a misspelled kind', async () => {

@@ -7,8 +7,9 @@ import { toSymptom } from '../../../report/conformance/causes.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
 import { nameDataFindings } from '../../../report/conformance/data-findings.js';
 import { chooseFindingToConfirm, findNewFinding, mergeDataFindings } from '../../run/confirm-finding.js';
-import { compareWithBaseline, createExcuseTest, listGaps, listKnownFindings } from './apply-baseline.js';
-import { parseBaseline } from './parse-baseline.js';
+import { compareWithBaseline } from './apply-baseline.js';
+import { parseBaseline } from './baseline-file.js';
+import { listGapLines, listKnownFindings, listRunGaps } from './gaps.js';
 
 const FILE = 'derived-compare-pay-pay.yaml';
 const OLD_LINE = 'derived-compare-pay-pay: compare/no-serial-order "pay + pay"';
@@ -35,11 +36,12 @@ function toRun(result: RunResult, screened?: RunResult): ConformanceRun {
   return { number: 1, report: { ...sampleReport(), file: FILE, unmet: [], checks: result.checks, dataFindings } };
 }
 
+const listGaps = ([{ report }]: ConformanceRun[]) => listGapLines(listRunGaps(report));
+
 function apply(text: string, run: ConformanceRun) {
-  const baseline = parseBaseline(`# derived suite 3\n${text}\n`, 'shop', ['derived-compare-pay-pay']);
-  let output = '';
-  const code = compareWithBaseline(baseline, [run], (line) => void (output += line));
-  const junit = renderJunit([run.report], [], undefined, createExcuseTest(baseline, [run]));
+  const baseline = parseBaseline(`# derived suite 3\n${text}\n`, 'shop');
+  const { code, notes: output, isExcused } = compareWithBaseline(baseline, { runs: [run] });
+  const junit = renderJunit([run.report], [], undefined, isExcused);
   return { code, output, failures: junit.match(/(?<=<(?:failure|error) type=")[^"]+/g) ?? [] };
 }
 
@@ -58,10 +60,22 @@ test('a line names the data, and excuses nothing else', () => {
   });
 });
 
-test('an old line excuses all data, with a note', () => {
-  const run = toRun(loseUpdates(['clicks', 'total']));
-  run.report.dataFindings = [...run.report.dataFindings!, 'compare/both-succeeded "pay + pay" in the replies'];
-  expect(apply(OLD_LINE, run)).toEqual({ code: 0, output: expect.stringContaining('names no data'), failures: [] });
+describe('an old line without data', () => {
+  test('excuses the finding that is reported', () => {
+    expect(apply(OLD_LINE, toRun(loseUpdates(['clicks', 'total'])))).toMatchObject({ code: 0, failures: [] });
+  });
+
+  test('does not excuse the data of another trial', () => {
+    expect(apply(OLD_LINE, toRun(loseUpdates(['clicks']), loseUpdates(['total']))).output).toContain(
+      `not in the baseline: ${OLD_LINE} in users.total\n`,
+    );
+  });
+
+  test('does not excuse another rule of the same pair', () => {
+    const run = toRun(loseUpdates(['clicks']));
+    run.report.dataFindings = [...run.report.dataFindings!, 'compare/both-succeeded "pay + pay" in the replies'];
+    expect(apply(OLD_LINE, run).code).toBe(1);
+  });
 });
 
 test('what only the screening has seen counts, and it does not matter which trial was confirmed', () => {
@@ -71,7 +85,7 @@ test('what only the screening has seen counts, and it does not matter which tria
 });
 
 test('the trial with new data is the one to confirm', () => {
-  const known = listKnownFindings(parseBaseline(CLICKS_LINE, 'shop', []), FILE);
+  const known = listKnownFindings(parseBaseline(CLICKS_LINE, 'shop'), FILE);
   const screened = loseUpdates(['clicks'], ['total']);
   // The model gives only its last trial a long wait.
   expect(findNewFinding(screened, known)).toBeUndefined();

@@ -73,7 +73,7 @@ afterAll(async () => {
 /** Runs conform, and returns everything that it produced, without times and folders. */
 async function conform(...flags: string[]) {
   const out = mkdtempSync(join(root, 'out-'));
-  const files = ['--out', out, '--junit', `${out}/junit.xml`, '--baseline', `${out}/baseline.txt`];
+  const files = ['--out', out, '--junit', `${out}/junit.xml`, '--baseline', `${out}/baseline.txt`, '--update-baseline'];
   const {
     code,
     out: json,
@@ -112,7 +112,7 @@ testOnServer('conform on a worker gives the results and files of a local run', a
   const servers = await startCluster();
   const remote = await conform('--workers', servers.url);
   expect(remote).toEqual(await conform('--jobs', '1'));
-  expect(remote.baseline).toMatch(/^crash: protocol\/died$.*^overlap: mutual-exclusion\/overlap$/ms);
+  expect(remote.baseline).toMatch(/^crash: protocol\/died\b.*^overlap: mutual-exclusion\/overlap$/ms);
   expect(remote.json.conformance.scenarios).toMatchObject({ total: 4, passed: 2 });
   expect(remote.history).toContain('"seal":true');
   expect(await servers.listStreams()).toEqual([]);

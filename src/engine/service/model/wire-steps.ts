@@ -94,17 +94,7 @@ export interface WireStep extends CausedExchange {
   faults: StepFault[];
   /** Returns the `when` of a scenario's fault that matches only this step. Its exchange must have a `message`. */
   toTrigger(): Readonly<Record<string, unknown>>;
-  /**
-   * Whether an earlier version of the suite may have skipped this step. A baseline, the stored list of known findings, then lacks
-   * the findings at this step if that version wrote it. The flag does not affect which steps are found.
-   */
-  mayBeNew: boolean;
 }
-
-/** Earlier versions kept this many steps with one label. */
-const FORMER_MAX_REPEATS = 3;
-/** Earlier versions ignored the exchanges with these labels, or did not distinguish them. */
-const NEW_LABEL = /^(?:CALL |notification |message |PUB \$JS\.)/;
 
 /** What the steps of all requests in one trace are read from. */
 interface TraceAnalysis {
@@ -114,8 +104,6 @@ interface TraceAnalysis {
   /** Maps each exchange of a transaction to all of them. */
   transactions: ReadonlyMap<TrafficExchange, TrafficExchange[]>;
   isSentWhileIdle(exchange: TrafficExchange): boolean;
-  /** Earlier versions counted the commands that Redis queues as steps, so the steps of such a trace had other numbers. */
-  hasQueuedCommands: boolean;
 }
 
 /** Returns the steps of all requests under test in `trace`, request by request and in the order of their time. */
@@ -136,7 +124,6 @@ export function findWireSteps(trace: WireTrace, idle: TracedTraffic, groupOf: Gr
     groupOf,
     transactions,
     isSentWhileIdle: (one) => idleKinds.has(kindOf(one, groupOf)),
-    hasQueuedCommands: work.exchanges.some(isQueued),
   };
   return trace.windows.flatMap((window, index) => {
     const own = caused.filter(({ time }) => window.from <= time && time < window.to);
@@ -173,7 +160,7 @@ function listRequestSteps(
   caused: readonly CausedExchange[],
   { operation, from: requestTime }: WireTrace['windows'][number],
   isOfFirstRequest: boolean,
-  { trace, idle, groupOf, transactions, isSentWhileIdle, hasQueuedCommands }: TraceAnalysis,
+  { trace, idle, groupOf, transactions, isSentWhileIdle }: TraceAnalysis,
 ): WireStep[] {
   const exchanges = caused.map(({ exchange }) => exchange);
   const call = exchanges.findLast(({ from }) => from === ADAPTER_NAME);
@@ -230,12 +217,6 @@ function listRequestSteps(
       isLeased: leased.has(exchange),
       faults,
       toTrigger,
-      mayBeNew:
-        nameCount > FORMER_MAX_REPEATS ||
-        wasWoken ||
-        hasQueuedCommands ||
-        isSentWhileIdle(exchange) ||
-        NEW_LABEL.test(label),
     };
   });
 }

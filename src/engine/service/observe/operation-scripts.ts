@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
 import { splitMix } from '../../run/drivers/requests.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import type { Preparation, ScriptInputs } from './script-inputs.js';
 import { ALL_DRAWS, chooseMembers, createScriptWriter, findCommonUser } from './script-writer.js';
 
@@ -44,8 +43,6 @@ export interface OperationScript {
   listsChanges?: boolean;
   /** The same entries with only the first request, if the later ones equal it. They might redo work that a fault has lost. */
   unrepeated?: object[] | undefined;
-  /** The first version of the suite that had this script with this preparation. A user's older baseline cannot list its findings. */
-  since: number;
   /** Returns requests that show whether a member has recovered. There are two, as the first may find a dead connection. */
   probe?(member: string): object[];
 }
@@ -102,7 +99,6 @@ export function scriptAlone(inputs: ScriptInputs, name: string, preparation?: Pr
     entries,
     preparingCount: preparing.length,
     unrepeated: isRepeated && !inputs.hasLeader ? [...preparing, requests[0], { wait: last }, ...observing] : undefined,
-    since: preparation === undefined ? INTRODUCED_IN.firstSuite : INTRODUCED_IN.preparations,
     probe: (at) => [request(name, at), request(name, at)],
   };
 }
@@ -116,7 +112,7 @@ export function scriptBetweenReads(inputs: ScriptInputs, name: string, preparati
   const reads = subjects.flatMap(requestEverywhere);
   const entries = [...preparing, ...reads, wait, ...reads, ...requestEverywhere(name), wait, ...reads];
   const title = `${name} between reads`;
-  return { name, title, subjects, entries, preparingCount: preparing.length, since: INTRODUCED_IN.preparations };
+  return { name, title, subjects, entries, preparingCount: preparing.length };
 }
 
 /**
@@ -137,8 +133,7 @@ export function scriptAllInTurn(inputs: ScriptInputs): OperationScript[] {
     ...reads.slice(0, 1).flatMap((read) => [...prepare([read]), request(read, chooseMembers(inputs)[0])]),
   ];
   const probe = (at: string) => updates.slice(0, 2).map((name) => request(name, at));
-  const since = INTRODUCED_IN.firstSuite;
-  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe, since }];
+  return [{ name: 'in-turn', title: 'each update in turn', subjects: updates, entries, probe }];
 }
 
 /**

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPlainMap } from '../../scenario/system-file/source.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import {
   isOwnOperation,
   listScriptedOperations,
@@ -53,8 +52,8 @@ export function listOperationPairs(inputs: ScriptInputs): string[][] {
   ];
 }
 
-/** Returns the race of two operations, with its variants. `since` is the first version of the suite that had the pair. */
-export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number): PairScript {
+/** Returns the race of two operations, with its variants. */
+export function scriptPairOf(inputs: ScriptInputs, pair: string[]): PairScript {
   const { needed } = inputs.preparations ?? {};
   // `needed` has the preparation of each update that does not work in the initial state.
   const usual = combinePreparations(pair.flatMap((name) => needed?.get(name) ?? []));
@@ -65,7 +64,6 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
       ...script,
       name: `${script.name} ${suffix}`,
       title: `${script.title}, ${suffix}`,
-      since: Math.max(INTRODUCED_IN.raceVariants, since),
     };
   };
   const [first, second] = chooseMembers(inputs);
@@ -76,7 +74,6 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
     ...variants.map((variant) => scriptTrial(inputs, pair, [first, second], variant.preparation, variant.changedDraw)),
     ...(usual.after.length === 0 ? [scriptTrial(inputs, pair, [first, second], usual, ALL_DRAWS)] : []),
   ];
-  const isPrepared = pair.some((name) => needed?.has(name));
   const script = scriptPair(inputs, pair, usual);
   const betweenUsers = listRacesBetweenUsers(inputs, pair)
     .slice(0, 1)
@@ -86,11 +83,9 @@ export function scriptPairOf(inputs: ScriptInputs, pair: string[], since: number
       subjects: pair,
       entries: [...race.preparing, { together: race.together }, { wait: inputs.waits.between }],
       firstRace: race,
-      since: INTRODUCED_IN.furtherRaces,
     }));
   return {
     ...script,
-    since: isPrepared ? Math.max(INTRODUCED_IN.preparations, since) : since,
     variants: [...variants.map(scriptVariant), ...betweenUsers],
     listTrialScripts,
   };
@@ -129,12 +124,7 @@ function listVariants(inputs: ScriptInputs, pair: string[], usual: Preparation):
  * Races the pair at two different members, and then at a single member. If only a leader serves requests, any member may be that
  * leader, so each gets a race. `changedDraw` applies to the second request.
  */
-function scriptPair(
-  inputs: ScriptInputs,
-  pair: string[],
-  preparation: Preparation,
-  changedDraw?: string,
-): Omit<RaceScript, 'since'> {
+function scriptPair(inputs: ScriptInputs, pair: string[], preparation: Preparation, changedDraw?: string): RaceScript {
   const members = chooseMembers(inputs);
   // For example, [[n1, n2], [n1, n1]].
   const places = [members.slice(0, 2), ...members.slice(0, inputs.hasLeader ? undefined : 1).map((at) => [at, at])];

@@ -55,8 +55,7 @@ function prepare(
   });
 }
 
-const scriptEachPair = (inputs: ScriptInputs) =>
-  listOperationPairs(inputs).map((pair) => scriptPairOf(inputs, pair, 1));
+const scriptEachPair = (inputs: ScriptInputs) => listOperationPairs(inputs).map((pair) => scriptPairOf(inputs, pair));
 const listTitles = (inputs: ScriptInputs) =>
   scriptEachPair(inputs).flatMap(({ variants }) => variants.map(({ title }) => title));
 
@@ -68,10 +67,9 @@ test('finds a chain of updates in any order, and names the update that nothing h
   );
   expect(preparations.needed.get('refund')).toEqual({ after: ['book', 'pay'] });
   expect([...preparations.ineffective]).toEqual([['ship', 'it was refused (404)']]);
-  const [{ name, entries, since }] = scriptEachPair({ ...inputs, preparations });
-  expect([name, since, ...entries.slice(0, 5)]).toMatchObject([
+  const [{ name, entries }] = scriptEachPair({ ...inputs, preparations });
+  expect([name, ...entries.slice(0, 5)]).toMatchObject([
     'refund-and-refund',
-    2,
     { do: 'book' },
     {},
     { do: 'pay' },

@@ -160,13 +160,6 @@ test('selects each exchange of an unknown protocol by time, under a title of its
   expect([new Set(faults.map(({ title }) => title)).size, faults.every((one) => 'at' in one)]).toEqual([20, true]);
 });
 
-test('marks the steps that an older baseline cannot know', () => {
-  const ticks = every(1000, 900, (ms) => sql(ms, 'DELETE FROM jobs'));
-  const sent = inTurn(0, [...Array(4).fill('DELETE FROM a'), 'DELETE FROM jobs', 'CALL pay()', 'DELETE FROM b']);
-  const steps = findSteps([...sent, ...ticks], ticks);
-  expect(listLags(steps.filter(({ mayBeNew }) => mayBeNew))).toEqual([6, 8, 10]);
-});
-
 test('the same COMMIT after other writes is another step', () => {
   const paths = ['a', 'b'].flatMap((table, i) => inTurn(1000 * i, ['BEGIN', `DELETE FROM ${table}`, 'COMMIT']));
   const { chosen } = chooseSteps(findSteps(paths, [], [0, 1000]));

@@ -4,7 +4,6 @@ import { toDuration } from '../../explore/generate/draws.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import { estimateLagMs } from '../model/lag.js';
 import type { GroupLookup } from '../model/step-address.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import type { WireStep, WireTrace } from '../model/wire-steps.js';
 import { limitTimerWatch } from '../waits.js';
 import { createKnownWork, type KnownWork } from './known-work.js';
@@ -203,11 +202,7 @@ async function traceAllOperations(tracing: Tracing, passInputs: ScriptInputs, id
       incomplete.push({ title: script.title, problem: traced });
       return;
     }
-    const hasLongerWaits = passInputs.waits.between !== tracing.inputs.waits.between;
-    // The first version of the suite may have lacked these steps, so a user's old list of accepted findings may not have theirs.
-    const mayBeNew = script.since > INTRODUCED_IN.firstSuite || idle.isRealTime || hasLongerWaits;
-    for (const step of traced.steps)
-      found.push({ ...step, id: step.id + idSuffix, script, mayBeNew: step.mayBeNew || mayBeNew });
+    for (const step of traced.steps) found.push({ ...step, id: step.id + idSuffix, script });
   }
   for (const script of [...scriptEachAlone({ ...passInputs, preparations }), ...scriptObservedInTurn(passInputs)])
     await collectSteps(script);

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { operationOfRequest, type WrittenRequest } from '../../../history/trials.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { isObserved, listScriptedOperations, type TrialScript } from './operation-scripts.js';
 import type { Tracer } from './preparations.js';
 import type { ScriptInputs, SecondUserArguments } from './script-inputs.js';
@@ -97,8 +96,7 @@ export async function findSecondUserArguments(
       const subjects = listOperations(preparing.slice(secondStart));
       if (subjects.length === 0) return true;
       const title = `${name} prepared for two users`;
-      const since = INTRODUCED_IN.furtherRaces;
-      const traced = await trace({ name, title, subjects, entries: preparing, preparingCount: secondStart, since });
+      const traced = await trace({ name, title, subjects, entries: preparing, preparingCount: secondStart });
       return (
         traced !== undefined &&
         traced.unsent === undefined &&

@@ -48,11 +48,6 @@ export interface ChosenPairs {
   omissionsForRules: string[];
 }
 
-/**
- * Version 1 of the suite had only the first 20 pairs, and version 2 the first 100. A pair's position thus gives its `since`, the first
- * version that had it. A baseline (a saved list of accepted findings) from before that version cannot list the pair's findings.
- */
-const FORMER_MAX_PAIRS = [20, 100];
 /** By default, a pair that shares no data is raced for the rules only if it is among this many first pairs. */
 const MAX_PAIRS_WITH_UNSHARED = 100;
 
@@ -66,9 +61,8 @@ export function choosePairs(
   maxPairs: number | undefined,
 ): ChosenPairs {
   const classify = model ? createPairClassifier(inputs, model) : () => 'unshared' as const;
-  const pairs = listOperationPairs(inputs).map((subjects, i): OperationPair => {
-    const since = 1 + FORMER_MAX_PAIRS.filter((limit) => i >= limit).length;
-    return { subjects, kind: classify(subjects), script: () => scriptPairOf(inputs, subjects, since) };
+  const pairs = listOperationPairs(inputs).map((subjects): OperationPair => {
+    return { subjects, kind: classify(subjects), script: () => scriptPairOf(inputs, subjects) };
   });
   const limit = maxPairs ?? DEFAULT_MAX_PAIRS;
   const sharing = pairs.filter(sharesData);

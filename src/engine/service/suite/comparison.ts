@@ -8,7 +8,6 @@ import { faultModelOf } from '../../scenario/conditions.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { withoutResourceIds } from '../model/conflicts.js';
 import { estimateLagMs } from '../model/lag.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { countLastingEffects } from '../model/tearing.js';
 import { groupByRequest, mayWrite } from '../model/wire-steps.js';
 import {
@@ -144,15 +143,12 @@ interface ScenarioPlan {
   suffix?: string;
   isFurtherState?: boolean;
   rank: number;
-  /** The first version of the suite that had it. */
-  since: number;
   /** Set if no read is sent before the trials, so that caches are still empty. */
   isCold?: boolean;
   /** Reads to send after each trial, which show data in a member's memory. */
   readsAfter?: object[] | undefined;
   /** For an update that no crash can tear: the keys of the scenario's `trials` that limit its crashes. */
   fewerCrashes?: { crashes: 'none' | 'one'; keeps?: string[] };
-  sharedCrash?: DerivedScenario['sharedCrash'];
 }
 
 /**
@@ -224,17 +220,15 @@ function planPair(
   model: ServiceModel,
   special: SpecialStates,
 ): ScenarioPlan[] {
-  const { listTrialScripts, since } = script();
+  const { listTrialScripts } = script();
   const trialScripts = listTrialScripts();
   return [
-    ...planEachState(subjects, trialScripts, PAIR_KINDS.indexOf(kind), since),
+    ...planEachState(subjects, trialScripts, PAIR_KINDS.indexOf(kind)),
     ...listSpecialRaces(inputs, subjects, trialScripts, model, special).map((race) => ({
       subjects,
       trialScripts: race.trialScripts,
       suffix: SPECIAL_RACES[race.kind],
       rank: race.kind === 'memory' ? MEMORY_RANK : FURTHER_STATE_RANK,
-      since:
-        race.kind === 'background' || race.kind === 'users' ? INTRODUCED_IN.furtherRaces : INTRODUCED_IN.specialRaces,
       isCold: race.kind === 'cold' || race.kind === 'memory',
       readsAfter: race.readsAfter,
     })),
@@ -271,18 +265,12 @@ function planFaultScenarios(
       ...plan,
       trialScripts,
       fewerCrashes: { crashes: 'one', ...(keeps.length > 0 && { keeps }) },
-      sharedCrash: updates.map((one) => nameTrialSubject([one])),
     };
   });
 }
 
 /** Groups the trial scripts by the state that they prepare. `rank` is that of the first state. */
-function planEachState(
-  subjects: string[],
-  all: readonly TrialScript[],
-  rank: number,
-  since = INTRODUCED_IN.firstSuite,
-): ScenarioPlan[] {
+function planEachState(subjects: string[], all: readonly TrialScript[], rank: number): ScenarioPlan[] {
   const byState = groupByKey(all, ({ preparing }) => canonicalJson(preparing));
   return [...byState.values()].map((trialScripts, i) => ({
     subjects,
@@ -290,7 +278,6 @@ function planEachState(
     suffix: nameState(i),
     isFurtherState: i > 0,
     rank: i > 0 ? Math.max(rank, FURTHER_STATE_RANK) : rank,
-    since: Math.max(INTRODUCED_IN.comparison, since),
   }));
 }
 
@@ -298,14 +285,14 @@ function planEachState(
 function planWritingRead(inputs: ScriptInputs, name: string): ScenarioPlan {
   const subjects = [name, name];
   const trialScripts = [scriptTrial(inputs, subjects, chooseMembers(inputs), { after: [] })];
-  return { subjects, trialScripts, rank: FURTHER_STATE_RANK, since: INTRODUCED_IN.specialRaces, isCold: true };
+  return { subjects, trialScripts, rank: FURTHER_STATE_RANK, isCold: true };
 }
 
 /** Converts a plan into the keys of a scenario file. */
 function writeScenario(
   suite: SuiteInputs,
   model: ServiceModel,
-  { subjects, trialScripts, suffix, rank, since, isCold, readsAfter, fewerCrashes, sharedCrash }: ScenarioPlan,
+  { subjects, trialScripts, suffix, rank, isCold, readsAfter, fewerCrashes }: ScenarioPlan,
   prioritize: ReturnType<typeof createPriorities>,
 ): DerivedScenario {
   // A trial waits for the longest delay that the traces show, plus a margin. Without a store, no traffic shows the work, so that is longer.
@@ -333,8 +320,6 @@ function writeScenario(
   const size = estimateSize(suite.pilot, caused, requests, readsAfter !== undefined);
   return {
     ...createSuiteScenario(suite, title, title, { ...(steps.length > 0 && { steps }), trials }, model.leaseMs),
-    since,
-    sharedCrash,
     priority: prioritize(rank, steps),
     contested: subjects.length > 1 ? listCommonWrites(caused, subjects) : undefined,
     size: { ...size, ...(fewerCrashes && { starts: Number(fewerCrashes.crashes === 'one') }) },

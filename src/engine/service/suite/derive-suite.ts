@@ -148,19 +148,17 @@ async function scriptForRules(
     ...(stepFaults && { steps: stepFaults.steps }),
     whyUnknown: overlap?.whyUnknown,
     scenarios: [
-      ...[...serial, ...races].map(({ name, title, entries, since }) => ({
-        ...createSuiteScenario(inputs, name, title, { steps: entries }),
-        since,
-      })),
+      ...[...serial, ...races].map(({ name, title, entries }) =>
+        createSuiteScenario(inputs, name, title, { steps: entries }),
+      ),
       createSuiteScenario(inputs, 'concurrent requests', 'concurrent requests', {
         workload: { ...chooseLoad(inputs, { ...CONCURRENT_LOAD, hasFaults: false }), operations },
         ...(pilot.host === 'sim' && { network: { delay: { exponential: '1ms' } } }),
       }),
       ...(stepFaults?.scenarios ?? []),
-      ...(holds?.chosen ?? []).map(({ name, title, entries, faults, since }) => ({
-        ...createSuiteScenario(inputs, name, title, { steps: entries, faults }),
-        since,
-      })),
+      ...(holds?.chosen ?? []).map(({ name, title, entries, faults }) =>
+        createSuiteScenario(inputs, name, title, { steps: entries, faults }),
+      ),
       ...faultEachGroup(inputs, model?.lagMs ?? 0, model?.leaseMs ?? 0),
     ],
     omissions: [

@@ -4,7 +4,6 @@ import { pluralize } from '../../../support/pluralize.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import type { FaultEntry } from '../../explore/generate/ingredient.js';
 import type { ConnectedTraffic } from '../model/step-faults.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { formatStepLabel, type WireStep } from '../model/wire-steps.js';
 import type { RaceScript } from '../observe/pair-scripts.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
@@ -26,8 +25,6 @@ export interface HeldRace {
   title: string;
   entries: object[];
   faults: FaultEntry[];
-  /** The first version of the suite that had this scenario. */
-  since: number;
 }
 
 /**
@@ -101,7 +98,6 @@ function scriptHold(race: RaceScript, held: number, { step, after, fault, limit 
       race.entries.at(-1)!,
     ],
     faults: [fault],
-    since: Math.max(INTRODUCED_IN.holds, race.since),
   };
 }
 

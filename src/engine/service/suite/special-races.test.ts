@@ -21,7 +21,7 @@ function listRaces(
   const inputs = createScriptInputs(operations);
   const model = createStubbedModel(inputs, () => () => ({ accesses }));
   const none = { firstWrites: new Map(), writers: [], remembered: new Map(), limits: new Map() };
-  return listSpecialRaces(inputs, pair, scriptPairOf(inputs, pair, 1).listTrialScripts(), model, {
+  return listSpecialRaces(inputs, pair, scriptPairOf(inputs, pair).listTrialScripts(), model, {
     ...none,
     ...states,
   });

@@ -1,11 +1,9 @@
 import { parseDuration } from '../../../runtime/node-api/duration.js';
-import { groupByKey } from '../../../support/collections.js';
 import { joinWithAnd, truncateText } from '../../../support/format-text.js';
 import { toDuration } from '../../explore/generate/draws.js';
 import { hasFinalRead } from '../../explore/generate/load.js';
 import { faultModelOf, listSparedMembers } from '../../scenario/conditions.js';
 import type { StepFault } from '../model/step-faults.js';
-import { INTRODUCED_IN } from '../model/suite-versions.js';
 import { createGroupLookup } from '../model/wire-steps.js';
 import type { ServiceModel } from '../observe/service-model.js';
 import type { TracedSteps } from '../observe/trace-steps.js';
@@ -30,13 +28,7 @@ import {
  * - `unrepeated`: the same without the second booking, which might redo work that the fault has lost. A crash is tried with this too.
  * - `probe`: two more bookings, which show whether the service works again. They are not needed if the system file has a final read,
  *   which ends every run.
- *
- * Each scenario states as `since` the first version of the suite that certainly had it. A user's baseline of accepted findings is not
- * expected to list those of a scenario that is newer than the baseline.
  */
-
-/** The limit on steps in the first version of the suite. */
-const FORMER_MAX_STEPS = 40;
 
 type FoundStep = TracedSteps['found'][number];
 
@@ -85,7 +77,6 @@ export function faultEachStep(
 ): { scenarios: DerivedScenario[]; steps: number; omissions: string[] } {
   const { allowed, omissions } = selectStepFaults(inputs, model);
   const { total, chosen, omissions: leftOut } = chooseSteps(allowed, inputs.maxSteps);
-  const byName = groupByKey(model.found, ({ name }) => name);
   const makeDistinct = createTitleNumbering();
   const readsLast = chosen.toSorted((a, b) => Number(a.isRead) - Number(b.isRead));
   // Without a second request, only a final read can show what a crash has left.
@@ -94,15 +85,12 @@ export function faultEachStep(
     const { id, name, operation } = step;
     // A queue redelivers the job of a crashed worker when its lease expires. The script's own last wait counts toward that.
     const leaseWaitMs = step.isLeased ? model.leaseWaitMs - parseDuration(model.waits.last)! / 1e6 : 0;
-    // The first version of the suite waited for no leases, had fewer steps, and tested only the first of those with the same name.
-    const isFirstOfName = byName.get(name)?.[0].id === id;
-    const mayBeNew = step.mayBeNew || leaseWaitMs > 0 || total > FORMER_MAX_STEPS || !isFirstOfName;
     return step.faults.map(({ kind, member, title, toFaultEntry }) => {
       const steps = scriptFault(inputs, step.script, member, leaseWaitMs, model.idle.isRealTime);
       const distinctTitle = makeDistinct(`${operation}: ${title}`);
       const fields = { steps, faults: [toFaultEntry()] };
       const created = createSuiteScenario(inputs, `${kind} ${name}`, distinctTitle, fields, model.leaseMs);
-      return { ...created, step: id, since: mayBeNew ? INTRODUCED_IN.furtherSteps : INTRODUCED_IN.firstSuite };
+      return { ...created, step: id };
     });
   });
   return { scenarios, steps: total, omissions: [...omissions, ...leftOut] };
@@ -139,7 +127,6 @@ function withoutRepeats(step: FoundStep): FoundStep[] {
       name: `${name} once`,
       script: { ...script, entries: script.unrepeated },
       faults: crashes,
-      mayBeNew: true,
     },
   ];
 }

@@ -54,17 +54,10 @@ export interface DerivedScenario {
   scenario: Scenario;
   /** The ID of the step at which it injects a fault. */
   step?: string;
-  /**
-   * The first version of the suite that certainly had it, by default 1. A baseline is a saved list of accepted
-   * findings, and one from an earlier version cannot list those of this scenario.
-   */
-  since?: number;
   /** Scenarios run in the order of this number, by default 0. */
   priority?: number;
   /** For a race: the tables and keys that both of its operations write. */
   contested?: string[] | undefined;
-  /** The subjects that share its crash, such as `rename + fault`. Its own is the last. */
-  sharedCrash?: string[] | undefined;
   /** For an estimate of its time: about how many trials and serial runs it has, and how many of those start a member. */
   size?: { trials: number; starts: number };
 }
