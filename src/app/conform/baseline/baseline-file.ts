@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
-import { decodeText } from '../../../support/plain-text.js';
+import { decodeText, normalizeNewlines } from '../../../support/plain-text.js';
 import type { RunRequest } from '../../options/run-request.js';
 import { ensureFileWritable } from '../../reports/output-paths.js';
 import { UsageError } from '../../usage-error.js';
@@ -27,7 +27,9 @@ const KNOWN_FAILURE = /^(?<scenario>.+?): (?<problem>(?:unknown|missed|broken|un
 export function parseBaseline(text: string, system: string): Baseline {
   const { legacyTitles = {} } = BANK_SYSTEMS[system] ?? {};
   const nameByTitle = new Map(Object.entries(legacyTitles).map(([name, title]) => [title, name]));
-  const written = text.split(/\r\n?|\n/).map((line) => line.trim());
+  const written = normalizeNewlines(text)
+    .split('\n')
+    .map((line) => line.trim());
   const lines = written.flatMap((line, i) => {
     if (line === '' || line === HEADER || OBSOLETE_COMMENT.test(line)) return [];
     if (line.startsWith('#')) return line;
