@@ -117,6 +117,6 @@ testNatively('no report has the password, token or cookie of a login', async () 
 testNatively('the library masks a variable that a test has set', async () => {
   process.env.CALLER_TOKEN = 'made-up-late';
   const result = await run(saying('leak'), { sim: true, out: parent });
-  expect(result.explain()).toContain('unknown caller <masked CALLER_TOKEN>');
+  expect(result.explain()).toContain('unknown caller <masked JWT_SECRET> <masked CALLER_TOKEN>');
   expect(result.explain({ verbose: true })).not.toContain('made-up');
 });
