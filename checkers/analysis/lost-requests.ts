@@ -11,7 +11,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { faultInstancesOf } from '../core/exercise/faults.js';
 import { rowsOfKind } from './event-index.js';
-import { hasFaultOrLoss } from './fault-lookup.js';
+import { faultLookupOf, hasFaultOrLoss } from './fault-lookup.js';
 import { runMilestonesOf } from './incarnations.js';
 import { requestsByNodeOf } from './node-answers.js';
 import { operationClassesOf } from './operation-classes.js';
@@ -39,6 +39,19 @@ export function findRecurringLosses(history: History, isExpected: (operation: nu
     }
   }
   return [];
+}
+
+/** Returns the requests that a member left unanswered before any fault, although it had served another. It may only be slow. */
+export function listIgnoredByMembers(history: History): number[] {
+  if (!traitsOf(history.header.spec).hasAdapterErrors) return [];
+  const { invoke, end, ending, isHarness, isGiven } = clientOperationsOf(history);
+  const isLost = createLossTest(history);
+  return [...requestsByNodeOf(history)].flatMap(([node, sent]) => {
+    const served = sent.find((i) => ending[i] === ENDED_OK);
+    const isInService = (i: number) => served !== undefined && end[served] < invoke[i];
+    const isUndisturbed = (i: number) => !faultLookupOf(history)(-1, end[i]) && !isExplained(history, node, i);
+    return sent.filter((i) => !isHarness(i) && !isGiven(i) && isLost(i) && isInService(i) && isUndisturbed(i));
+  });
 }
 
 /** An adapter gives up on its member, so a late reply of a member is never seen. */

@@ -111,6 +111,14 @@ export function findExceededLimit(history: History): string | undefined {
   return row !== undefined && history.body(row).isLimit === true ? history.why(row) : undefined;
 }
 
+/** Returns why the run was aborted, if its traffic exceeded the harness's limits. */
+export function findFlood(history: History): string | undefined {
+  // Earlier releases recorded a flood as misbehavior.
+  const rows = [...rowsOfKind(history, 'run', 'unsettled'), ...rowsOfKind(history, 'run', 'misbehaved')];
+  const row = rows.find((one) => history.body(one).isFlood === true);
+  return row === undefined ? undefined : history.why(row);
+}
+
 const ENDINGS: Record<string, number> = { ok: ENDED_OK, fail: ENDED_FAIL, info: ENDED_INFO };
 const NOT_A_CLIENT_EVENT = -1;
 

@@ -4,15 +4,12 @@ import { runMilestonesOf } from '../analysis/incarnations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { formatTransfer, transferRequestsOf } from '../analysis/transfer-requests.js';
 import { createFindings, type Diagnosis, extendFindings } from '../core/findings.js';
-import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
 /** The state that the rules of money-conservation share while they check one history. */
 export type MoneyContext = ReturnType<typeof createMoneyContext>;
 
 export function createMoneyContext(history: History, counters: readonly string[]) {
   const findings = createFindings(history);
-  /** The first crash that may have lost money in flight, or -1. */
-  const crashedAt = history.header.spec.transit === undefined ? -1 : firstUntoleratedCrash(history);
   /** Nodes with a reported violation that also makes their balances and totals wrong. Those are not reported again. */
   const suspects = new Set<string>();
   const counts: Record<string, number> = Object.fromEntries(counters.map((counter) => [counter, 0]));
@@ -21,7 +18,6 @@ export function createMoneyContext(history: History, counters: readonly string[]
     ownership: ownershipTimelineOf(history),
     /** The event at which the system settled, or -1. */
     settledAt: runMilestonesOf(history).settled,
-    crashedAt,
     suspects,
     counts,
     /** Increments a counter, if this kind of bank has it. */
@@ -30,16 +26,10 @@ export function createMoneyContext(history: History, counters: readonly string[]
     },
     formatAccount: (account: unknown) => formatAccount(history, account),
     formatTransfer: (tx: string) => formatTransfer(history, tx),
-    /**
-     * Reports a violation and marks `nodes` as suspects. If the witness extends past a crash that may have lost money,
-     * marks the rule as not checked instead.
-     */
+    /** Reports a violation and marks `nodes` as suspects. */
     report(rule: string, nodes: readonly string[], explain: () => Diagnosis): void {
       for (const node of nodes) suspects.add(node);
-      const [, ...steps] = crashedAt < 0 ? [''] : explain();
-      if (steps.some(({ events }) => events.some((row) => row >= crashedAt)))
-        findings.unjudged(rule, 'precondition', formatUntoleratedCrash(history, crashedAt));
-      else findings.lazyViolation(rule, explain);
+      findings.lazyViolation(rule, explain);
     },
   });
 }

@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { collapseRanges } from '../../src/support/collapse-ranges.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
+import { pluralize } from '../../src/support/pluralize.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
@@ -10,11 +11,11 @@ import { liveNodesOf } from '../analysis/incarnations.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-outcomes.js';
 import { balanceChangeOf } from '../analysis/transfer-requests.js';
-import { step } from '../core/findings.js';
-import { formatUntoleratedCrash, NOT_SETTLED, whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
+import { nameCause, step } from '../core/findings.js';
+import { NOT_SETTLED, whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import type { CoverageFacts } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';
-import { transferTracesOf } from './transfer-traces.js';
+import { type TransferMessage, transferTracesOf } from './transfer-traces.js';
 
 /**
  * Checks that the final balances contain all the money. If every node holds all accounts, each node is checked on its
@@ -152,7 +153,7 @@ export function formatFinalTotal({ held, inFlight, initial }: NonNullable<Covera
 
 /** Checks that the final balances of all clusters, plus the money in flight between them, equal the initial total. */
 function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void {
-  const { history, counts, settledAt, crashedAt, ownership } = bank;
+  const { history, counts, settledAt, ownership } = bank;
   const complete = dumps.filter((dump) => dump.isComplete && dump.accounts.size > 0);
   const listed = new Map(
     complete.flatMap((dump) =>
@@ -164,7 +165,7 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
       }),
     ),
   );
-  const { certain, uncertain } = inFlight(bank);
+  const { certain, uncertain, lost } = inFlight(bank);
   const initial = sum(Object.values(history.header.accounts));
   const held = sum([...listed.values()].map(({ balance }) => balance));
   const missing = missingAccounts(bank, listed);
@@ -186,7 +187,6 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
       `the final reads of all nodes are missing ${formatMissing(bank, missing)}.`,
       step('the nodes return their final balances', ...complete.flatMap(({ rows }) => rows)),
     ]);
-  else if (crashedAt >= 0) bank.unjudged('grand-total', 'precondition', formatUntoleratedCrash(history, crashedAt));
   else if (unaccounted !== 0 && isPossible)
     bank.unjudged(
       'grand-total',
@@ -201,7 +201,12 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   else if (unaccounted !== 0 && bank.suspects.size > 0) bank.warn(summary, { finalTotal });
   else if (unaccounted !== 0)
     bank.lazyViolation('grand-total', () => [
-      `${summary}.`,
+      nameCause(`${summary}.`, lost.length === 0 ? undefined : formatLoss(lost)),
+      ...lost
+        .slice(0, MAX_LOSSES_SHOWN)
+        .map(({ node, to, amount, row, lostAt }) =>
+          step(`${node} sends ${amount} to ${to}, which is lost`, row, lostAt),
+        ),
       ...[...listed].map(([account, { balance, row }]) =>
         step(`account ${bank.formatAccount(account)} ends with balance ${balance}`, row),
       ),
@@ -255,17 +260,29 @@ function heldByOneGroup({ history, requests }: MoneyContext, complete: readonly 
   );
 }
 
+const MAX_LOSSES_SHOWN = 3;
+
+function formatLoss(lost: readonly TransferMessage[]): string {
+  const amount = sum(lost.map((message) => message.amount));
+  return `the network or a crash lost ${pluralize(lost.length, 'transfer')} with a total of ${amount}`;
+}
+
 /**
- * Returns the money certainly in flight at the end, and the amounts delivered to nodes that may or may not have
- * consumed them.
+ * Returns the money certainly in flight at the end, the amounts delivered to nodes that may or may not have
+ * consumed them, and the messages whose money can no longer arrive.
  */
 function inFlight(bank: MoneyContext) {
-  const found = { certain: 0, uncertain: [] as number[] };
+  const found = { certain: 0, uncertain: [] as number[], lost: [] as TransferMessage[] };
+  // In manual mode, a node may have saved a message that it has not been told to consume.
+  const mayBeSaved = bank.history.header.config.manual === true;
   for (const { sends, credits } of transferTracesOf(bank.history).values()) {
-    for (const { to, amount, delivered, consumed } of sends) {
+    for (const message of sends) {
+      const { to, amount, delivered, consumed, lostAt } = message;
       const isReported = reportedPostingsOf(bank.history).reporting.has(to);
       if (isReported ? credits.length > 0 : consumed >= 0) continue;
-      if (isReported || delivered.length === 0) found.certain += amount;
+      if (lostAt >= 0 && mayBeSaved && delivered.length > 0) found.uncertain.push(amount);
+      else if (lostAt >= 0) found.lost.push(message);
+      else if (isReported || delivered.length === 0) found.certain += amount;
       else found.uncertain.push(amount);
     }
   }

@@ -4,7 +4,7 @@ import { addIfAbsent, appendCompact, getOrCreate } from '../../src/support/colle
 import { consumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
-import { nodeAt } from '../analysis/incarnations.js';
+import { isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
 import { owningGroupOf } from '../analysis/transfer-groups.js';
@@ -40,6 +40,8 @@ export interface TransferMessage {
   amount: number;
   delivered: number[];
   consumed: number;
+  /** The event at which the network dropped it or its receiver crashed, if no copy reached a process that still runs. Otherwise -1. */
+  lostAt: number;
 }
 
 /** Maps each transaction id to its request, postings and messages. */
@@ -86,9 +88,18 @@ function readTransferMessages(history: History): Map<number, TransferMessage> {
     amounts.scan(row);
     const amount = parseIntegerAt(amounts.bytes(), amounts.offsets[0]);
     const to = history.participants[history.to[row]];
-    messages.set(row, { row, node: nodeAt(history, row), to, amount, delivered: [], consumed: -1 });
+    messages.set(row, { row, node: nodeAt(history, row), to, amount, delivered: [], consumed: -1, lostAt: -1 });
   }
   for (const row of rowsOfKind(history, 'relay', 'deliver')) messages.get(ref[row])?.delivered.push(row);
+  for (const row of rowsOfKind(history, 'relay', 'drop')) {
+    const dropped = messages.get(ref[row]);
+    if (dropped?.delivered.length === 0) dropped.lostAt = row;
+  }
+  for (const message of messages.values()) {
+    const last = message.delivered.at(-1);
+    if (last !== undefined && !isAlive(history, process[last]))
+      message.lostAt = runMilestonesOf(history).ended[process[last]];
+  }
   const { count, delivery, at } = consumptionOf(history);
   for (let k = 0; k < count; k++) {
     const transferMessage = messages.get(ref[delivery[k]]);
@@ -251,11 +262,14 @@ function checkBothHalves(bank: MoneyContext, { tx, request, debits, sends, credi
   const reports = (node: string) => reportedPostingsOf(history).reporting.has(node);
   if (settledAt < 0) return;
   if (usesMessages) {
-    if (sends.length === 0) reportMissing(debits[0], 'debited', 'never sent it', 'debit');
+    // A node that is down at the end may still hold the money.
+    const isLive = (node: string) => liveNodesOf(history).includes(node);
+    if (sends.length === 0 && debits.length > 0 && isLive(debits[0].node))
+      reportMissing(debits[0], 'debited', 'never sent it', 'debit');
     const sent = sends.find(({ node }) => reports(node));
     if (debits.length === 0) reportMissing(sent, 'sent', 'never debited it', 'debit');
     const received = sends.find(({ consumed, to }) => consumed >= 0 && reports(to));
-    if (credits.length === 0 && received !== undefined)
+    if (credits.length === 0 && received !== undefined && isLive(received.to))
       bank.report('credit', [received.to], () => [
         `${received.to} consumed ${bank.formatTransfer(tx)}, but never credited it.`,
         step(`${received.to} receives ${tx} from ${received.node}`, received.delivered[0]),

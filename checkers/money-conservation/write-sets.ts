@@ -16,7 +16,7 @@ import {
   writeStreamsOf,
 } from '../analysis/write-set.js';
 import { step } from '../core/findings.js';
-import { whyNoFinalState } from '../core/preconditions.js';
+import { firstUntoleratedCrash, whyNoFinalState } from '../core/preconditions.js';
 import { type BalanceChange, checkObservedBalance, type ExpectedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferDecision } from './decision.js';
@@ -97,12 +97,11 @@ function checkFinalBalances(bank: MoneyContext): void {
   const areChangesKnown = [...requests.values()].every(
     ({ account, change }) => account !== '' && Number.isSafeInteger(change),
   );
-  if (
-    !areChangesKnown ||
-    whyNoFinalState(history) !== undefined ||
-    history.header.nodes.every((node) => reporting.has(node))
-  )
-    return;
+  // The other rules ask nothing of the final state after a crash that is not tolerated, but it may have destroyed a deposit.
+  const hasLostState = settledAt >= 0 && firstUntoleratedCrash(history) >= 0;
+  const isLeftToOthers =
+    whyNoFinalState(history) !== undefined || history.header.nodes.every((node) => reporting.has(node));
+  if (!areChangesKnown || (isLeftToOthers && !hasLostState)) return;
   const expectedFor = createExpectedFromRequests(bank);
   const retries = findRetriesAtOtherNodes(bank);
   const wrong = new Map<

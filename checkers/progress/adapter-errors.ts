@@ -15,7 +15,7 @@ import { formatWait } from '../diagnosis/gave-up.js';
 
 /**
  * An adapter replies with an error when its member does not, so such a reply shows no progress. It is no violation either,
- * because the mistake may be the adapter's.
+ * because the mistake may be the adapter's, unless the member has stayed silent for long.
  */
 
 /** Returns the operations that an adapter ended with such an error. */

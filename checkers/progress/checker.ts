@@ -5,8 +5,11 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js';
-import { clientOperationsOf, ENDED_INFO, findGivenFailure, PENDING } from '../analysis/operations.js';
+import { listIgnoredByMembers } from '../analysis/lost-requests.js';
+import { isExpected } from '../analysis/operation-steps.js';
+import { clientOperationsOf, ENDED_INFO, findFlood, findGivenFailure, PENDING } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
+import { LONG_SILENCE } from '../analysis/thresholds.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { createFindings, endSentence, type FindingsBuilder, step, withCause } from '../core/findings.js';
 import { findUntoleratedFault } from '../core/preconditions.js';
@@ -67,6 +70,8 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
   // In an aborted run, a timeout after the last event from any node may mean that the broker failed.
   const wasAborted = unsettled >= 0 && history.why(unsettled) !== '';
   const lastNodeEvent = wasAborted ? history.position.findLastIndex(isNodeEvent) : history.length;
+  // In real time, a flood may keep the harness from passing a reply on.
+  const isOverloaded = history.header.host !== 'sim' && findFlood(history) !== undefined;
   /** For each process that stopped responding: the event that records it. */
   const silent = new Map(Array.from(rowsOfKind(history, 'run', 'silent'), (row) => [history.process[row], row]));
   const notChecked = whyNotChecked(history, untolerated?.why, wasAborted);
@@ -89,9 +94,10 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
     else if (history.time[end[i]] - history.time[invoke[i]] < patience) continue;
     else if (mayIgnoreRequests) timeouts.push(i);
-    else if (end[i] < Math.min(lastNodeEvent, untolerated?.row ?? Infinity))
+    else if (!isOverloaded && end[i] < Math.min(lastNodeEvent, untolerated?.row ?? Infinity))
       reportUnanswered(findings, i, replyRows.get(i));
   }
+  if (notChecked === undefined && everyNode !== false) checkIgnoredRequests(findings);
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
   if (notChecked === undefined && unrecovered !== undefined) reportUnrecoveredMembers(findings, unrecovered);
   else if (notChecked === undefined) {
@@ -101,6 +107,16 @@ function check(history: History, { everyNode }: Record<string, unknown>): Findin
     if (everyNode !== false) checkSilentMembers(findings, adapterErrors);
   } else findings.unjudged(Object.keys(progress.rules), ...notChecked);
   return findings.done(counts);
+}
+
+/** An adapter never sees a late reply, so only a long wait shows that its member is not just slow. */
+function checkIgnoredRequests(findings: FindingsBuilder): void {
+  const { history } = findings;
+  const { invoke, end } = clientOperationsOf(history);
+  const { patience = LONG_SILENCE } = history.header;
+  for (const i of listIgnoredByMembers(history))
+    if (history.time[end[i]] - history.time[invoke[i]] >= patience && !isExpected(history, i))
+      reportUnanswered(findings, i);
 }
 
 function reportUnrecoveredMembers({ history, violation }: FindingsBuilder, row: number): void {
@@ -158,11 +174,13 @@ function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation
   const waited = (row: number) => formatWait(history.time[row] - history.time[invoke]);
   const isScenarioTimeout = history.header.scenario !== null && why === WHY_TIMEOUT;
   const hint = isScenarioTimeout ? " The scenario's limits.timeout sets this timeout." : '';
+  const ofMember = traitsOf(history.header.spec).hasAdapterErrors && end >= 0;
+  const wait = ofMember ? ` in ${waited(end)}. If it may take longer, raise limits.patience` : '';
   lazyViolation('unanswered', () =>
     withCause(
       explainWaitingOperation(history, operation, end < 0 ? history.length : end),
       replyRow < 0
-        ? `${at} never replied to ${what}.`
+        ? `${at} never replied to ${what}${wait}.`
         : `${at} replied to ${what} after ${waited(replyRow)}, but the client had given up after ${waited(end)}.${hint}`,
       step(`${client} invokes the operation`, invoke),
       step(

@@ -23,14 +23,13 @@ export function onRunEvent(
   if (history.process[row] < 0) return;
   if (kind === 'start') isProgram[history.process[row]] = 1;
   const node = formatIncarnation(history, history.process[row]);
-  if (kind === 'misbehaved') {
-    const culprit = history.body(row).isShared === true ? 'the nodes' : node;
+  // Earlier releases recorded a flood in this way, but it proves nothing.
+  if (kind === 'misbehaved' && history.body(row).isFlood !== true)
     violation(
       'misbehaved',
-      endSentence(`${culprit} ${truncateNodeText(why)}`),
-      step(`the harness detects the violation by ${culprit}`, row),
+      endSentence(`${node} ${truncateNodeText(why)}`),
+      step(`the harness detects the violation by ${node}`, row),
     );
-  }
   // In a cluster, a node is only an adapter. Its exit aborts the run, and says nothing about the servers.
   if (kind === 'exit' && traitsOf(history.header.spec).recordsTestedProcesses) onExit(node);
 

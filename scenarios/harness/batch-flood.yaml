@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes large batches without end. Every line counts against the flood limit, so the run ends after
-# about thirty batches. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+# A node publishes large batches without end. Every line counts against the limit on traffic, so the run is aborted after
+# about thirty batches. The exit code is 4.
 scenario: node floods the broker with batches
 system: mutex-ledger
 host: nats
@@ -12,4 +12,3 @@ steps:
   - {client: c1, at: n1, do: balance}
 checks: [protocol]
 limits: {quiet: 3s, settle: 5m, timeout: 500ms}
-expect: {fail: [protocol/misbehaved]}

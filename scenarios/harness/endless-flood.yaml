@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes messages without end. The run ends when it exceeds the flood limit, which is far above what
-# a correct node needs. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+# A node publishes messages without end. The run is aborted when it exceeds the limit on traffic. That proves no bug, so
+# the exit code is 4.
 scenario: node floods the broker with messages
 system: mutex-ledger
 host: nats
@@ -12,4 +12,3 @@ steps:
   - {client: c1, at: n1, do: balance}
 checks: [protocol]
 limits: {quiet: 3s, settle: 5m, timeout: 500ms}
-expect: {fail: [protocol/misbehaved]}

@@ -1,4 +1,5 @@
 import { reportedStatisticsOf } from '../../checkers/analysis/maelstrom-statistics.js';
+import { findFlood } from '../../checkers/analysis/operations.js';
 import type { TimeBudget } from '../../checkers/core/checker.js';
 import { endSentence } from '../../checkers/core/findings.js';
 import { concludeObligations, RUN_COMPLETES, type RunVerdict } from '../../checkers/core/obligations/conclude.js';
@@ -74,6 +75,7 @@ export function buildHistoryReport(
   );
   const advice = isSelection ? [] : adviseOnStaleCounter(checks);
   const statistics = reportedStatisticsOf(history);
+  const flood = findFlood(history);
   const ruledOut = describeRuledOutLevels(checks);
   return {
     ...(titleOf(header.scenario) !== undefined && { scenario: titleOf(header.scenario)! }),
@@ -87,7 +89,8 @@ export function buildHistoryReport(
     }[header.host],
     history: file,
     expected: 'pass',
-    asExpected: decide(obligations).verdict === 'pass',
+    asExpected: flood === undefined && decide(obligations).verdict === 'pass',
+    ...(flood !== undefined && { broken: flood }),
     verdict,
     because: ruledOut.length === 0 ? because : [endSentence(because), ...ruledOut].join(' '),
     checks,

@@ -8,8 +8,11 @@ export interface BankGuarantees {
 
 export const BANK_LEVELS = {
   linearizable: { hasOneOrder: true, checks: ['linearizability'] },
-  sequential: { hasOneOrder: true, checks: ['read-your-writes', 'monotonic-reads', 'replica-agreement'] },
-  serializable: { hasOneOrder: true, checks: ['replica-agreement'] },
+  sequential: {
+    hasOneOrder: true,
+    checks: ['serializability', 'read-your-writes', 'monotonic-reads', 'replica-agreement'],
+  },
+  serializable: { hasOneOrder: true, checks: ['serializability', 'replica-agreement'] },
   'read-your-writes': { hasOneOrder: false, checks: ['read-your-writes', 'replica-agreement'] },
   eventual: { hasOneOrder: false, checks: ['replica-agreement'] },
 } as const satisfies Record<string, BankGuarantees>;

@@ -5,8 +5,7 @@ import { globSync } from 'tinyglobby';
 import { describeExampleNode } from '../../src/cli/starters/node.js';
 import { SYSTEMS } from '../../src/engine/catalog/registry.js';
 import { openScenario } from '../../src/engine/run/open-scenario.js';
-import { SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
-import { digestScenarioPlan } from '../../src/engine/scenario/plan-digest.js';
+import { digestShippedScenario, SHIPPED_DIGESTS_FILE } from '../../src/engine/run/scenario-author.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { type BuiltFile, GENERATED_FILES } from './update-dist.js';
 
@@ -21,7 +20,7 @@ export function listShippedScenarios(): BuiltFile[] {
     describeExampleNode(system, 'javascript', '.').formatScenario('node'),
   );
   const documents = [...files.map(readDocument), ...starters.map((text) => Object(load(text)))];
-  const digests = documents.filter((document) => 'system' in document).map(digestScenarioPlan);
+  const digests = documents.filter((document) => 'system' in document).map(digestShippedScenario);
   return [{ path: SHIPPED_DIGESTS_FILE, contents: JSON.stringify([...new Set(digests)].sort()) }];
 }
 

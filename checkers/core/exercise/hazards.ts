@@ -1,7 +1,7 @@
 /**
  * A checker's `needs` say whether a history has anything to examine. A hazard is more: a situation in which a wrong
  * implementation would show, such as two nodes that want one lock. A check that held in a run without its hazard is not
- * exercised either. The scenario did not ask for the hazard, so the obligations of the run count that check as passed.
+ * exercised either. That leaves a run undecided only if the check was named, or if no other check decided.
  */
 
 import type { History } from '../../../src/history/history.js';

@@ -9,6 +9,7 @@ import type { UncheckedCode, UnknownReason, Verdict } from '../verdict.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
   type CheckResult,
+  expectsValues,
   isScenarioRun,
   keptRuleOf,
   operationSourceOf,
@@ -33,13 +34,16 @@ export function listCheckObligations(facts: RunFacts): Obligation[] {
 /** The reasons for an undecided check that no fault can explain. */
 const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
 
+function isListedBySystemFile({ header }: History, checker: string): boolean {
+  return header.spec.definedAt?.[`checks.${checker}`] !== undefined && !BASIC_CHECKS.includes(checker);
+}
+
 function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   const { history, author } = facts;
   const { checker, verdict, reason, request, coverage } = check;
   // Nothing else covers the property of a system's own checker, so only a lack of work excuses it.
   const isNamed = request.named || (request.custom !== undefined && reason !== 'vacuous');
-  const isListed =
-    history.header.spec.definedAt?.[`checks.${checker}`] !== undefined && !BASIC_CHECKS.includes(checker);
+  const isListed = isListedBySystemFile(history, checker);
   const obligation = obligate(
     isNamed ? 'named-check' : 'check',
     `the check ${checker} passes`,
@@ -47,11 +51,7 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     (isNamed || isListed) && !request.optional,
   );
   const [skipped] = check.by?.isCustom || (checker === 'invariants' && author === 'user') ? coverage.unjudged : [];
-  if (check.exerciseWith !== undefined) {
-    const why = `${checker} was not exercised: ${check.why}`;
-    const isQuiet = !(request.named && author === 'user');
-    return { ...obligation.met(), why: `${why}. To exercise it, ${check.remedy}`, group: why, isQuiet };
-  }
+  if (check.exerciseWith !== undefined) return leaveUnexercised(facts, check, obligation);
   if (verdict === 'pass')
     return skipped
       ? { ...obligation.met(), why: `${checker} did not check its rule ${skipped.rule}` }
@@ -71,6 +71,8 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
     return obligation.excused(why, { isQuiet: true, assumes: isNamed || isListed ? check.by!.says : undefined });
   if (isNamed || reason === 'bad-evidence' || hasCode('only-errors'))
     return obligation.open(why, { required: true, group, cause });
+  if (!isListed && reason === 'budget')
+    return obligation.open(`${why}. To decide it, ${check.remedy}`, { required: true, group, cause: 'timing' });
   if (!isListed) return obligation.note(why, { isQuiet: true });
   if (hasDrawnSeveralWriters(facts, check))
     return obligation.note(why, { group, cause: 'chance', isQuiet: true, isRequiredOnce: true });
@@ -80,8 +82,21 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   return obligation.open(`${why}. ${remedy}, or list the check as {${checker}: {optional: true}}`, {
     group,
     cause: cause === 'starvation' || isPrevented ? 'chance' : cause,
-    ...(author !== 'user' && cause === 'starvation' && { required: false, isQuiet: true, isRequiredOnce: true }),
+    ...(author !== 'user' &&
+      cause === 'starvation' && { required: false, isQuiet: true, isRequiredOnce: true, isRequiredInSuite: true }),
   });
+}
+
+/** A check that was asked for by name must decide. One that only the system lists may leave that to the rest of a suite. */
+function leaveUnexercised(facts: RunFacts, check: CheckResult, obligation: ReturnType<typeof obligate>): Obligation {
+  const { checker, request, remedy } = check;
+  const group = `${checker} was not exercised: ${check.why}`;
+  const why = `${group}. To exercise it, ${remedy}`;
+  // Whether the hazard arises also depends on the program, for which a shipped or shrunk scenario was not written.
+  const isAsked = request.named && (facts.author === 'user' || sourceOfCheck(facts, check) === '--checker');
+  if (isAsked && !request.optional) return obligation.open(why, { group, cause: 'chance' });
+  const isRequiredInSuite = isListedBySystemFile(facts.history, checker) && !request.optional;
+  return obligation.note(why, { group, cause: 'chance', isQuiet: !isAsked, isRequiredInSuite });
 }
 
 /** A course bank's balances show read-your-writes only if one session writes. A search also draws other runs, for its other checks. */
@@ -153,7 +168,8 @@ function listCheckNotes(facts: RunFacts, check: CheckResult): Obligation[] {
   return notes.length === 0 ? [obligation.met()] : notes.map((text) => obligation.note(text, { cause: 'chance' }));
 }
 
-function requireSafetyPass({ history, checks }: RunFacts): Obligation {
+function requireSafetyPass(facts: RunFacts): Obligation {
+  const { history, checks, isSelection } = facts;
   const { spec, custom, system } = history.header;
   const obligation = obligate('safety', 'a safety check reaches a verdict', systemSourceOf(history));
   const decided = checks.filter(
@@ -173,7 +189,19 @@ function requireSafetyPass({ history, checks }: RunFacts): Obligation {
     checker !== 'protocol' || (custom === undefined && (request.named || [listed].flat().includes('default')));
   // The steps of a kept crash or timeout may give no other check anything to examine.
   const isKeptPass = ({ checker, verdict }: CheckResult) => checker === keptRuleOf(history)[0] && verdict === 'pass';
-  if (decided.some(counts) || (workload === undefined && checks.some(isKeptPass))) return obligation.met();
+  const unexercised = facts.author === 'user' || isSelection ? decided.filter(({ exerciseWith }) => exerciseWith) : [];
+  const exercised = decided.filter((check) => !unexercised.includes(check));
+  if (exercised.some(counts) || (workload === undefined && checks.some(isKeptPass))) return obligation.met();
+  if (!isSelection && expectsValues(history))
+    return {
+      ...obligation.met(),
+      why: "only the scenario's expectations were checked, because no safety check decided",
+    };
+  if (unexercised.length > 0) {
+    const [{ checker, why, remedy }] = unexercised;
+    const group = `no safety check decided. ${checker} was not exercised: ${why}`;
+    return obligation.open(`${group}. To exercise it, ${remedy}`, { group, cause: 'chance' });
+  }
   const open = checks.find(
     ({ verdict, request, checker, by }) =>
       verdict === 'unknown' &&

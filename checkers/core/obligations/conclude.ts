@@ -23,6 +23,7 @@ import { listRecoveryObligations } from './recovery.js';
 import { listReplyObligations } from './replies.js';
 import type { RunFacts, ScenarioAuthor } from './run-facts.js';
 import { listServingObligations } from './serving.js';
+import { listUntoleratedHarm } from './untolerated.js';
 
 /** What `decide` makes of a run's obligations, in the form that reports display. */
 export interface RunVerdict {
@@ -80,6 +81,7 @@ export function concludeRun(
         ...listReplyObligations(facts),
         ...listPropertyObligations(facts),
         ...listCheckObligations(facts),
+        ...listUntoleratedHarm(facts),
       ];
   const notExercised = checks.flatMap(({ checker, request, reason, exerciseWith }) =>
     exerciseWith || (!request.named && reason === 'vacuous') ? checker : [],

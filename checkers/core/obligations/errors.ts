@@ -4,6 +4,7 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
+import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { findSkippedMiss } from '../../analysis/skipped-reads.js';
 import { MIN_ATTEMPTS } from '../../analysis/thresholds.js';
@@ -11,7 +12,7 @@ import { listUnexplainedExceptions } from '../../analysis/unexplained-exceptions
 import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
 import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
-import { isExpected, isKeptCrash, isScenarioRun, type RunFacts, sourceOfOperation } from './run-facts.js';
+import { isKeptCrash, isScenarioRun, type RunFacts, sourceOfOperation } from './run-facts.js';
 
 /** Checks skip errors and refusals. Those that may hide a bug stay open until a row of `errors` says what they mean. */
 export function listErrorObligations(facts: RunFacts): Obligation[] {

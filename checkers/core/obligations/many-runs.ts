@@ -155,6 +155,19 @@ export function decideRuns(merged: MergedRuns, { countsThinPasses = false } = {}
   return { ...decide(runs === 0 ? [] : [decided, ...shared]), decided, shared };
 }
 
+/** Given the obligations of every run of a whole suite and of its search, returns those that the suite needs and none has decided. */
+export function listOpenInSuite(obligations: readonly Obligation[]): Obligation[] {
+  const decided = new Set(
+    obligations.flatMap(({ what, state }) => (state === 'met' || state === 'violated' ? what : [])),
+  );
+  const open = obligations.filter(({ what, isRequiredInSuite }) => isRequiredInSuite && !decided.has(what));
+  return [...new Map(open.map((one) => [one.what, one])).values()].map((one) => ({
+    ...one,
+    required: true,
+    why: `no run of the suite shows that ${one.what}. Add a scenario that does, or list the check with "optional: true". In the last run, ${one.why}`,
+  }));
+}
+
 /** Returns the obligations of one run in the light of all, for a report that lists each run. They all pass only if `result` does. */
 export function excuseByOtherRuns(
   { standing, obligations }: Pick<WeighedRun, 'standing' | 'obligations'>,

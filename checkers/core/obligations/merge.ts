@@ -44,6 +44,7 @@ export const OBLIGATION_SCHEMA = closedRecord(
     cause: TEXT,
     isRootCause: FLAG,
     isRequiredOnce: FLAG,
+    isRequiredInSuite: FLAG,
     isQuiet: FLAG,
     assumes: TEXT,
   } satisfies Record<Exclude<keyof Obligation, 'kind' | 'what' | 'source' | 'state' | 'required'>, object>,

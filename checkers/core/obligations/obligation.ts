@@ -59,6 +59,8 @@ export interface Obligation {
   isRootCause?: boolean | undefined;
   /** A search must meet it in some run, even if this run need not. */
   isRequiredOnce?: boolean | undefined;
+  /** A whole suite must meet it in some run, even if no scenario of the suite need. */
+  isRequiredInSuite?: boolean | undefined;
   /** It needs no note, because another part of the report shows it or the user cannot act on it. */
   isQuiet?: boolean | undefined;
   /** The property that `--black-box` has assumed in its place. */

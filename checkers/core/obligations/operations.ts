@@ -10,6 +10,7 @@ import { isException } from '../../analysis/classify-reply.js';
 import { faultLookupOf } from '../../analysis/fault-lookup.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
+import { isExpected, operationStepsOf } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { MIN_ANSWERED_SHARE, MIN_ATTEMPTS, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
@@ -23,10 +24,8 @@ import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
   expectsResults,
   findGeneratingAuthor,
-  isExpected,
   isScenarioRun,
   operationSourceOf,
-  operationStepsOf,
   type RunFacts,
   scenarioFieldsOf,
   sourceOfOperation,

@@ -5,6 +5,7 @@ import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { isSentElsewhere } from '../../analysis/node-answers.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
+import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../../analysis/recovery.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, NOTABLE_OUTAGES } from '../../analysis/thresholds.js';
@@ -16,7 +17,7 @@ import { truncateMessage } from '../findings.js';
 import { findUntoleratedFault } from '../preconditions.js';
 import { isDefect, type Obligation, obligate } from './obligation.js';
 import { countExpectedFailures } from './operations.js';
-import { isExpected, isScenarioRun, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
+import { isScenarioRun, operationSourceOf, type RunFacts, systemSourceOf } from './run-facts.js';
 
 /** Lost data shows only if the system works after its faults, and something reads its final state. */
 export function listRecoveryObligations(facts: RunFacts): Obligation[] {

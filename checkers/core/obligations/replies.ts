@@ -6,11 +6,12 @@ import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { classifyReply, isException } from '../../analysis/classify-reply.js';
 import { directFaultLookupOf, faultLookupOf, hasFaultOrLoss } from '../../analysis/fault-lookup.js';
-import { findRecurringLosses } from '../../analysis/lost-requests.js';
+import { findRecurringLosses, listIgnoredByMembers } from '../../analysis/lost-requests.js';
 import { isLeaderKnown, requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
 import { isOpenBank } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
+import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf, type ObservedReply } from '../../analysis/replies.js';
 import { MIN_ATTEMPTS, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
@@ -22,7 +23,6 @@ import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
 import {
   findGeneratingAuthor,
-  isExpected,
   isScenarioRun,
   operationSourceOf,
   type RunFacts,
@@ -77,10 +77,11 @@ function requireReplies({ history, checks, author }: RunFacts): Obligation[] {
   // An election may lose a few requests, but a later request must then show that the system works.
   const hasStopped = !isDisturbed(-1, history.length - 1) && unanswered.some(({ operation }) => operation === last);
   const recurring = findRecurringLosses(history, (i) => isExpected(history, i));
-  const lost = recurring.length > skipped.length ? recurring : skipped.map(({ operation }) => operation);
+  const ignored = listIgnoredByMembers(history).filter((i) => !isExpected(history, i));
+  const [lost] = [skipped.map(({ operation }) => operation), recurring, ignored].sort((a, b) => b.length - a.length);
   const isNotable =
     hasStopped ||
-    recurring.length > 0 ||
+    recurring.length + ignored.length > 0 ||
     lost.length >= MIN_ATTEMPTS ||
     lost.some((i) => !mayHaveElected(history, end[i]));
   if (!isNotable && (lost.length === 0 || author !== 'user')) return [];

@@ -1,12 +1,13 @@
 import type { Header, PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { revisionOf } from '../../../src/history/revisions.js';
-import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { listClientTurns } from '../../analysis/operations.js';
+import { operationStepsOf } from '../../analysis/operation-steps.js';
 import type { Checker } from '../checker.js';
 import type { RunExercise } from '../exercise/exercise.js';
 import type { CheckerRequest } from '../run-checkers.js';
 import type { Verdict } from '../verdict.js';
+
+export { operationStepsOf };
 
 /** What the obligations of a run are derived from. A stored history has all of it but the flags. */
 export interface RunFacts {
@@ -52,31 +53,19 @@ export function systemSourceOf(history: History, key = ''): string {
   return history.header.spec.definedAt?.[key] ?? (isScenarioRun(history) ? 'system' : 'the log');
 }
 
-/**
- * Returns the position in `steps` of each operation that a step has sent, and its `expect`. The results in a `recorded` scenario
- * do not count as expected, because they show only what happened once.
- */
-export const operationStepsOf = oncePerHistory((history) => {
-  const { steps, recorded } = scenarioFieldsOf(history);
-  const found = new Map<number, { index: number; expect: unknown; requirement: unknown }>();
-  if (!Array.isArray(steps)) return found;
-  const planned = steps.flatMap((step, index) => [step?.together ?? step].flat().map((one) => ({ ...one, index })));
-  const turns = listClientTurns(history);
-  for (const { index, client, expect, requirement } of planned) {
-    const i = turns.get(client)?.shift();
-    if (i !== undefined) found.set(i, { index, expect: recorded === true ? undefined : expect, requirement });
-  }
-  return found;
-});
-
-/** Whether a step says what becomes of this operation. It may then fail, which excuses no other operation. */
-export function isExpected(history: History, operation: number): boolean {
-  return operationStepsOf(history).get(operation)?.expect !== undefined;
-}
-
 /** Whether a step expects more than success. Such a scenario may be about a refusal, or about a read that sees no write. */
 export function expectsResults(history: History): boolean {
   return [...operationStepsOf(history).values()].some(({ expect }) => expect !== undefined && expect !== 'ok');
+}
+
+/** Whether the scenario says what some result must be, in a step or in `finally`. An outcome such as `ok` or `info` is no result. */
+export function expectsValues(history: History): boolean {
+  const isResult = (one: unknown) => typeof one === 'object' || one === 'refused';
+  const steps = [...operationStepsOf(history).values()];
+  return (
+    scenarioFieldsOf(history).finally !== undefined ||
+    steps.some(({ expect }) => expect !== undefined && [expect].flat().every(isResult))
+  );
 }
 
 /** Recognizes what the search and the shrinker write. Before it had a mark, it always had the same keys in the same order. */

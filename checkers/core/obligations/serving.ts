@@ -13,6 +13,7 @@ import {
   wasServed,
 } from '../../analysis/node-answers.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
+import { isExpected } from '../../analysis/operation-steps.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { BRIEF_RECOVERY, MIN_FAILURES_IN_A_ROW, MIN_RECOVERY_ATTEMPTS } from '../../analysis/thresholds.js';
 import { formatErrorRow, quoteReply } from '../../diagnosis/error-rows.js';
@@ -21,7 +22,7 @@ import { faultImpactOf, faultInstancesOf, scenarioFaultsOf } from '../exercise/f
 import { findUntoleratedFault } from '../preconditions.js';
 import { isCheckedRefusal } from './checked-refusals.js';
 import { type Obligation, obligate } from './obligation.js';
-import { isExpected, isKeptCrash, isScenarioRun, type RunFacts } from './run-facts.js';
+import { isKeptCrash, isScenarioRun, type RunFacts } from './run-facts.js';
 
 /**
  * Each node or member that clients use must answer after the last fault. A follower answers by turning a request away, so the

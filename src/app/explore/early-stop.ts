@@ -29,6 +29,9 @@ export function formatDivergence(scenario: Scenario, divergence: Divergence): st
     ...(hasNativeNodes(scenario) ? formatCallDifference(divergence).map((line) => `  ${line}`) : []),
     '  A seed cannot reproduce a failure until this is fixed. The usual causes are:',
     ...listUsualCauses(scenario, divergence).map((cause) => `  - ${cause}`),
+    hasNativeNodes(scenario)
+      ? '  A run without --sim needs no determinism.'
+      : '  Or pass --simulator native, which controls more of them. A run without --sim needs no determinism.',
   ];
 }
 

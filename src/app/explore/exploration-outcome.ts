@@ -4,7 +4,6 @@ import type { Exploration } from '../../engine/explore/exploration.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import { type ExplorationOutcome, evaluateExploration, SEEDS_RUN } from '../../engine/explore/search-obligations.js';
 import type { ExplorationShard } from '../../engine/explore/seed-range.js';
-import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { locateObligations } from '../../engine/scenario/source-lines.js';
 import { EXIT, EXIT_BY_SEARCH_OUTCOME } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
@@ -17,7 +16,7 @@ export function concludeExploration(
   exploration: Exploration,
   shard: ExplorationShard | undefined,
 ): ExplorationOutcome {
-  const stop = explainMissingSeeds(scenario, exploration);
+  const stop = explainMissingSeeds(exploration);
   const outcome = evaluateExploration(scenario.expect, exploration.tally, {
     isPart: (shard?.count ?? 1) > 1,
     isGenerated: scenario.generator !== undefined,
@@ -26,18 +25,13 @@ export function concludeExploration(
   return { ...outcome, obligations: locateObligations(outcome.obligations, scenario) };
 }
 
-function explainMissingSeeds(
-  scenario: ScenarioSource,
-  { stop, notRun, interrupted }: Exploration,
-): Obligation | undefined {
+function explainMissingSeeds({ stop, notRun, interrupted }: Exploration): Obligation | undefined {
   if (stop === undefined || stop.reason === 'failure') {
     // The run at which a search fails fast settles the outcome by itself.
     const isComplete = notRun.length === 0 && (stop !== undefined || !interrupted);
     return isComplete ? undefined : SEEDS_RUN.open(`not all seeds ran, because ${listReasons(notRun)}`);
   }
   const why = `stopped early, because ${describeEarlyStop(stop)}`;
-  // The native simulator answers for the determinism of any program.
-  if (stop.reason === 'nondeterministic' && !hasNativeNodes(scenario)) return SEEDS_RUN.violated(why);
   return { ...SEEDS_RUN.open(why), kind: 'completion' };
 }
 

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { repeatThoroughly } from '../../engine/explore/determinism.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
 import { whyConfigUntrusted } from '../../engine/run/members/foreign-config.js';
 import { mayDifferOnlyInGroups } from '../../engine/run/native-inputs.js';
@@ -19,6 +20,7 @@ import type { Report } from '../../report/report.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
+import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';
 import { asPathArgument } from '../options/command-line.js';
 import { parseSettings } from '../options/deployment-settings.js';
 import type { RunRequest } from '../options/run-request.js';
@@ -105,7 +107,17 @@ export async function replayWithPrograms(
   // In real time, or with another schedule of the same program, a bug that does not show may just have been lucky.
   const mayBeLuck = !areBothSimulated || ((hasDiverged || comparesVerdicts) && isSame);
   const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
+  // A changed program diverges too, so only another replay shows whether this one is deterministic.
+  const divergence =
+    hasDiverged && !run.report.isNative && run.report.broken === undefined && !run.interrupted
+      ? repeatThoroughly(planned.scenario, readFileSync(path!))
+      : undefined;
   const own = { ...run.report, file: recorded.file };
+  if (divergence !== undefined) {
+    const broken = describeEarlyStop({ seed: divergence.seed, reason: 'nondeterministic', divergence });
+    const report = { ...own, asExpected: false, broken };
+    return { report, history, conclusion: formatDivergence(planned.scenario, divergence), code: exitCodeOf(report) };
+  }
   const doubt = VIOLATION_GONE.open(
     `${before.join(', ')} did not occur, but the schedule differs from the recorded one`,
   );
@@ -243,7 +255,7 @@ function describeChangedVariables(before: string[] | undefined, after: string[] 
   if (names.length === 0) return [];
   return [
     escapeTerminal(`These environment variables differ from the recorded run: ${names.join(', ')}.`),
-    'Even an unused variable can change the schedule. For a cluster, list the needed ones in members.inheritEnv.',
+    'Even an unused variable can change the schedule.',
   ];
 }
 
@@ -278,9 +290,7 @@ function describeViolations(
   const difference = comparison?.difference;
   const remaining = before.filter((rule) => after.includes(rule));
   const newViolations = describeNewViolations(before, after);
-  const ifUnchanged =
-    difference === undefined || report.isNative ? [] : ['If you did not change the program, it is not deterministic.'];
-  if (before.length === 0) return [...newViolations, ...ifUnchanged];
+  if (before.length === 0) return newViolations;
   if (remaining.length > 0) {
     const what = comparison !== undefined && difference === undefined ? 'reproduced' : 'still there';
     return [`The violation is ${what}: ${remaining.join(', ')}.`, ...newViolations];

@@ -67,5 +67,6 @@ With --system and --input but no --output, each argument is a submission: a file
 directory that holds its parts. If a directory holds several outputs, as files or subdirectories, each one is a separate
 submission.
 
-Exit codes: 0 all checks passed, 1 a violation or unmet expectation, 2 bad usage or unreadable input, 3 undecided.
+Exit codes: 0 all checks passed, 1 a violation or unmet expectation, 2 bad usage or unreadable input, 3 undecided,
+4 the run exceeded the limit on traffic.
 `;

@@ -182,7 +182,7 @@ test('reports a nondeterministic node before exploring', async () => {
     // With --fail-fast, the first seed runs in this process, which alone has the changed program.
     const { code, out } = await runExplore(scenario('reference-contention'), '--seeds', '10', '--fail-fast');
     expect(out).toMatch(/: n3 is not deterministic: two runs of seed 3 differ at event #\d+\.\n/);
-    expect(code).toBe(EXIT.notAsExpected);
+    expect(code).toBe(EXIT.broken);
   } finally {
     mutexLedger.program = program;
   }

@@ -1,4 +1,5 @@
 import { isUnconditional } from '../../../checkers/analysis/recovery.js';
+import { LONG_SILENCE } from '../../../checkers/analysis/thresholds.js';
 import { isFinalAnswerCode } from '../../history/error-codes.js';
 import { revisionOf } from '../../history/revisions.js';
 import { traitsOf } from '../../history/traits.js';
@@ -21,6 +22,25 @@ export interface Patience {
 const FIRST_ATTEMPT_SHARE = 1 / 30;
 
 const USUAL_TIMEOUT = 5e9;
+
+/** An adapter gives up before its client does, and must still wait for as long as `progress` needs to accuse a member. */
+const TIMEOUT_PER_SILENCE = 4 / 3;
+
+/**
+ * Members have a short default timeout, so that their clients get to send several requests during a fault. It cannot distinguish a
+ * slow member from a silent one. A simulation without faults can afford a timeout that does.
+ */
+export function withPatientClients(scenario: Scenario): Scenario {
+  const { definition, limits, faults, network, live, trials } = scenario;
+  const source: Record<string, unknown> = Object(scenario.source);
+  const isStated = (Object(source.limits).timeout ?? definition.limits?.timeout) !== undefined;
+  const mayHaveFaults = faults.length > 0 || network.loss > 0 || (live ?? trials) !== undefined;
+  // Generated steps measure the members, or test them for one thing.
+  const isProbe = source.generated === true && scenario.workload === undefined;
+  if (!traitsOf(definition.spec).hasShortTimeout || isStated || mayHaveFaults || isProbe) return scenario;
+  const timeout = Math.ceil(TIMEOUT_PER_SILENCE * (limits.patience ?? LONG_SILENCE));
+  return { ...scenario, limits: { ...limits, timeout: Math.max(timeout, limits.timeout) } };
+}
 
 /** Returns undefined if the scenario has no `limits.patience`. */
 export function patienceOf({

@@ -10,6 +10,14 @@ export const SHIPPED_DIGESTS_FILE = join(PACKAGE_ROOT, 'dist', 'shipped-scenario
 
 let shipped: Set<string> | undefined;
 
+/** Whoever changes the checks of a shipped scenario asks for them, so they count too. */
+export function digestShippedScenario(document: Record<string, unknown>): string {
+  const names = [document.checks ?? []]
+    .flat()
+    .flatMap((check) => (typeof check === 'string' ? check : Object.keys(Object(check))));
+  return [digestScenarioPlan(document), ...names].join(' ');
+}
+
 /** Recognizes a scenario by its content, so that its file, a copy, a worker's job and its history all have the same author. */
 export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor {
   const generating = findGeneratingAuthor(header);
@@ -17,5 +25,5 @@ export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>):
   // The shell records what was tried at its prompt, which is no plan.
   if (Object(header.scenario).recorded === true) return 'touchstone';
   shipped ??= new Set(JSON.parse(readFileSync(SHIPPED_DIGESTS_FILE, 'utf8')));
-  return shipped.has(digestScenarioPlan(Object(header.scenario))) ? 'touchstone' : 'user';
+  return shipped.has(digestShippedScenario(Object(header.scenario))) ? 'touchstone' : 'user';
 }

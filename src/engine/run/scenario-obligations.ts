@@ -1,9 +1,11 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
+import { operationStepsOf } from '../../../checkers/analysis/operation-steps.js';
 import {
   clientOperationsOf,
   ENDED_OK,
   findExceededLimit,
+  findFlood,
   findGivenFailure,
 } from '../../../checkers/analysis/operations.js';
 import { isBetweenGroups } from '../../../checkers/analysis/transfer-groups.js';
@@ -19,7 +21,6 @@ import {
 } from '../../../checkers/core/obligations/obligation.js';
 import {
   operationSourceOf,
-  operationStepsOf,
   type ScenarioAuthor,
   scenarioFieldsOf,
 } from '../../../checkers/core/obligations/run-facts.js';
@@ -200,7 +201,7 @@ export function requireCompletion(
   const stuck = stuckReason(history);
   if (findUnsupportedFeature(history) !== undefined)
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(stuck!)];
-  const limit = findExceededLimit(history);
+  const limit = findExceededLimit(history) ?? findFlood(history);
   if (limit !== undefined)
     return [...obligations.filter(({ state }) => state === 'violated'), RUN_COMPLETES.open(limit, { cause: 'defect' })];
   if (findGivenFailure(history) !== undefined) {

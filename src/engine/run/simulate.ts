@@ -24,6 +24,7 @@ import { explainCertificateDate } from './members/certificate-date.js';
 import { describeNativeInputs } from './native-inputs.js';
 import { chooseAdapterSimulator, chooseTimerSlack } from './native-nodes.js';
 import { findAdapterNeeds } from './outside.js';
+import { withPatientClients } from './patience.js';
 import { simulatedPrograms } from './process-programs.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
@@ -279,15 +280,16 @@ export interface Simulation {
 
 /** Starts a run in the simulator. This function and `advance` throw NotSimulableError. */
 export function startSimulation(
-  scenario: Scenario,
+  given: Scenario,
   recorderOf: (header: Header) => RunnerOptions['recorder'],
-  driver: ScenarioDriver = createScenarioDriver(scenario),
+  driver: ScenarioDriver = createScenarioDriver(given),
   {
     snapshots,
     onNotice,
     ...observers
   }: Pick<SimulatorOptions, 'onTimer' | 'tap'> & Pick<RunnerOptions, 'onNotice'> & SnapshotOption = {},
 ): Simulation {
+  const scenario = withPatientClients(given);
   const system = scenario.definition;
   if (scenario.host === 'nats')
     throw new NotSimulableError(`${scenario.file} requires host: nats; run it without --sim`);
@@ -305,7 +307,7 @@ export function startSimulation(
     host: 'sim',
     identities: 'enforced',
     ...((plan || nativeCommands.length > 0) && {
-      native: describeNativeInputs(scenario, nativeCommands, adapterSimulator),
+      native: describeNativeInputs(scenario, nativeCommands),
     }),
     ...(revision.portableAdapter && { adapterSimulator }),
     timerSlack,

@@ -291,4 +291,6 @@ export interface ScenarioLimits {
   patience?: number;
   /** How late a simulated member's timer may expire. By default it is drawn from the seed. */
   timerSlack?: number;
+  /** Multiplies the harness's limits on messages, packets and events. */
+  traffic?: number;
 }

@@ -25,7 +25,6 @@ import {
   type Report,
   reportTitle,
   rerunCommandOf,
-  secretNotesOf,
 } from '../report.js';
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
@@ -153,7 +152,7 @@ export function formatQualifiedHeadline(report: Report, layout: TextLayout): str
   const { broken, silent, blamesSilence } = report;
   // A run that a node ended by dying exercised little, and saying so would only bury the error.
   const hasDied = broken !== undefined && violatedRules(report.checks).includes('protocol/died');
-  const caveats = hasDied ? secretNotesOf(report) : caveatsOf(report);
+  const caveats = hasDied ? [] : caveatsOf(report);
   const lines = [...formatHeadline(report, layout), ...caveats.flatMap((text) => formatDetail(text, layout))];
   if (silent !== undefined)
     lines.push(...formatDetail(`The run ended early${blamesSilence ? '' : `: ${silent}`}.`, layout));
@@ -202,7 +201,8 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
 function describePass({ checks, notExercised }: Report): string {
   const passed = checks.filter((check) => check.verdict === 'pass');
   const level = passed.length === 1 ? passed[0]!.options.level : undefined;
-  const summary = typeof level === 'string' ? `${level} holds.` : `${pluralize(passed.length, 'check')} passed.`;
+  const counted = passed.length === 0 ? 'no rule was violated.' : `${pluralize(passed.length, 'check')} passed.`;
+  const summary = typeof level === 'string' ? `${level} holds.` : counted;
   const unknown = checks.filter(({ checker, verdict }) => verdict === 'unknown' && !notExercised.includes(checker));
   return unknown.length === 0
     ? summary
@@ -384,6 +384,6 @@ export function formatBriefResult(report: Report, layout: TextLayout = PLAIN_LAY
   const text = `${report.scenario ?? report.system}  (seed ${report.seed}, ${report.where})${rules}`;
   const lines = wrapOnTerminal(`${layout.palette.good(kind.padEnd(7))}  `, 9, text, layout);
   // Caveats weaken a pass, but not a violation that was found.
-  const caveats = kind === 'fail' ? secretNotesOf(report) : caveatsOf(report);
+  const caveats = kind === 'fail' ? [] : caveatsOf(report);
   return `${[...lines, ...caveats.flatMap((caveat) => wrapText(' '.repeat(9), 11, caveat, layout, 9))].join('\n')}\n`;
 }

@@ -37,7 +37,11 @@ export interface System<Config = Record<string, unknown>> {
    */
   maxIdleMs?(config: Config): number;
   /** The default `limits` of the system's scenarios, as durations such as `30s`. */
-  limits?: Partial<Record<'quiet' | 'settle' | 'recovery' | 'patience' | 'timeout' | 'start' | 'timerSlack', string>>;
+  limits?: Partial<
+    Record<'quiet' | 'settle' | 'recovery' | 'patience' | 'timeout' | 'start' | 'timerSlack', string> & {
+      traffic: number;
+    }
+  >;
   /** The reference implementation. It runs in the simulator and as a process. */
   program?: NodeProgram<Config>;
   /** The command for nodes that have no `run`. It takes precedence over `program`, which `run: reference` selects. */

@@ -103,7 +103,7 @@ testWithPython('a node that is not deterministic is reported with the first diff
   );
   const { code, out } = await touchstone('explore', SCENARIO, '--node', node, '--first-seed', '1');
   expect(out).toMatch(/n\d is not deterministic: two runs of seed 1 differ at event #\d+\.\n {2}first run .*"address"/);
-  expect([code, out]).toEqual([1, expect.stringContaining('id() or hash()')]);
+  expect([code, out]).toEqual([4, expect.stringContaining('id() or hash()')]);
 });
 
 test('replay does not run the command in a history', async () => {

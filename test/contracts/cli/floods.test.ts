@@ -4,7 +4,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { inProject, type Project, runProject, withBug, withScenario } from '../../support/verdicts/project.js';
 
-// Nodes that answer each other for ever must fail with a small history, and nodes that are merely busy must pass.
+// Nodes that answer each other for ever must be stopped with a small history, and nodes that are merely busy must pass.
 
 const MAX_OUTPUT_BYTES = 50e6;
 
@@ -39,9 +39,9 @@ test.each([
 
     const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--out', paths.out];
     const { code, out } = await runCli(['conform', system, ...options]);
-    expect(code).toBe(1);
-    expect(out).toContain('not run because the nodes flooded the network');
-    expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`flooded the network: [^;]* from n\\d [^;]*; types "${type}"`));
+    expect(code).toBe(4);
+    expect(out).toContain('not run because the ');
+    expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`Touchstone's limit: [^;]* from n\\d [^;]*; types "${type}"`));
     expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
   }),
 );
@@ -49,11 +49,11 @@ test.each([
 test.each([
   ['large', '1ms'],
   ['double', '50ms'],
-])("a user's system fails with the flood %s, at a delay of %s", (bug, delay) =>
+])("a user's system is stopped at the flood %s, at a delay of %s", (bug, delay) =>
   inProject(withScenario(withBug(CHATTER, bug), { network: { delay }, limits: { quiet: '1m' } }), async (project) => {
     const { code, output } = await project.run();
-    expect(code).toBe(1);
-    expect(output).toMatch(/^FAIL +protocol\/misbehaved: the nodes flooded the network: .* types "ping" 100%/);
+    expect(code).toBe(4);
+    expect(output).toMatch(/^BROKEN +the traffic exceeded Touchstone's limit: .* types "ping" 100%/);
   }),
 );
 

@@ -120,9 +120,9 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
     0,
     /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type "RELEASE", but its src field is "n3"\.$/m,
   ],
-  'endless-flood': [0, /^FAIL {2}protocol\/misbehaved: n2 flooded the network: \d+ messages of 66 kB /m, 'both'],
+  'endless-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: \d+ messages of 66 kB /m, 'both'],
   // If a batch counted as one publication, the report would count only a few hundred.
-  'batch-flood': [0, /^FAIL {2}protocol\/misbehaved: n2 flooded the network: [\d,]{6,} local events /m],
+  'batch-flood': [4, /^BROKEN {2}the traffic exceeded Touchstone's limit: [\d,]{6,} local events /m],
   'malformed-batch': [0, /^FAIL {2}protocol\/garbled: n2 published .*: line 1 of a batch does not have the form /m],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
   'hostile-words': [0, /^ +n2 sent n1 a message of type "\\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],

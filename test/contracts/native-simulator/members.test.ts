@@ -222,7 +222,7 @@ testNatively('a flood of packets ends the run', async () => {
   const script =
     'import socket; s = socket.socket(type=2); to = (socket.gethostbyname("n0"), 9); any(s.sendto(b"", to) for _ in iter(int, 1))';
   const { scenario } = writeProject({ workload: { clients: 1, think: '1s', duration: '60s' } }, withSender(script));
-  expect(await touchstone('run', scenario, '--sim')).toMatch(/^BROKEN.*the member sender1 flooded the network/);
+  expect(await touchstone('run', scenario, '--sim')).toMatch(/^BROKEN.*limit: the member sender1 sent/);
 });
 
 testNatively('a recovery is not timed while a delay is active', async () => {

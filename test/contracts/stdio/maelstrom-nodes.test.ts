@@ -139,9 +139,8 @@ test('nodes that pass every message on to all others end the run', () => {
     if (type !== 'init') console.log(Array(me === 'n1' ? 2 : 1).fill(0).flatMap(() => all).filter((id) => id !== me)
       .map((dest) => JSON.stringify({ src: me, dest, body: {} })).join('\\n'));`);
   const result = simulate(node, options('echo', { workload: { rate: 10, duration: '60s' } }));
-  expect(summarizeStdioRun(result).violations).toEqual([
-    expect.stringMatching(/^misbehaved: the nodes flooded the network/),
-  ]);
+  expect(summarizeStdioRun(result).violations).toEqual([]);
+  expect(result.broken).toMatch(/^the traffic exceeded Touchstone's limit/);
 });
 
 describe("the example on Maelstrom's Go library", () => {

@@ -90,8 +90,8 @@ test.each<[checker: string, when: string, scenario: Fields, lines: string[]]>([
 ])('%s is not exercised if %s, and passes with the lines that it names', (checker, _, scenario, lines) => {
   const { result, check } = simulate(scenario, checker);
   expect(check).toMatchObject({ verdict: 'unknown', reason: 'vacuous', exerciseWith: lines });
-  expect(result.verdict).toMatchObject({ verdict: 'pass', notExercised: [checker] });
-  expect(result.verdict.remarks).toContainEqual(expect.stringContaining(`${checker} was not exercised`));
+  expect(result.verdict).toMatchObject({ verdict: 'unknown', notExercised: [checker] });
+  expect(result.verdict.because).toContain(`${checker} was not exercised`);
   expectCheckAgrees(result);
   expect(simulate(addLines(scenario, lines), checker).check.verdict).toBe('pass');
 });
@@ -124,7 +124,7 @@ describe('a branch that does not hold reads', () => {
 
   test('is not exercised on revision 7, whose customers stay', () => {
     const { result } = simulate({ ...scenario, workload, revision: 7 }, 'read-your-writes');
-    expect(result.verdict).toMatchObject({ verdict: 'pass', notExercised: ['read-your-writes'] });
+    expect(result.verdict).toMatchObject({ verdict: 'unknown', notExercised: ['read-your-writes'] });
   });
 });
 

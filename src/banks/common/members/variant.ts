@@ -43,6 +43,7 @@ export const BALANCE_REPLY = { required: ['balance'], properties: { balance: { t
 /** The checks of `bank` that the consistency level selects. */
 export const LEVEL_CHECKS = [
   'linearizability',
+  'serializability',
   'money-conservation',
   'read-your-writes',
   'monotonic-reads',

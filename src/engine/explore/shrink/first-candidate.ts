@@ -1,5 +1,5 @@
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
-import { patienceOf } from '../../run/patience.js';
+import { patienceOf, withPatientClients } from '../../run/patience.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
 import { type CandidateTester, type FailingRun, MANY_SEEDS } from './candidate-tester.js';
@@ -76,7 +76,11 @@ export async function findFirstCandidate(
 
 /** A calm phase repeats its requests after a short timeout. As steps, they must not each wait for all of the patience. */
 function limitsOfSteps(scenario: Scenario, { rule }: FailingRun['violation']): ScenarioFields {
-  const limits = withPatienceOf(scenario, ((scenario.source as ScenarioFields).limits as ScenarioFields) ?? {});
+  const { timeout } = withPatientClients(scenario).limits;
+  const limits = withPatienceOf(scenario, {
+    ...((scenario.source as ScenarioFields).limits as ScenarioFields),
+    ...(timeout !== scenario.limits.timeout && { timeout: formatScenarioDuration(timeout) }),
+  });
   const patience = patienceOf(scenario);
   return patience && rule === 'unrecovered'
     ? { ...limits, timeout: formatScenarioDuration(patience.firstTimeout) }

@@ -10,7 +10,8 @@ export interface Allowance {
   isLow(): boolean;
 }
 
-export function createAllowance(capacity: number): Allowance {
+/** `factor` is `limits.traffic`. It multiplies the capacity, and all that is added. */
+export function createAllowance(capacity: number, factor: number): Allowance {
   let level = capacity;
   let savings = 0;
   return {
@@ -21,10 +22,16 @@ export function createAllowance(capacity: number): Allowance {
       savings += amount;
     },
     spend(amount) {
-      savings -= Math.max(0, amount - level);
-      level = Math.max(0, level - amount);
+      savings -= Math.max(0, amount / factor - level);
+      level = Math.max(0, level - amount / factor);
       return savings >= 0;
     },
     isLow: () => level < capacity / 2,
   };
+}
+
+/** Formats the reason for aborting a run that has exceeded an allowance. `traffic` says who sent what. */
+export function formatFlood(traffic: string, factor: number): string {
+  const setting = `set "limits: {traffic: ${10 * factor}}" in the scenario or the system file`;
+  return `the traffic exceeded Touchstone's limit: ${traffic}. If that much is intended, ${setting}. Otherwise look for a message that is answered, forwarded or repeated without a pause`;
 }

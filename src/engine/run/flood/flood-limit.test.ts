@@ -19,8 +19,8 @@ function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
     isLive: false,
     isLegacy: false,
     cutOff: (node, incarnation, why) => reports.push(`${node}.${incarnation} ${why}`),
-    onFlood: ({ node, isShared, why }) => reports.push(`${isShared ? 'the nodes' : node} ${why}`),
-    onRunFull: (why) => reports.push(why),
+    factor: 1,
+    onFlood: (why) => reports.push(why),
     ...options,
   });
 
@@ -55,7 +55,7 @@ describe('a flood', () => {
     during(30_000, () => send(6) + send(2, { from: 'n2', type: 'PONG' }));
     expect(reports).toEqual([
       expect.stringMatching(
-        /^the nodes flooded the network: [\d,]+ messages in 0\.\d+ s, from n1 75%, n2 25%; types "PING" 75%, "PONG" 25%$/,
+        /limit: [\d,]+ messages in 0\.\d+ s, from n1 75%, n2 25%; types "PING" 75%, "PONG" 25%\. .*"limits: {traffic: 10}"/,
       ),
     ]);
     expect(send(1, { from: 'n3' })).toBe(0);
@@ -74,14 +74,23 @@ describe('a flood', () => {
     expect(reports).toHaveLength(1);
   });
 
+  test.each([
+    ['to a node', { isBackground: true, payload: new Uint8Array(1e6) }],
+    ['to a client', { to: 'c1', payload: new Uint8Array(1e6) }],
+    ['that keep the system from settling', {}],
+  ])('may have ten times as many messages %s with "traffic: 10"', (_, message) => {
+    const [usual, raised] = [1, 10].map((factor) => setup(3, { factor }).send(1e6, message));
+    expect(raised / usual).toBeCloseTo(10, 0);
+  });
+
   test('of events or malformed publications is reported', () => {
     const [events, malformed] = [setup(), setup()];
     for (let i = 0; i < 151_000; i++) {
       events.limit.onReport('n2', 'tick', 50);
       malformed.limit.onMalformed('n2', 50);
     }
-    expect(events.reports).toEqual([expect.stringMatching(/^n2 flooded .* local events .* "tick" 100%$/)]);
-    expect(malformed.reports).toEqual([expect.stringMatching(/^n2 flooded .* "malformed" 100%$/)]);
+    expect(events.reports).toEqual([expect.stringMatching(/ local events .* n2 100%; types "tick" 100%/)]);
+    expect(malformed.reports).toEqual([expect.stringMatching(/ n2 100%; types "malformed" 100%/)]);
   });
 
   test.each(['inFlight', 'unread'])('that grows slowly is stopped by its backlog: %s', (place) => {
@@ -166,22 +175,21 @@ describe('correct traffic stays within the limits:', () => {
 
 describe('an incarnation', () => {
   test('may send more to clients with each delivery, and is reported once', () => {
-    const { limit, reports, send, request } = setup();
+    const { reports, send, request } = setup();
     request(3);
     expect(send(200_000, { to: 'c1' })).toBe(103_000);
     expect(send(1)).toBe(0);
-    expect(limit.admitBrokerError('n1', 1)).toBe(false);
-    const why = 'was killed for publishing more than 103000 messages and events after receiving 3 messages';
-    expect(reports).toEqual([`n1.1 ${why}`]);
-    expect(limit.admitPublication('n2', 1, 10, 'c1')).toBe(true);
-    expect(limit.admitPublication('n1', 2, 10, 'c1')).toBe(true);
+    const why = 'n1 published more than 103000 messages and events after receiving 3 messages';
+    expect(reports).toEqual([expect.stringContaining(why)]);
   });
 
   test('has a limit on bytes', () => {
     const { reports, send, request } = setup();
     request(1);
     expect(send(1000, { to: 'c1', payload: new Uint8Array(2 ** 20) })).toBe(65);
-    expect(reports).toEqual(['n1.1 was killed for publishing more than 68157440 bytes after receiving 1 message']);
+    expect(reports).toEqual([
+      expect.stringContaining('n1 published more than 68157440 bytes after receiving 1 message'),
+    ]);
   });
 
   test('has a limit on broker errors', () => {
@@ -194,7 +202,7 @@ describe('an incarnation', () => {
   test('of an earlier revision also counts its messages to nodes', () => {
     const { reports, send, during } = setup(3, { isLegacy: true });
     during(30_000, () => send(5));
-    expect(reports).toEqual([expect.stringMatching(/^n1.1 was killed for publishing more than 100000 messages/)]);
+    expect(reports).toEqual([expect.stringMatching(/n1 published more than 100000 messages/)]);
   });
 });
 
@@ -202,5 +210,5 @@ test('the whole run has a limit on bytes', () => {
   const { limit, reports } = setup();
   for (let incarnation = 1; incarnation <= 33; incarnation++)
     for (let i = 0; i < 63; i++) limit.admitPublication('n1', incarnation, 2 ** 20, 'c1');
-  expect(reports).toEqual([`the nodes published more than ${MAX_RUN_BYTES} bytes, which is the limit for one run`]);
+  expect(reports).toEqual([expect.stringContaining(`the nodes published more than ${MAX_RUN_BYTES} bytes`)]);
 });

@@ -13,13 +13,16 @@
  * On a slow machine, time pays for all that a flood manages to send. But a flood that multiplies also sends faster than it reads,
  * at any speed. So the backlog has an allowance too, which time does not refill.
  *
- * The nodes share these allowances, and the run ends when one is exceeded, because the other nodes would keep a flood going.
- * What a process sends to a client causes no further traffic. It counts against that process, which is killed if it sends too much.
+ * The nodes share these allowances. What a process sends to a client causes no further traffic, so it counts against that process.
+ *
+ * The allowances protect the harness. No finite history distinguishes an endless flood from a burst that is merely large, so a run
+ * that exceeds one is aborted, and accuses nobody. `limits.traffic` multiplies them all.
  */
 
 import type { Packet } from '../../../runtime/network/channels.js';
 import type { TrafficObserver } from '../../../runtime/network/relay.js';
 import { payloadSize } from '../../../runtime/node-api/envelope.js';
+import { formatFlood } from './allowance.js';
 import { createIncarnationLimits, type IncarnationLimitOptions } from './incarnation-limits.js';
 import { createSharedLimits, type SharedLimitOptions } from './shared-limits.js';
 
@@ -32,9 +35,10 @@ export interface FloodLimit extends TrafficObserver {
   onDelivery(from: string, node: string, incarnation: number, payload: Packet['payload']): void;
 }
 
-export interface FloodLimitOptions extends SharedLimitOptions, IncarnationLimitOptions {
+export interface FloodLimitOptions extends Omit<SharedLimitOptions & IncarnationLimitOptions, 'onExceeded'> {
   services: readonly string[];
-  onRunFull(why: string): void;
+  /** Called at most once, with a text that says what to do. Nothing is admitted afterwards. */
+  onFlood(why: string): void;
 }
 
 /** Limit on the bytes published in a whole run. A larger history would be impractical to check. */
@@ -43,19 +47,26 @@ export const MAX_RUN_BYTES = 2 ** 31;
 export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
   const nodes = new Set(options.nodes);
   const servers = new Set([...nodes, ...options.services]);
-  const shared = createSharedLimits(options);
-  const incarnations = createIncarnationLimits(options);
+  let hasFlooded = false;
+  function stop(why: string): void {
+    if (!hasFlooded) options.onFlood(why);
+    hasFlooded = true;
+  }
+  const onExceeded = (traffic: string) => stop(formatFlood(traffic, options.factor));
+  const shared = createSharedLimits({ ...options, onExceeded });
+  const incarnations = createIncarnationLimits({ ...options, onExceeded });
   let totalBytes = 0;
 
   return {
     admitPublication(from, incarnation, bytes, to) {
       const isShared = nodes.has(from) && (to === undefined || servers.has(to));
-      if (shared.hasFlooded() || incarnations.isCutOff(from, incarnation)) return false;
+      if (hasFlooded || incarnations.isCutOff(from, incarnation)) return false;
       if ((!isShared || options.isLegacy) && !incarnations.admit(from, incarnation, bytes)) return false;
-      const wasFull = totalBytes > MAX_RUN_BYTES;
       totalBytes += bytes;
-      if (totalBytes > MAX_RUN_BYTES && !wasFull)
-        options.onRunFull(`the nodes published more than ${MAX_RUN_BYTES} bytes, which is the limit for one run`);
+      if (totalBytes > MAX_RUN_BYTES)
+        stop(
+          `the nodes published more than ${MAX_RUN_BYTES} bytes, which is the most that a history can hold. Shorten the run`,
+        );
       return true;
     },
     admitBrokerError: incarnations.admitBrokerError,

@@ -15,7 +15,10 @@ export interface IncarnationLimitOptions {
   now(): number;
   /** If true, each second raises the limits as a delivery does, because the run has no end. */
   isLive: boolean;
-  /** Called once for each incarnation that exceeds a limit. The node is the subject of `why`. */
+  /** `limits.traffic`. */
+  factor: number;
+  onExceeded(traffic: string): void;
+  /** Called once for each incarnation that keeps trying forbidden actions. The node is the subject of `why`. */
   cutOff(node: string, incarnation: number, why: string): void;
 }
 
@@ -33,7 +36,7 @@ interface Usage {
 }
 
 /** The allowances of each process. See flood-limit.ts. */
-export function createIncarnationLimits({ now, isLive, cutOff }: IncarnationLimitOptions) {
+export function createIncarnationLimits({ now, isLive, factor, onExceeded, cutOff }: IncarnationLimitOptions) {
   const usages = new Map<string, Usage>();
 
   function usageOf(node: string, incarnation: number): Usage {
@@ -41,8 +44,8 @@ export function createIncarnationLimits({ now, isLive, cutOff }: IncarnationLimi
     if (usage?.incarnation !== incarnation) {
       usage = {
         incarnation,
-        publicationsLeft: createAllowance(INCARNATION_LIMITS.publications),
-        bytesLeft: createAllowance(INCARNATION_LIMITS.bytes),
+        publicationsLeft: createAllowance(INCARNATION_LIMITS.publications, factor),
+        bytesLeft: createAllowance(INCARNATION_LIMITS.bytes, factor),
         publications: 0,
         bytes: 0,
         deliveries: 0,
@@ -60,12 +63,6 @@ export function createIncarnationLimits({ now, isLive, cutOff }: IncarnationLimi
     bytesLeft.grant(deliveries * INCARNATION_LIMITS.bytesPerDelivery);
   }
 
-  function exceed(node: string, usage: Usage, why: string): false {
-    usage.isCutOff = true;
-    cutOff(node, usage.incarnation, why);
-    return false;
-  }
-
   return {
     isCutOff: (node: string, incarnation: number): boolean => usageOf(node, incarnation).isCutOff,
     countDelivery(node: string, incarnation: number): void {
@@ -80,12 +77,10 @@ export function createIncarnationLimits({ now, isLive, cutOff }: IncarnationLimi
         usage.seconds = Math.floor(now() / 1e9);
         grant(usage, usage.seconds - before);
       }
-      const exceedWith = (amount: string) =>
-        exceed(
-          node,
-          usage,
-          `was killed for publishing more than ${amount} after receiving ${pluralize(usage.deliveries, 'message')}`,
-        );
+      function exceedWith(amount: string): false {
+        onExceeded(`${node} published more than ${amount} after receiving ${pluralize(usage.deliveries, 'message')}`);
+        return false;
+      }
       if (!usage.publicationsLeft.spend(1)) return exceedWith(`${usage.publications} messages and events`);
       if (!usage.bytesLeft.spend(bytes)) return exceedWith(`${usage.bytes} bytes`);
       usage.publications++;
@@ -97,7 +92,9 @@ export function createIncarnationLimits({ now, isLive, cutOff }: IncarnationLimi
       const { brokerErrors } = INCARNATION_LIMITS;
       if (usage.isCutOff) return false;
       if (++usage.brokerErrors <= brokerErrors) return true;
-      return exceed(node, usage, `was killed after the broker reported ${brokerErrors} forbidden actions`);
+      usage.isCutOff = true;
+      cutOff(node, incarnation, `was killed after the broker reported ${brokerErrors} forbidden actions`);
+      return false;
     },
   };
 }

@@ -1,4 +1,4 @@
-import { createAllowance } from './allowance.js';
+import { createAllowance, formatFlood } from './allowance.js';
 
 export const PACKET_CAPACITY = 30_000;
 /** A request and its reply can bounce between two members about 600 times a second. */
@@ -6,14 +6,15 @@ const PACKETS_PER_SECOND_AND_CHANNEL = 500;
 
 /**
  * The flood limit of simulated members. Computing takes no virtual time, so nothing else slows a flood down. Returns a function
- * that counts a packet to a member. `onFlood` is called at most once, with the member that sent the most, which is the subject of `why`.
+ * that counts a packet to a member. `onFlood` is called at most once.
  */
 export function createPacketLimit(
   memberCount: number,
+  factor: number,
   now: () => number,
-  onFlood: (member: string, why: string) => void,
+  onFlood: (why: string) => void,
 ): (from: string, isFromMember: boolean) => void {
-  const allowance = createAllowance(PACKET_CAPACITY);
+  const allowance = createAllowance(PACKET_CAPACITY, factor);
   const perSecond = PACKETS_PER_SECOND_AND_CHANNEL * memberCount * (memberCount - 1);
   const perClientPacket = 20 + 2 * memberCount ** 2;
   const sent = new Map<string, number>();
@@ -32,6 +33,6 @@ export function createPacketLimit(
     hasFlooded = true;
     const [member, count] = [...sent].reduce((top, entry) => (entry[1] > top[1] ? entry : top));
     const share = `${count} of the ${total} packets between members`;
-    onFlood(member, `flooded the network: it sent ${share} in ${seconds.toFixed(1)} s`);
+    onFlood(formatFlood(`the member ${member} sent ${share} in ${seconds.toFixed(1)} s`, factor));
   };
 }

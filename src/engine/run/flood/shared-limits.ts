@@ -1,9 +1,11 @@
 import { type Allowance, createAllowance } from './allowance.js';
-import { createTrafficTally, type Flood, type TrafficTally } from './traffic-tally.js';
+import { createTrafficTally, type TrafficTally } from './traffic-tally.js';
 
 export interface SharedLimitOptions {
   nodes: readonly string[];
   accountCount: number;
+  /** `limits.traffic`. */
+  factor: number;
   /** True before the revision `sharedAllowances`: all traffic also counts against its incarnation, and all messages count alike. */
   isLegacy: boolean;
   now(): number;
@@ -14,8 +16,8 @@ export interface SharedLimitOptions {
   /** These return how many messages are on the network, and how many have arrived at a node that has yet to read them. */
   countInFlight(): number;
   countUnread(node: string): number;
-  /** Called at most once. */
-  onFlood(flood: Flood): void;
+  /** Called at most once, with who sent what. */
+  onExceeded(traffic: string): void;
 }
 
 /**
@@ -92,10 +94,13 @@ interface Meter extends TrafficLimit {
 }
 
 /** The allowances that the nodes of a run share. See flood-limit.ts. */
-export function createSharedLimits({ nodes, accountCount, isLegacy, now, ...run }: SharedLimitOptions) {
+export function createSharedLimits({ nodes, accountCount, factor, isLegacy, now, ...run }: SharedLimitOptions) {
   const limits = Object.entries(listLimits(nodes.length, accountCount, isLegacy));
   const meters = Object.fromEntries(
-    limits.map(([kind, limit]): [string, Meter] => [kind, { ...limit, allowance: createAllowance(limit.capacity) }]),
+    limits.map(([kind, limit]): [string, Meter] => [
+      kind,
+      { ...limit, allowance: createAllowance(limit.capacity, factor) },
+    ]),
   );
   const all = Object.values(meters);
   const peers = nodes.length - 1;
@@ -140,7 +145,6 @@ export function createSharedLimits({ nodes, accountCount, isLegacy, now, ...run 
   }
 
   return {
-    hasFlooded: () => hasFlooded,
     grantDeferred,
     countRequest(bytes: number): void {
       requests++;
@@ -161,7 +165,7 @@ export function createSharedLimits({ nodes, accountCount, isLegacy, now, ...run 
       hasFlooded = !meter.allowance.spend(amount);
       meter.tally = meter.allowance.isLow() ? (meter.tally ?? createTrafficTally(now)) : undefined;
       meter.tally?.add(node, type, bytes);
-      if (hasFlooded) run.onFlood(meter.tally!.describe(meter.noun));
+      if (hasFlooded) run.onExceeded(meter.tally!.describe(meter.noun));
     },
   };
 }

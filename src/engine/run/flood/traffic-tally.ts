@@ -7,19 +7,8 @@ export interface TrafficTally {
   /** `type` is that of a message, or the kind of an event. */
   add(node: string, type: string, bytes: number): void;
   /** `noun` names what was counted. */
-  describe(noun: string): Flood;
+  describe(noun: string): string;
 }
-
-export interface Flood {
-  /** The node that published the most. */
-  node: string;
-  /** Whether other nodes had a notable share. The subject of `why` is then all of them, and otherwise `node`. */
-  isShared: boolean;
-  why: string;
-}
-
-/** A node that published less than this share did not flood alone. */
-const SOLE_SHARE = 0.9;
 
 const MAX_NAMED = 3;
 const MAX_TYPE_LENGTH = 30;
@@ -51,12 +40,7 @@ export function createTrafficTally(now: () => number): TrafficTally {
       const amount = `${pluralize(total, noun)}${size} in ${((now() - start) / 1e9).toFixed(3)} s`;
       const senders = listShares(byNode, (node) => node);
       const types = listShares(byType, (type) => `"${truncateText(type, MAX_TYPE_LENGTH)}"`);
-      const [[node, { count }]] = sortByCount(byNode);
-      return {
-        node,
-        isShared: count < SOLE_SHARE * total,
-        why: `flooded the network: ${amount}, from ${senders}; types ${types}`,
-      };
+      return `${amount}, from ${senders}; types ${types}`;
     },
   };
 }

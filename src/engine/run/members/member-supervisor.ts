@@ -165,7 +165,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     pollAdapters,
   });
 
-  const floodLimit = limitPackets(run, after);
+  const floodLimit = limitPackets(run);
   const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
   const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
@@ -363,13 +363,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   };
 }
 
-function limitPackets(run: RunContext, after: (delay: number, action: () => void) => void) {
+function limitPackets(run: RunContext) {
   const memberCount = run.scenario.members!.nodes.length + run.header.spec.members!.others.length;
-  const stopFlood = (member: string, why: string) =>
-    after(0, () =>
-      run.abort(
-        `the member ${member} ${why}. Look for a message that is repeated without a pause, or lengthen the heartbeat interval`,
-      ),
-    );
-  return createPacketLimit(memberCount, run.host.now, stopFlood);
+  return createPacketLimit(memberCount, run.scenario.limits.traffic ?? 1, run.host.now, run.abortOnFlood);
 }

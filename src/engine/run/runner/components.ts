@@ -170,6 +170,7 @@ function createRunFloodLimit(run: RunContext, components: () => RunComponents): 
     nodes: header.nodes,
     services: traitsOf(header.spec).services,
     accountCount: Object.keys(header.accounts).length,
+    factor: scenario.limits.traffic ?? 1,
     now: host.now,
     isDisturbed: () => !components().relay.isUndisturbed() || header.nodes.some(isDown),
     delay: () => Math.max(0, components().relay.latestDue() - host.now()),
@@ -181,15 +182,7 @@ function createRunFloodLimit(run: RunContext, components: () => RunComponents): 
       record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
       components().supervisor.cutOff(node, incarnation);
     },
-    onFlood({ node, isShared, why: flood }) {
-      if (!isPhaseBefore(run.phase(), 'stopping')) return;
-      const life = components().supervisor.incarnationOf(node);
-      const why = `${flood}. Look for a message that is answered or forwarded every time that it arrives`;
-      record({ v: 'run', k: 'misbehaved', node, life, why, body: JSON.stringify({ isFlood: true, isShared }) });
-      record({ v: 'run', k: 'unsettled', why: `${isShared ? 'the nodes' : node} ${flood}` });
-      host.schedule(host.now(), () => run.advanceTo('stopping'));
-    },
-    onRunFull: run.abort,
+    onFlood: run.abortOnFlood,
   });
 }
 

@@ -28,6 +28,8 @@ export interface RunContext {
   advanceTo(phase: RunPhase): void;
   /** Skips to `stopping` because the run cannot produce a verdict. It does nothing if the run is already stopping. */
   abort(problem: string): void;
+  /** Like `abort`, for traffic beyond the harness's limits. The history records that, and the run stops after the current step. */
+  abortOnFlood(why: string): void;
   /** Like `abort`, for a run that has met a limit. It is undecided, and not broken. */
   giveUp(why: string): void;
 }

@@ -8,6 +8,7 @@ import type { System } from '../../../systems/api/system.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
+import { explainWithheldVariables } from '../withheld-variables.js';
 import type { ActiveRun } from './active-run.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
@@ -101,6 +102,7 @@ export function createRunner(options: RunnerOptions): Runner {
       phase: () => phase,
       advanceTo,
       abort,
+      abortOnFlood,
       giveUp,
       notify: (text) => options.onNotice?.(text),
     };
@@ -137,10 +139,20 @@ export function createRunner(options: RunnerOptions): Runner {
 
   function abort(problem: string): void {
     if (!isPhaseBefore(phase, 'stopping')) return;
-    abortReason ??= problem;
+    const isStartFailure = phase === 'starting' && problem !== 'interrupted';
+    // The hint depends on the caller's environment, so the history does not get it.
+    abortReason ??= problem + (isStartFailure ? explainWithheldVariables(options.scenario, problem) : '');
     if (active === undefined) return;
     active.run.record({ v: 'run', k: 'unsettled', why: problem });
     advanceTo('stopping');
+  }
+
+  function abortOnFlood(why: string): void {
+    if (!isPhaseBefore(phase, 'stopping')) return;
+    const { run } = active!;
+    abortReason ??= why;
+    run.record({ v: 'run', k: 'unsettled', why, body: JSON.stringify({ isFlood: true }) });
+    run.host.schedule(run.host.now(), () => advanceTo('stopping'));
   }
 
   function giveUp(why: string): void {

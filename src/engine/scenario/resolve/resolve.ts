@@ -282,7 +282,7 @@ function resolveLimits(
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
     settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle, patience ?? 0),
   };
-  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience' | 'timerSlack'>): number => {
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery' | 'patience' | 'timerSlack' | 'traffic'>): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
@@ -292,6 +292,7 @@ function resolveLimits(
     timeout: limit('timeout'),
     start: limit('start'),
     ...(patience && { patience }),
+    ...(raw.traffic !== undefined && { traffic: raw.traffic }),
   };
   if (raw.quiet === undefined && limits.settle <= maxIdle) {
     const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;

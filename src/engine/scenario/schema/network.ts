@@ -58,7 +58,7 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
         timeout: {
           ...duration,
           description:
-            'An operation without a reply after this long is indeterminate (info). Default: 5s, or 2s for members.',
+            'An operation without a reply after this long is indeterminate (info). Default: 5s, or 2s for members, or 40s for simulated members without faults.',
         },
         start: {
           ...duration,
@@ -68,6 +68,12 @@ export function limitsSchema(duration: GrammarSchema, description: string): Gram
           ...duration,
           description:
             'How late a timer of a simulated member may expire, so that several share a step. With 0ms, timers are exact. Default: 0.05ms or 8ms, depending on the seed.',
+        },
+        traffic: {
+          type: 'number',
+          minimum: 1,
+          description:
+            'Multiplies the limits on how many messages, packets and events the nodes may send. A run that exceeds one is aborted with exit code 4. Default: 1.',
         },
       },
       [],

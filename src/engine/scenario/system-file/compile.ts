@@ -117,7 +117,8 @@ function declareReadOnly(spec: SystemSpec, operations: System['operations'], own
 
 /** Reports the durations that match the schema, but that no scenario could use. */
 export function validateLimits(source: SystemFileSource, limits: System['limits'] = {}): void {
-  for (const [name, value] of Object.entries(limits)) {
+  const { traffic: _, ...durations } = limits;
+  for (const [name, value] of Object.entries(durations)) {
     const path = ['limits', name];
     if (name !== 'recovery' && name !== 'timerSlack' && parseDuration(value) === 0)
       source.report({ path, message: `${name} cannot be zero`, expected: 'a positive duration' });

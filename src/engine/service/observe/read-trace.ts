@@ -1,8 +1,8 @@
 import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
+import { operationStepsOf } from '../../../../checkers/analysis/operation-steps.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { Checker } from '../../../../checkers/core/checker.js';
 import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
-import { operationStepsOf } from '../../../../checkers/core/obligations/run-facts.js';
 import type { History } from '../../../history/history.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
