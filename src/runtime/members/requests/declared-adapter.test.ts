@@ -248,6 +248,16 @@ describe('over HTTP', () => {
     expect(reply!.headers).toEqual({ Location });
   });
 
+  test.each([
+    ['saved', '/notes/saved'],
+    ['http://shop.test/saved?id=1', '/saved?id=1'],
+    ['http://other.test/saved', 'http://other.test/saved'],
+  ])('a redirect to %s is always recorded with its Location', async (sent, location) => {
+    replies = [[303, { location: sent }]];
+    const reply = await open({ method: 'POST', target: '/notes/', headers: { host: 'shop.test' } })();
+    expect(reply!.headers).toEqual({ location });
+  });
+
   test('a cookie without a path stays in its folder, and a denial says so', async () => {
     async function sendAfterLogin(defaultCookiePaths: boolean) {
       const journal = join(folder, `paths-${defaultCookiePaths}`);

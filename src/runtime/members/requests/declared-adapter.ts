@@ -93,8 +93,8 @@ export function createDeclaredAdapter(
         if (advice)
           notify({ adapter: 'note', text: `"${request.type}" was denied with the status ${status}. ${advice}` });
       }
-      const names = recordedHeaders[request.type];
-      return { ...toStatusResult(status, body), ...(names.length > 0 && { headers: pickReplyHeaders(reply, names) }) };
+      const recorded = pickReplyHeaders(reply, recordedHeaders[request.type]);
+      return { ...toStatusResult(status, body), ...(recorded && { headers: recorded }) };
     }
 
     // A probe is repeated anyway, and long pauses would delay the start.

@@ -52,7 +52,9 @@ export async function sendHttpRequest(call: HttpCall, redirects = 0): Promise<Ht
   if (next !== undefined && demandsLogin(call, base, next))
     return { ...reply, status: 401, body: `${status} to the login page ${next.pathname}` };
   const isMoved = status === 307 || status === 308 || (status === 301 && call.method === 'GET');
-  if (!isMoved) return reply;
+  // Each member has its own address, so a page of the same server is named by its path.
+  const ownPage = next?.origin === base.origin && next.href.slice(next.origin.length);
+  if (!isMoved) return ownPage ? { ...reply, headers: { ...reply.headers, location: ownPage } } : reply;
   if (next?.origin !== base.origin) {
     if (call.method === 'GET') return reply;
     // The server has left the update to another, so this is no acknowledgment.
@@ -81,10 +83,20 @@ function demandsLogin({ method, isGiven }: HttpCall, from: URL, to: URL): boolea
   return leadsBack || (method === 'GET' && !ACCOUNT_PAGE.test(from.pathname));
 }
 
-/** Returns the headers of a reply that have these names, in any case. A relative Location would be useless without its request. */
-export function pickReplyHeaders({ target, headers }: HttpReply, names: readonly string[]): Record<string, unknown> {
+/**
+ * Returns the headers of a reply that references name, in any case, or undefined if none is needed. A redirect always needs its Location,
+ * because only that tells a page of success from an error page. A relative Location would be useless without its request.
+ */
+export function pickReplyHeaders(
+  { target, status, headers }: HttpReply,
+  referenced: readonly string[],
+): Record<string, unknown> | undefined {
   const all = { ...headers };
   const { location } = headers;
+  const isRedirect = status >= 300 && status < 400 && location !== undefined;
+  const isReferenced = referenced.some((name) => name.toLowerCase() === 'location');
+  const names = isRedirect && !isReferenced ? [...referenced, 'location'] : referenced;
+  if (names.length === 0) return undefined;
   const base = ANY_ORIGIN + target;
   if (location !== undefined && !location.startsWith('/') && !URL.canParse(location) && URL.canParse(location, base))
     all.location = new URL(location, base).href.replace(ANY_ORIGIN, '');
