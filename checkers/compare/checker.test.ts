@@ -97,13 +97,18 @@ describe('findings', () => {
     expect(checkModelTrial(serially, { ...PAID, changes: [credit(5), ...extra] }, { restarted }).verdict).toBe(verdict);
   });
 
-  test('a server error under conflict fails only with strict', () => {
-    const check = (strict: boolean | 'errors') =>
-      checkModelTrial(paying(), { ...LOST_UPDATE, outcomes: ['acknowledged', 'error'] }, { settings: { strict } });
-    expect(check(false)).toMatchObject({ verdict: 'pass', remarks: [expect.stringMatching(/server error/)] });
-    for (const strict of [true, 'errors'] as const)
-      expect(check(strict).because).toMatch(/^compare\/error-under-conflict/);
-  });
+  test.each([undefined, false, 'errors', true] as const)(
+    'a server error under conflict fails with strict: %s',
+    (strict) => {
+      const settings = strict === undefined ? {} : { strict };
+      const { because } = checkModelTrial(
+        paying(),
+        { ...LOST_UPDATE, outcomes: ['acknowledged', 'error'] },
+        { settings },
+      );
+      expect(because).toMatch(/^compare\/error-under-conflict/);
+    },
+  );
 
   test('secrets in rows are masked', () => {
     const rows = [

@@ -16,7 +16,14 @@ import { JUDGMENTS, type Judgment } from './judgments/table.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { listChangedPaths } from './state/states.js';
-import { formatWaiver, hasTrials, type TrialResult, type TrialResults, trialResultsOf } from './trial-results.js';
+import {
+  formatWaiver,
+  hasTrials,
+  listEarlyOnlyUpdates,
+  type TrialResult,
+  type TrialResults,
+  trialResultsOf,
+} from './trial-results.js';
 
 /**
  * Turns the results of the trials into a verdict. The trials are grouped by their subject, which is the pair of
@@ -43,9 +50,8 @@ export const compare: Checker = {
     'no-serial-order': 'two concurrent requests leave the state of a serial run with those that were acknowledged',
     'not-atomic': 'a request that meets a fault takes effect once, or not at all if it was not acknowledged',
     'both-succeeded': 'two concurrent requests do not both get what a serial run gives to only one',
-    replies: 'with compare.strict, two concurrent requests get the replies of a serial run',
-    'error-under-conflict':
-      'with compare.strict: errors, no request ends with a server error because of a concurrent one',
+    replies: 'two concurrent requests get the replies of a serial run',
+    'error-under-conflict': 'no request ends with a server error because of a concurrent one',
   }),
   needs: { trials: 'a trial that reached its step' },
   check(history) {
@@ -55,7 +61,7 @@ export const compare: Checker = {
     const { serial, tests, problem } = results;
     const settings = history.header.spec.compare || {};
     const findings = createFindings(history);
-    const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly, settings.strict);
+    const isFailing = ({ anomaly }: TrialResult) => isFailingAnomaly(anomaly);
     const usedAllowWaivers: string[] = [];
     const failing = groupByKey(tests.filter(isFailing), (one) => one.subject);
     for (const [subject, failed] of failing) {
@@ -87,7 +93,15 @@ export const compare: Checker = {
       ...(results.borrowedRuns && { borrowedRuns: results.borrowedRuns }),
     });
     const { bookkeeping, varying } = serial;
-    const omissions = [...results.omissions, ...listHiddenUpdates(results), ...listPartlyCompared(results)];
+    const unfaulted = listEarlyOnlyUpdates(results).map(
+      ({ update, source }) => `faults in ${update} before the background work of ${source}`,
+    );
+    const omissions = [
+      ...results.omissions,
+      ...new Set(unfaulted),
+      ...listHiddenUpdates(results),
+      ...listPartlyCompared(results),
+    ];
     const comparison = {
       usedWaivers: [...serial.listUsedWaivers(), ...usedAllowWaivers],
       jobQueues: serial.queues.listUses(),
@@ -115,11 +129,8 @@ function findWidestFailure(failed: readonly TrialResult[], serial: SerialRuns): 
 
 /** What is worth knowing but does not fail, the most important first. */
 export const COMPARISON_NOTES: Readonly<Record<string, string>> = {
-  'error-under-conflict':
-    'a request ended with a server error because of a concurrent one (compare.strict: errors fails that)',
   'error-in-serial-run':
     'a request ended with a server error without a fault and without a concurrent one, which may hide a bug',
-  replies: 'the state was right, but no serial order gives the replies (compare.strict: true fails that)',
   ...Object.fromEntries(
     Object.entries<Judgment>(JUDGMENTS).flatMap(([name, { note }]) => (note ? [[name, note]] : [])),
   ),
@@ -152,7 +163,9 @@ function listPartlyCompared({ eventIndices, serial }: TrialResults): string[] {
     changes.some(({ kind, added }) => kind === 'key' && added.some(({ expires }) => expires === true)),
   );
   return [
-    ...serial.erratic.map((path) => `${path}, which differs between equal serial runs`),
+    ...[...new Set([...serial.erratic, ...serial.replies.erratic])].map(
+      (path) => `${path}, which differs between equal serial runs`,
+    ),
     ...serial.visits.map((path) => `the record of visits in ${path}`),
     ...new Set(serial.noise.choices.map(({ path }) => `the random choice in ${path}`)),
     ...(setsExpiry ? ['how long a key lasts before it expires'] : []),

@@ -76,6 +76,8 @@ test('fails exactly the trials whose state no order of the acknowledged requests
           order: names,
           changes: toRows(observed, 999),
           outcomes: requests.map(({ stopsAfter }) => (stopsAfter === undefined ? 'acknowledged' : 'error')),
+          // This excuses the errors, so that only the state counts.
+          fields: { outlastsClients: true },
         },
       );
       expect(check.verdict).toBe(isAllowed ? 'pass' : 'fail');

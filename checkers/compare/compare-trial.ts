@@ -1,13 +1,13 @@
-import type { CompareSettings, TrialEvent, TrialRequest } from '../../src/history/trials.js';
+import type { TrialEvent, TrialRequest } from '../../src/history/trials.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { isResidue } from './judgments/residue.js';
-import { isSecondSuccessHarmful } from './judgments/two-successes.js';
+import { classifyServerError, findReplyAnomaly, type MatchedRun } from './compare-replies.js';
+import { isExpiringKey, isResidue } from './judgments/residue.js';
 import { LINK_TABLE } from './noise/id-links.js';
 import type { LeftJobs } from './queues/queue-data.js';
 import { isAcknowledged, type SerialRuns } from './serial-runs.js';
 import type { ChangedRow } from './state/rows.js';
 import { keyOfOrder } from './state/run-index.js';
-import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates, toNetState } from './state/states.js';
+import { listChangedCells, listChangedPaths, listRowsOfState, toNetState } from './state/states.js';
 
 /**
  * Compares one trial with the serial runs. A trial is either a race of two requests, or one request that meets a fault. Its state
@@ -17,7 +17,7 @@ import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates, to
  * For example, two withdrawals of 10 race on a balance of 100. If both are acknowledged, the balance must be 80. If one of them
  * times out, it may be 80 or 90.
  *
- * If the state of a race is allowed, its replies are compared next. If a state is not allowed, the trial fails, unless a retry
+ * If the state of a race is allowed, its replies are compared next (compare-replies.ts). If a state is not allowed, the trial fails, unless a retry
  * completes the request or the difference is only residue: a timestamp or a counter that a failed attempt leaves (residue.ts).
  *
  * A trial has several observations if its state was read more than once: when the service had settled, after a long wait (the
@@ -32,31 +32,29 @@ import { listChangedCells, listChangedPaths, listRowsOfState, subtractStates, to
  * says whether a queue may still change the state.
  */
 
-/**
- * The level of each anomaly. `fails` always fails the check, and `note` never does. `errors` fails with `compare.strict: errors`
- * or `true`, and `strict` only with `true`.
- */
+/** The level of each anomaly. One that `fails` fails the check, and a `note` does not. */
 export const ANOMALIES = {
   'no-serial-order': 'fails',
   'not-atomic': 'fails',
   'both-succeeded': 'fails',
-  'error-under-conflict': 'errors',
+  'error-under-conflict': 'fails',
   /** The state is allowed, but no serial run with that state gives the same replies. */
-  replies: 'strict',
+  replies: 'fails',
+  /** Both requests have succeeded where a serial run refuses one, and neither client has gained by that. */
+  'second-success': 'note',
   'refused-under-conflict': 'note',
   /** A fault or a timeout has left the request half done, and sending it again has completed it. */
   'needs-retry': 'note',
   /** A failed attempt has left residue. In this public name and the next, "trace" means residue. */
   'attempt-trace': 'note',
-  /** A request has succeeded although it could not write its residue. */
+  /** A request has succeeded although it could not add to a key that expires. */
   'lost-trace': 'note',
 } as const;
 
 export type Anomaly = keyof typeof ANOMALIES;
 
-export function isFailingAnomaly(anomaly: Anomaly | undefined, strict: CompareSettings['strict']): boolean {
-  const level = anomaly === undefined ? 'note' : ANOMALIES[anomaly];
-  return level === 'fails' || level === strict || (strict === true && level !== 'note');
+export function isFailingAnomaly(anomaly: Anomaly | undefined): boolean {
+  return anomaly !== undefined && ANOMALIES[anomaly] === 'fails';
 }
 
 /** Returns the orders of a trial's one or two requests that omit no acknowledged request. A request that `follows` is never the first. */
@@ -105,14 +103,8 @@ function listChanges(changed: readonly ChangedRow[]): { rows: string[]; cells: s
   };
 }
 
-/** A serial run that has the same state as a trial. */
-interface Match {
-  /** The trial's requests, in the order of the run. */
-  order: TrialRequest[];
-  run: TrialEvent;
-}
-
-function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): Match[] {
+/** Returns the serial runs that have the same state as a trial. */
+function findMatches(trial: TrialEvent, serial: SerialRuns, orders = listAllowedOrders(trial.requests)): MatchedRun[] {
   const hasSameState = (run: TrialEvent) => serial.differenceOf(trial, run).length === 0;
   return orders.flatMap((order) =>
     serial.findWithEarly(order).flatMap((run) => (hasSameState(run) ? { order, run } : [])),
@@ -129,7 +121,6 @@ export function listNeededCompensations(observations: readonly TrialEvent[], ser
 
 /** Returns what is wrong with the trial that has these observations, if anything is. */
 export function findAnomaly(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly | undefined {
-  const { requests, outlastsLock } = observations[0];
   // Early observations count too, because masks that were learned later may show that their state was allowed all along.
   // That does not hold for one with an unfinished job, which may have repeated its work since.
   const final = findFinalObservation(observations);
@@ -137,25 +128,21 @@ export function findAnomaly(observations: readonly TrialEvent[], serial: SerialR
     one === final || (!isAfterResend(one) && listUnfinishedJobs(one, serial).length === 0);
   const matches = observations.filter(counts).flatMap((one) => findMatches(one, serial));
   if (matches.length === 0) return classifyWrongState(observations, serial);
-  if (requests.length < 2) return undefined;
-  const anomaly = findReplyAnomaly(requests, matches, serial);
-  // `outlastsLock` means that the hold was long enough for a lock to expire. That may also make a correct service time out or give
-  // up, so of the replies only two successes count against it.
-  return outlastsLock && anomaly !== 'both-succeeded' ? undefined : anomaly;
+  return observations[0].requests.length < 2 ? undefined : findReplyAnomaly(observations[0], matches, serial);
 }
 
 /**
  * Names the anomaly of a trial whose state equals that of no allowed serial run. Three excuses are tried in turn: a retry has completed
  * the request, the trial only lacks residue, or it only has extra residue. Without an excuse, the anomaly is one that always fails.
  *
- * Suppose that `ship` sets `seen_at` and then inserts a parcel, and that the engine sends it again if it has failed:
+ * Suppose that `ship` counts the call in a rate limiter, sets `seen_at` and then inserts a parcel, and that the engine sends it again if it has failed:
  * - A crash leaves a parcel without its label, and the second `ship` adds the label: `needs-retry`.
- * - The write of `seen_at` is lost, and the service carries on and succeeds: `lost-trace`.
+ * - The count is lost, and the service carries on and succeeds: `lost-trace`.
  * - A crash leaves only `seen_at`, and the second `ship` inserts the parcel: `attempt-trace`.
  * - A crash leaves only `seen_at`, and the second `ship` therefore does nothing: `not-atomic`.
  */
 function classifyWrongState(observations: readonly TrialEvent[], serial: SerialRuns): Anomaly {
-  const { requests, outlastsLock } = observations[0];
+  const { requests } = observations[0];
   const isRace = requests.length > 1;
   const resent = observations.find(isAfterResend);
   const isCompleted = resent !== undefined && findMatches(resent, serial, listCompleteOrders(requests)).length > 0;
@@ -163,7 +150,7 @@ function classifyWrongState(observations: readonly TrialEvent[], serial: SerialR
   if (findMissingResidue(findFinalObservation(observations), serial)) return 'lost-trace';
   if (!leavesHarmlessResidue(observations, serial)) return isRace ? 'no-serial-order' : 'not-atomic';
   const hasServerError = requests.some(({ outcome }) => outcome === 'error');
-  return isRace && hasServerError && !outlastsLock ? 'error-under-conflict' : 'attempt-trace';
+  return (isRace && hasServerError && classifyServerError(observations[0])) || 'attempt-trace';
 }
 
 export function isAfterResend({ stage }: TrialEvent): boolean {
@@ -190,9 +177,9 @@ export function findResidue(
 }
 
 /**
- * Returns the rows that an acknowledged request lacks after a fault has lost one of its statements, if they are all residue.
- * A service may ignore the failure of such a write, as a rate limiter does that fails open. `losesAwaitedStep` means that the
- * request was waiting for the lost statement, so that the service saw it fail.
+ * Returns the rows that an acknowledged request lacks after a fault has lost one of its statements, if they are all residue in keys
+ * that expire. A service may ignore the failure of such a write, as a rate limiter does that fails open. A time in a lasting row, such as
+ * `shipped_at`, must not be lost. `losesAwaitedStep` means that the request was waiting for the lost statement, and so saw it fail.
  */
 export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): ChangedRow[] | undefined {
   if (!trial.losesAwaitedStep || !trial.requests.every(isAcknowledged)) return undefined;
@@ -200,7 +187,7 @@ export function findMissingResidue(trial: TrialEvent, serial: SerialRuns): Chang
   for (const run of serial.find(trial.requests)) {
     // `isResidue` looks at added rows, so the difference is reversed to ask what the serial run has written in addition.
     const missing = serial.differenceOf(trial, run).map((row) => ({ ...row, sign: -row.sign }));
-    if (isResidue(missing, serial.stateOf(run))) return missing;
+    if (missing.every(isExpiringKey) && isResidue(missing, serial.stateOf(run))) return missing;
   }
   return undefined;
 }
@@ -228,37 +215,6 @@ function leavesHarmlessResidue(observations: readonly TrialEvent[], serial: Seri
   // the residue of the failed attempt.
   const resent = observations.find(isAfterResend);
   return resent !== undefined && findResidue(resent, serial, listCompleteOrders(requests)) !== undefined;
-}
-
-/** Compares the replies of a race with those of the serial runs that have its state. */
-function findReplyAnomaly(
-  requests: readonly TrialRequest[],
-  matches: readonly Match[],
-  serial: SerialRuns,
-): Anomaly | undefined {
-  const serialRefusals = matches.map(({ run }) => run.requests.find((request) => !isAcknowledged(request)));
-  // This is the case in which both requests succeeded, although every matching serial run refuses one of them.
-  if (requests.every(isAcknowledged) && serialRefusals.every((refusal) => refusal !== undefined)) {
-    // If both also succeed when the second is sent right after the first's reply, the race is not the cause.
-    if (serial.succeedBackToBack(requests)) return undefined;
-    return isSecondSuccessHarmful(requests, serialRefusals, serial) ? 'both-succeeded' : 'replies';
-  }
-
-  const withSameReplies = matches.filter(({ order, run }) =>
-    order.every((request, i) => hasSameReply(request, run.requests[i], serial)),
-  );
-  if (withSameReplies.some(({ order }) => order.length === requests.length)) return undefined;
-  if (requests.some(({ outcome }) => outcome === 'error')) return 'error-under-conflict';
-  // Every run in `withSameReplies` now omits one of the two requests, which therefore failed only because of the other request.
-  return withSameReplies.length > 0 ? 'refused-under-conflict' : 'replies';
-}
-
-/** A timeout is consistent with any reply. Of a failure, only the outcome is compared. */
-function hasSameReply(request: TrialRequest, serialRequest: TrialRequest, serial: SerialRuns): boolean {
-  if (request.outcome === 'timeout') return true;
-  if (request.outcome !== serialRequest.outcome) return false;
-  if (!isAcknowledged(request)) return true;
-  return subtractStates(serial.replyOf(request), serial.replyOf(serialRequest)).length === 0;
 }
 
 /** A serial run, and the rows by which a trial differs from it. */

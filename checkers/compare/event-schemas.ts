@@ -21,6 +21,7 @@ const listOf = (items: object, limits: object = {}) => ({ type: 'array', items, 
 export function trialEventSchemas(length: number) {
   const eventIndex = { ...COUNT, maximum: length - 1 };
   const rows = listOf({ type: 'object' });
+  const lostClaim = closedRecord({ step: TEXT, writes: listOf(TEXT) });
   const request = closedRecord(
     {
       id: COUNT,
@@ -29,7 +30,7 @@ export function trialEventSchemas(length: number) {
       reply: {},
       events: listOf(eventIndex, { minItems: 2, maxItems: 2 }),
     },
-    { follows: { type: 'boolean' }, overtakes: closedRecord({ id: COUNT, step: TEXT }) },
+    { follows: { type: 'boolean' }, overtakes: closedRecord({ id: COUNT, step: TEXT }, { lostClaim }) },
   );
   const change = closedRecord({ name: TEXT, kind: TEXT, added: rows, removed: rows }, { primaryKey: listOf(TEXT) });
   const common = { number: COUNT, series: COUNT, since: eventIndex, stage: TEXT, changes: listOf(change) };

@@ -14,7 +14,7 @@ import { type MergedObligations, mergeObligations } from '../core/obligations/me
 import { type Obligation, obligate } from '../core/obligations/obligation.js';
 import { RUNS_TO_CONTEST } from './noise/bookkeeping.js';
 import { isUpdateRequest } from './serial-runs.js';
-import { describeTrialReply, formatWaiver, trialResultsOf } from './trial-results.js';
+import { describeTrialReply, formatWaiver, listEarlyOnlyUpdates, trialResultsOf } from './trial-results.js';
 
 /**
  * An obligation is something that a run must have done for its pass to mean anything. If one stays open, the result is
@@ -134,16 +134,23 @@ function requireSeparableChanges(history: History): Obligation[] {
     );
 }
 
-/** A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial. */
+/**
+ * A scenario lists the requests to test with faults as `trials: {breaks: [{do: 'book'}]}`. Each must have at least one trial, unless
+ * another scenario shows that it works only before some background work. No fault can be aimed at it then, which the report states.
+ */
 function requireFaultTrials(history: History): Obligation[] {
   const { breaks = [] }: { breaks?: WrittenRequest[] } = Object(history.header.scenario).trials;
-  return breaks.map((request) => {
+  const results = trialResultsOf(history);
+  const obligateTrial = (subject: string) =>
+    obligate('effect', `"${subject}" has a trial if it can`, 'trials', !isWaived(history, subject));
+  const ofBreaks = breaks.map((request) => {
     const subject = nameTrialSubject([operationOfRequest(request)]);
-    const obligation = obligate('effect', `"${subject}" has a trial`, 'trials', !isWaived(history, subject));
     const why = `"${subject}" had no trial, because the request changed nothing, or had no decoded step for the faults under "tolerates". To do without, add: ${formatWaiver('allow', [subject])}`;
-    const hasTrial = trialResultsOf(history).tests.some((test) => test.subject === subject);
-    return hasTrial ? obligation.met() : obligation.open(why, { cause: 'chance' });
+    const hasTrial = results.tests.some((test) => test.subject === subject);
+    return hasTrial ? obligateTrial(subject).met() : obligateTrial(subject).open(why, { cause: 'chance' });
   });
+  const ofEarly = listEarlyOnlyUpdates(results).map(({ update }) => obligateTrial(nameTrialSubject([update])).met());
+  return [...ofBreaks, ...ofEarly];
 }
 
 export const SERIAL_ADAPTER_ADVICE =

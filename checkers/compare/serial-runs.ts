@@ -12,6 +12,7 @@ import { isUpdate } from '../../src/history/updates.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { listCompensations, listNeedlessCompensations } from './judgments/compensations.js';
 import { listStartRows, omitHarmlessRows } from './judgments/differences.js';
+import { listUnclaimedTables } from './judgments/lost-claims.js';
 import { learnBookkeeping } from './noise/bookkeeping.js';
 import { type ComparedRows, isStoredRow, learnComparedRows } from './noise/compared-rows.js';
 import { learnCounterDuplicates } from './noise/counter-duplicates.js';
@@ -19,12 +20,13 @@ import { learnFutureTimes } from './noise/future-times.js';
 import { learnGeneratedNames } from './noise/generated-names.js';
 import { renumberIds } from './noise/id-counters.js';
 import { learnIdLinks } from './noise/id-links.js';
+import { type ComparedReplies, learnComparedReplies } from './noise/replies.js';
 import { listUncomparedPaths, type UncomparedPath } from './noise/uncompared.js';
-import { learnVariation, type Mask } from './noise/variation.js';
+import type { Mask } from './noise/variation.js';
 import { learnQueueData, type QueueData } from './queues/queue-data.js';
 import { createRowReader } from './state/row-reader.js';
-import { type ChangedRow, flattenChanges, flattenReply, omitPaths } from './state/rows.js';
-import { indexRuns, keyOfOrder, type RunIndex } from './state/run-index.js';
+import { type ChangedRow, flattenChanges, omitPaths } from './state/rows.js';
+import { indexRuns, type RunIndex } from './state/run-index.js';
 import { listChangedPaths, listRowsOfState, type NetState, subtractStates, toNetState } from './state/states.js';
 
 /**
@@ -43,12 +45,11 @@ import { listChangedPaths, listRowsOfState, type NetState, subtractStates, toNet
 export interface SerialRuns {
   /** Returns the runs of these requests in this order. */
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  /** Like `find`, but includes the early runs, except those whose job has ignored a lost claim. */
   findWithEarly: RunIndex['findWithEarly'];
-  /**
-   * Returns whether both requests succeed in some order if the second is sent right after the first's reply, without
-   * waiting for its background work. Trials are not compared with the state of such a run, because that work may race.
-   */
-  succeedBackToBack(pair: readonly TrialRequest[]): boolean;
+  /** Returns those exceptions, each with the tables that its job has written without the claim. */
+  listIgnoredClaims(order: readonly Pick<TrialRequest, 'id'>[]): { run: TrialEvent; tables: string[] }[];
+  findAtStage: RunIndex['findAtStage'];
   settings: CompareSettings;
   /** What known job queues store for themselves, and the jobs that a trial has left in them. */
   queues: QueueData;
@@ -63,8 +64,7 @@ export interface SerialRuns {
   listUnexpectedRoutes(trial: TrialEvent): string[];
   /** Returns the routes of the calls that count as undoing a surplus call of the trial, such as `pay POST /refunds`. */
   listCompensatingRoutes(trial: TrialEvent, run: TrialEvent): string[];
-  /** Returns a reply as a state of one masked row, so that replies are compared in the same way. */
-  replyOf(request: TrialRequest): NetState;
+  replies: ComparedReplies;
   /** Returns whether all requests were acknowledged and have changed more than bookkeeping, even if that is ignored or masked. */
   hasEffect(trial: TrialEvent): boolean;
   /** Set if the same requests did not do the same again, so that nothing can be compared with them. */
@@ -145,8 +145,13 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
     index.restarted.length > 0 ? index.all.map(stateOf) : [],
   );
   const tolerances = { caches, repeatable, startRows };
-  const backToBack = events.filter(({ stage, requests }) => stage === 'back-to-back' && requests.every(isAcknowledged));
-  const succeededOrders = new Set(backToBack.map(({ requests }) => keyOfOrder(requests)));
+  const listIgnoredClaims: SerialRuns['listIgnoredClaims'] = (order) =>
+    index.findWithEarly(order).flatMap((run) => {
+      const [alone] = index.find(run.requests.slice(0, 1));
+      const hasLostClaim = alone !== undefined && run.requests[1]?.overtakes?.lostClaim !== undefined;
+      const tables = hasLostClaim ? listUnclaimedTables(run, stateOf(run), stateOf(alone)) : [];
+      return tables.length > 0 ? { run, tables } : [];
+    });
   const maskedStateOf = (run: TrialEvent) => toNetState(rowsOf(run), mask);
   // A route that serial runs call is part of the normal work, even if `compare.ignore` names it.
   const mayCompensate = (route: string) => !routes.has(route);
@@ -165,8 +170,12 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
 
   return {
     find: index.find,
-    findWithEarly: index.findWithEarly,
-    succeedBackToBack: (pair) => [pair, pair.toReversed()].some((order) => succeededOrders.has(keyOfOrder(order))),
+    findWithEarly(order) {
+      const ignoring = listIgnoredClaims(order).map(({ run }) => run);
+      return index.findWithEarly(order).filter((run) => !ignoring.includes(run));
+    },
+    listIgnoredClaims,
+    findAtStage: index.findAtStage,
     settings,
     queues,
     rowsOf,
@@ -190,7 +199,7 @@ export function studySerialRuns(events: readonly TrialEvent[], system: ComparedS
         .flatMap((route) => listCompensations(trial, run, route, mayCompensate))
         .map(({ table }) => table);
     },
-    replyOf: createReplyReader(index),
+    replies: learnComparedReplies(index, reader.normalize, stateOf),
     hasEffect({ requests, changes }) {
       if (!requests.every(isAcknowledged)) return false;
       const isBookkeeping = (path: string) => bookkeeping.paths.has(path) || idleQueueTables.has(path);
@@ -269,14 +278,6 @@ function createStateReader(
 
   const states = new Map<TrialEvent, NetState>();
   return (trial) => getOrCreate(states, trial, () => readState(trial));
-}
-
-/** Replies have masks of their own. A field that differs between equal runs despite them is omitted. */
-function createReplyReader({ settled }: RunIndex): SerialRuns['replyOf'] {
-  const toRow = ({ operation, reply }: TrialRequest) => flattenReply(operation, reply);
-  const { mask, unsteady } = learnVariation(settled.map((runs) => runs.map(({ requests }) => requests.map(toRow))));
-  const isUnsteady = (path: string) => unsteady.includes(path);
-  return (request) => toNetState(omitPaths([toRow(request)], isUnsteady), mask);
 }
 
 /** Compares the first of several equal runs with each of the others: their outcomes first, and then their states. */

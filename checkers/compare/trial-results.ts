@@ -24,7 +24,7 @@ import {
 } from './compare-trial.js';
 import { trialEventSchemas } from './event-schemas.js';
 import type { LeftJobs } from './queues/queue-data.js';
-import { type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
+import { isAcknowledged, type SerialRuns, studySerialRuns, type Unsteadiness } from './serial-runs.js';
 
 /**
  * Reads the trials of a history, and gives each a result. A trial passes, has an anomaly, or has a problem, which means
@@ -102,6 +102,15 @@ export const trialResultsOf = oncePerHistory((history): TrialResults => {
   return { eventIndices, serial, tests, ...summary, problem };
 });
 
+/** Returns the updates that succeed before the background work of the request that they follow (`source`), but not after it. */
+export function listEarlyOnlyUpdates({ eventIndices, serial }: TrialResults): { update: string; source: string }[] {
+  return [...eventIndices.keys()].flatMap(({ test, requests: [first, second] }) => {
+    if (test !== undefined || !second?.follows || !second.overtakes || !isAcknowledged(second)) return [];
+    const isRefusedLater = serial.find([first, second.overtakes]).every((run) => !isAcknowledged(run.requests[1]));
+    return isRefusedLater ? { update: second.operation, source: first.operation } : [];
+  });
+}
+
 /** Returns the events of one kind with their indices, or only a problem if any of them is malformed. */
 function readEvents<Body>(
   history: History,
@@ -135,7 +144,7 @@ function decideTrial(
   const problem = final.problem ?? round.problem;
   if (problem === STEP_NOT_REACHED) return { problem };
   const anomaly = findAnomaly(observations, serial);
-  const isSuspect = isFailingAnomaly(anomaly, serial.settings.strict);
+  const isSuspect = isFailingAnomaly(anomaly);
   if (problem !== undefined) return { problem, isSuspect };
   // A dead service changes nothing, so its trials would match the serial run without requests. So a trial counts only if a
   // serial run has followed it.

@@ -109,7 +109,7 @@ export interface ComparisonFacts {
 }
 
 /** The kinds of note that are warnings, because a request ended with a server error. */
-export const SERVER_ERROR_NOTES: readonly string[] = ['error-under-conflict', 'error-in-serial-run'];
+export const SERVER_ERROR_NOTES: readonly string[] = ['error-in-serial-run'];
 
 /** Returns each such kind with its operations and pairs. */
 export function listServerErrorNotes(checks: readonly Verdict[]): [kind: string, subjects: string[]][] {

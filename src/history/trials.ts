@@ -12,6 +12,7 @@ export interface CompareSettings {
   ignore?: string[];
   allow?: string[];
   repeatable?: string[];
+  /** Only `true` has an effect. */
   strict?: boolean | 'errors';
 }
 
@@ -37,12 +38,22 @@ export interface TrialEvent {
    * - `late`: a long wait has followed.
    * - `resent`: the request has been sent again.
    * - `back-to-back`: the second request was sent without waiting for the background work of the first.
+   * - `during-work`: the second request was sent while that work was held before a write.
    * - `restarted`: the run has a crash, but no request.
    * - `idle`: the run has neither, and lasts long enough for the members' own timers to fire.
    * - `slowed`: the members' own requests were delayed.
    * - `controlled`: it is no run, and only states the result of the control runs so far, as `noise`.
    */
-  stage: 'settled' | 'late' | 'resent' | 'back-to-back' | 'restarted' | 'idle' | 'slowed' | 'controlled';
+  stage:
+    | 'settled'
+    | 'late'
+    | 'resent'
+    | 'back-to-back'
+    | 'during-work'
+    | 'restarted'
+    | 'idle'
+    | 'slowed'
+    | 'controlled';
   noise?: KnownNoise;
   /** How the stores differ from the state in which the trial began. */
   changes: StoreChange[];
@@ -123,7 +134,15 @@ export interface TrialRequest {
    * Set in an early run: a serial run in which this request has ended before the background work of the first one went on. `id` is the
    * request's usual number, and `step` names the statement or command that the work was to send next.
    */
-  overtakes?: { id: number; step: string };
+  overtakes?: { id: number; step: string; lostClaim?: LostClaim };
+}
+
+/** A write of a job that has changed nothing in an early run, after which the job has made all of its usual writes. */
+export interface LostClaim {
+  /** Such as `UPDATE orders`. */
+  step: string;
+  /** The tables, keys and routes of stubs that the job has then written. */
+  writes: string[];
 }
 
 /** The body of the event `trials`, which follows the last trial. */

@@ -3,6 +3,7 @@ import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
 import { clipWireText } from '../../../src/history/traffic/masking.js';
 import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
+import { joinWithAnd } from '../../../src/support/format-text.js';
 import { SECRET_MASK } from '../../../src/support/seen-secrets.js';
 import { type Diagnosis, failingStep, step } from '../../core/findings.js';
 import type { Verdict, Violation } from '../../core/verdict.js';
@@ -10,7 +11,7 @@ import type { ComparedRun, ComparisonDetails, StateDifference } from '../../core
 import { formatReportedErrorRow } from '../../diagnosis/error-rows.js';
 import { findFinalObservation, listNearestRuns } from '../compare-trial.js';
 import { LINK_TABLE } from '../noise/id-links.js';
-import { isAcknowledged } from '../serial-runs.js';
+import { isAcknowledged, type SerialRuns } from '../serial-runs.js';
 import type { ChangedRow } from '../state/rows.js';
 import { listChangedPaths, listDuplicatedRows } from '../state/states.js';
 import { describeTrialReply, formatWaiver, type TrialResult, type TrialResults } from '../trial-results.js';
@@ -86,7 +87,7 @@ export function explainFinding(
     waiver: formatWaiver('allow', [result.subject]),
   };
   const diagnosis: Diagnosis = [
-    `${describeAnomaly(result, history)}. ${describeSerialRun(details.serial[0], 1)}`,
+    `${describeAnomaly(result, history)}. ${describeIgnoredClaim(trial, serial)}${describeSerialRun(details.serial[0], 1)}`,
     ...details.trial.requests.map((one) => step(`${one.name} ${one.arguments} ${one.reply}`, ...one.events)),
     ...details.serial.map((run) =>
       failingStep(describeSerialRun(run, MAX_STATED_DIFFERENCES), eventIndices.get(trial)),
@@ -153,7 +154,17 @@ function describeAnomaly(result: TrialResult, history: History): string {
     : `${firstName} and ${secondName} ran concurrently (${test!.name})`;
   if (anomaly === 'no-serial-order') return `${race}, and left a state that no serial order gives`;
   if (anomaly === 'both-succeeded') return `${race}, and both succeeded where a serial run refuses one`;
-  return `${race}, and ${anomaly === 'replies' ? 'got replies that no serial order gives' : 'one ended with an error'}`;
+  return `${race}, and ${anomaly === 'replies' ? 'got replies that no serial order gives' : 'one ended with a server error'}`;
+}
+
+/** Returns a sentence with a trailing space if the trial has the state of an early run whose job has ignored a lost claim, and otherwise ''. */
+function describeIgnoredClaim(trial: TrialEvent, serial: SerialRuns): string {
+  const ignored = [trial.requests, trial.requests.toReversed()]
+    .flatMap(serial.listIgnoredClaims)
+    .find(({ run }) => serial.differenceOf(trial, run).length === 0);
+  if (ignored === undefined) return '';
+  const [{ operation }, { overtakes }] = ignored.run.requests;
+  return `The job of ${operation} changed nothing with ${overtakes!.lostClaim!.step}, but still wrote to ${joinWithAnd(ignored.tables)}. `;
 }
 
 type SerialRun = ComparisonDetails['serial'][number];

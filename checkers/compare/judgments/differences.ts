@@ -91,7 +91,7 @@ function omitStartRows(difference: readonly ChangedRow[], startRows: NetState): 
 }
 
 /** A statement may name a table with or without its schema, and in any case. */
-function isSameTable(a: string, b: string): boolean {
+export function isSameTable(a: string, b: string): boolean {
   const [first, second] = [a, b].map((name) => name.split('.').at(-1)!.toLowerCase());
   return first === second;
 }

@@ -112,9 +112,9 @@ describe('a time in a row that existed', () => {
   });
 
   test.each([
-    ['the present', 0, 'pass'],
-    ['the end of a subscription', 720 * HOUR_MS, 'fail'],
-  ])('that an acknowledged request has lost is harmless only if it is not ahead: %s', (_name, aheadMs, expected) => {
+    ['the present', 0],
+    ['the end of a subscription', 720 * HOUR_MS],
+  ])('fails if an acknowledged request has lost it: %s', (_name, aheadMs) => {
     const store = (number: number) => update('users', { at: null }, { at: timeOf(number + aheadMs / 1000) });
     const { verdict } = checkModelTrial(
       (order, number) => ({
@@ -123,7 +123,7 @@ describe('a time in a row that existed', () => {
       }),
       { order: ['pay'], changes: [payment], fields: { losesAwaitedStep: true } },
     );
-    expect(verdict).toBe(expected);
+    expect(verdict).toBe('fail');
   });
 
   test('is a note that names the column, if a refused request of a race leaves it', () => {

@@ -45,7 +45,7 @@ export function isResidueInTable(rows: readonly ChangedRow[], written: NetState)
   return rows.every(isExpiringKey) ? onlyCountsUp(rows) : onlySetsTimes(rows);
 }
 
-function isExpiringKey({ source, cells }: ChangedRow): boolean {
+export function isExpiringKey({ source, cells }: ChangedRow): boolean {
   return source.kind === 'key' && cells.some(({ column, value }) => column === 'expires' && value === true);
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../../../test/support/fake-service/program.js';
 import { compareFakeService, createFakeScenario } from '../../../test/support/fake-service/run-fake.js';
 import { createStatement } from '../../../test/support/fake-service/script-model.js';
-import { exactlyOnce } from '../../../test/support/fake-service/services.js';
+import { createClaimService, createProgressService, exactlyOnce } from '../../../test/support/fake-service/services.js';
 import { checkModelTrial, type ModelOutcome } from '../../../test/support/history/trial-histories.js';
 import { JUDGMENTS, type Judgment, type JudgmentName } from './table.js';
 
@@ -216,14 +216,9 @@ function succeedingTwice(repeatsBackToBack: boolean): Check {
   return model(serially, { order: ['pay', 'earn'], changes: [credit(5)] }, { repeatsBackToBack });
 }
 
-/** A server error under conflict fails only in strict mode. */
 function givingUp(fields: Partial<TrialEvent>): Check {
   const serially = (order: string[]) => ({ changes: [credit(5 * order.filter((name) => name !== 'read').length)] });
-  return model(
-    serially,
-    { order: ['pay', 'earn'], outcomes: ['acknowledged', 'error'], changes: [credit(5)], fields },
-    { settings: { strict: 'errors' } },
-  );
+  return model(serially, { order: ['pay', 'earn'], outcomes: ['acknowledged', 'error'], changes: [credit(5)], fields });
 }
 
 const leavingJobIn = (key: string, ...done: StoreChange[]) =>
@@ -240,15 +235,23 @@ function counting(usesLock: boolean): Check {
   });
 }
 
-function redirectingAfterErrorTo(page: string, describe = (path: string): string | null => `See ${path}`): Check {
+function redirectingAfterErrorTo(page: string): Check {
   return fake(FAULTS, function* () {
     try {
       yield* add('total', 5);
-      return { status: 302, body: describe('/thanks') };
+      return { status: 302, headers: { location: '/thanks' } };
     } catch {
-      return { status: 302, body: describe(page) };
+      return { status: 302, headers: { location: page } };
     }
   });
+}
+
+function showingProgress(usesJob: boolean): Check {
+  return () => compareFakeService(createProgressService(usesJob), createFakeScenario(['pay', 'show']));
+}
+
+function afterLostClaim(finish: () => FakeTask<unknown>): Check {
+  return () => compareFakeService(createClaimService(finish), createFakeScenario(['pay', 'cancel'], { follows: true }));
 }
 
 const CASES: Record<JudgmentName, Case> = {
@@ -300,8 +303,14 @@ const CASES: Record<JudgmentName, Case> = {
     noted: 'pay + fault in hits',
     accused: failingOpen(createFakeScenario(['pay'], { first: 'lost request INCRBY hits' })),
   },
-  'second-success': { spared: claiming(() => 1), accused: claiming(({ generateId }) => generateId()) },
+  'second-success': {
+    spared: claiming(() => 1),
+    noted: 'pay + pay',
+    accused: claiming(({ generateId }) => generateId()),
+  },
   'back-to-back': { spared: succeedingTwice(true), accused: succeedingTwice(false) },
+  'during-work': { spared: showingProgress(true), accused: showingProgress(false) },
+  'lost-claim': { spared: afterLostClaim(() => remove('job')), accused: afterLostClaim(() => add('parcels', 1)) },
   'refusal-in-body': {
     spared: replyingToLoser({ status: 200, body: { errors: [{ message: 'conflict' }] } }),
     accused: replyingToLoser({ status: 200 }),
@@ -347,10 +356,6 @@ test('a first time in a row with an old address is no visit', () => {
 
 test('a visit that is all of the work is compared', () => {
   expect(paying(() => [insert('visits', { ip: '127.0.0.1' })])().verdict).toBe('fail');
-});
-
-test('a redirect that does not show where it leads is no evidence of a lost write', () => {
-  expect(redirectingAfterErrorTo('/sorry', () => null)().verdict).toBe('pass');
 });
 
 test('a redirect remains an acknowledgment if only a lost count of attempts is missing', () => {

@@ -112,20 +112,31 @@ export const JUDGMENTS = {
     hides: 'A lost record of consent',
   },
   'lost-trace': {
-    rule: 'A request may succeed although such a write was lost, if it was waiting for that write',
+    rule: 'A request may succeed although its count or entry in a key that expires was lost, if it was waiting for that write',
     spares: 'A rate limiter that fails open',
-    hides: 'A lost `shipped_at`',
-    note: 'a request succeeded although it could not write a time or an expiring count there (compare.strict: true fails that)',
+    hides: 'Lost credits in a key that expires',
+    note: 'a request succeeded although it could not write an expiring count there (compare.strict: true fails that)',
   },
   'second-success': {
-    rule: 'Both requests may succeed where a serial run refuses one, unless they ask for different things, each gets an ID of its own, or one changes a number or stores a generated value or one from `given`. If every refusal is "not found", only the IDs and the number count',
-    spares: 'Two cancellations',
-    hides: 'Two winners of a prize that is only a flag',
+    rule: 'Two equal requests may both succeed where a serial run refuses one, if their replies have no data, and neither changes a number or stores a generated value or one from `given`. If every refusal is "not found", any two may, unless each gets an ID of its own or the deleted data, or one changes a number',
+    spares: 'Two cancellations, or two deletions',
+    hides: 'Two winners of a prize that is only a flag, and that only the status announces',
+    note: 'both requests succeeded where a serial run refuses one, but the state was right and neither client gained anything (compare.strict: true fails that)',
   },
   'back-to-back': {
     rule: 'Both may also succeed if they do so one right after the other',
     spares: 'A job can be cancelled until a worker takes it',
     hides: 'A check that runs only in the background',
+  },
+  'during-work': {
+    rule: "A race may get the replies of a run in which the second request follows the first one's reply, while its background work is held before a write",
+    spares: 'A read shows an order as pending until a job has handled it',
+    hides: 'A read between two writes of a job that belong in one transaction',
+  },
+  'lost-claim': {
+    rule: 'A job whose conditional write changes nothing has given up if it then omits a usual write, inserts other values, or only updates what it or its request has written before',
+    spares: 'A job marks itself as done, or logs that it has skipped the order',
+    hides: 'A job that ships before its claim, or that ships anyway and only omits the mail',
   },
   'refusal-in-body': {
     rule: 'A reply below 400 is a refusal if it has `errors`, `error` or `ok: false`, and the request has none of them when it runs alone',
@@ -133,13 +144,12 @@ export const JUDGMENTS = {
     hides: 'A success with a warning, whose write is lost',
   },
   'other-redirect': {
-    rule: 'After a fault, a redirect is a refusal unless its recorded reply shows that it leads where it does in the serial runs, or the state agrees',
+    rule: 'A redirect is a refusal if its `Location` or its body is not that of a serial run, unless the state agrees with a success',
     spares: 'A form that redirects to an error page',
-    hides:
-      'A lost write behind a second page of success, or behind an empty redirect whose `Location` no reference names',
+    hides: 'A lost write behind a second page of success',
   },
   'expired-lock': {
-    rule: 'If a hold may have outlasted a lock, only the state and two successes count',
+    rule: 'If a hold may have outlasted a lock or the clients, a request may end with a server error',
     spares: 'The holder of an expired lock gives up',
     hides: 'A server error at that moment',
   },

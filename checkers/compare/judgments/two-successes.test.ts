@@ -56,7 +56,34 @@ describe('two successes', () => {
       claimingWith(() => 1),
       RACE,
     );
-    expect([verdict, notes]).toEqual(['pass', { replies: ['pay + pay'] }]);
+    expect([verdict, notes]).toEqual(['pass', { 'second-success': ['pay + pay'] }]);
+  });
+
+  test('fail if both clients are told of a prize, although it is only a flag', () => {
+    const awarding: FakeService = {
+      *pay() {
+        if (yield* get('awarded')) return 409;
+        yield* set('awarded', 1);
+        return { status: 200, body: { prize: 'bike' } };
+      },
+    };
+    expect(compareFakeService(awarding, RACE).rule).toBe('both-succeeded');
+  });
+
+  test.each([
+    ['get its content', (job: number) => ({ job }), 'fail'],
+    ['only get a confirmation', () => ({ message: 'deleted' }), 'pass'],
+  ])('of a deletion whose clients %s', (_name, describe, verdict) => {
+    const taking: FakeService = {
+      deposit: () => set('job', 4242),
+      *pay() {
+        const job = yield* get('job');
+        if (!job) return 404;
+        yield* remove('job');
+        return { status: 200, body: describe(job) };
+      },
+    };
+    expect(compareFakeService(taking, createFakeScenario(['pay', 'pay'], {}, ['deposit'])).verdict).toBe(verdict);
   });
 });
 
@@ -83,32 +110,63 @@ describe('an error in the body of a reply with status 200', () => {
   });
 });
 
-test('"strict: errors" fails a server error under conflict, but no other note', () => {
-  const strict = createFakeScenario(['pay', 'pay'], { compare: { strict: 'errors' } });
-  expect(compareFakeService(losingWith(500), RACE)).toMatchObject({
-    verdict: 'pass',
-    notes: { 'error-under-conflict': ['pay + pay'] },
-  });
-  expect(compareFakeService(losingWith(500), strict).rule).toBe('error-under-conflict');
-  expect(compareFakeService(losingWith(409), strict).verdict).toBe('pass');
-  expect(
-    compareFakeService(
-      claimingWith(() => 1),
-      strict,
-    ),
-  ).toMatchObject({ verdict: 'pass', notes: { replies: ['pay + pay'] } });
+test('the loser of a race may be refused, but must not get a server error', () => {
+  expect(compareFakeService(losingWith(500), RACE).rule).toBe('error-under-conflict');
+  expect(compareFakeService(losingWith(409), RACE).verdict).toBe('pass');
 });
 
-test('a server error in a serial run is a note, even with "strict: errors"', () => {
+test('the loser of a race may be redirected to an error page, but not to the page of success', () => {
+  const redirectingTo = (location: string): FakeService => ({
+    *pay(member) {
+      const hasLost = (yield* losingWith(409).pay(member)) === 409;
+      return { status: 303, headers: { location: hasLost ? location : '/thanks' } };
+    },
+  });
+  expect(['/busy', '/thanks'].map((page) => compareFakeService(redirectingTo(page), RACE).verdict)).toEqual([
+    'pass',
+    'fail',
+  ]);
+});
+
+test('a read must not miss data that an update only replaces', () => {
+  const replacing: FakeService = {
+    protocol: 'postgresql',
+    deposit: () => set('name', 1),
+    *pay() {
+      yield* remove('name');
+      yield* set('name', 2);
+    },
+    *show() {
+      return (yield* get('name')) ? 200 : 404;
+    },
+  };
+  expect(compareFakeService(replacing, createFakeScenario(['pay', 'show'], {}, ['deposit'])).rule).toBe('replies');
+});
+
+test('"ignore" can name a field of a reply', () => {
+  const rereading: FakeService = {
+    *pay() {
+      yield* add('total', 5);
+      return { status: 200, body: { total: yield* get('total') } };
+    },
+  };
+  expect(compareFakeService(rereading, RACE).rule).toBe('replies');
+  const ignore = ['reply of pay.body.total'];
+  expect(compareFakeService(rereading, createFakeScenario(['pay', 'pay'], { compare: { ignore } }))).toMatchObject({
+    verdict: 'pass',
+    usedWaivers: ignore,
+  });
+});
+
+test('a server error in a serial run is a note', () => {
   const refusingWith = (status: number): FakeService => ({
     *pay() {
       return (yield* setIfAbsent('paid', 1)) ? 200 : status;
     },
   });
-  const strict = createFakeScenario(['pay', 'pay'], { compare: { strict: 'errors' } });
-  expect(compareFakeService(refusingWith(500), strict)).toMatchObject({
+  expect(compareFakeService(refusingWith(500), RACE)).toMatchObject({
     verdict: 'pass',
     notes: { 'error-in-serial-run': ['pay + pay'] },
   });
-  expect(compareFakeService(refusingWith(409), strict).text).toBe('pass');
+  expect(compareFakeService(refusingWith(409), RACE).text).toBe('pass');
 });

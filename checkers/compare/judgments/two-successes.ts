@@ -1,9 +1,10 @@
 import type { TrialEvent, TrialRequest } from '../../../src/history/trials.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { sum } from '../../../src/support/numbers.js';
+import { toReplyRow } from '../noise/replies.js';
 import { ID_MASK, VALUE_MASK } from '../noise/variation.js';
 import type { SerialRuns } from '../serial-runs.js';
-import { type Cell, type CellValue, flattenReply, KEY_COLUMN, pathOfCell } from '../state/rows.js';
+import { type Cell, type CellValue, isKeyCell, KEY_COLUMN, pathOfCell } from '../state/rows.js';
 import { listChangedCells, listRowsOfState } from '../state/states.js';
 
 /**
@@ -16,8 +17,10 @@ import { listChangedCells, listRowsOfState } from '../state/states.js';
  * - Each got an ID of its own, such as a ticket code.
  * - A request changes a number, such as a balance. Both clients were then paid, but the balance shows only one payment.
  * - A request stores a value that has one owner, such as the holder of a seat.
+ * - A reply has data, such as a prize. A serial run gives that to only one client.
  *
- * The first and the last sign do not count if every refusal is "not found", as after a deletion.
+ * If every refusal is "not found", as after a deletion, different requests and owned values do not count. Of a reply, only data from the
+ * deleted row then counts, as when two clients take one job from a queue.
  *
  * `refusals` are the refused requests of those serial runs. Equal requests have the same `id`. A generated value is one that differs
  * between equal runs, and is recognized by its mask. In a run's state, a row has the sign 1 if it was added, and -1 if it was removed.
@@ -30,7 +33,8 @@ export function isSecondSuccessHarmful(
   // "Not found" means that the other request has deleted the row, or has yet to create it. Any other refusal means that it has taken
   // something.
   const isTaken = refusals.some(({ outcome }) => outcome !== 'not-found');
-  if (a.id !== b.id && isTaken) return true;
+  if (isTaken && (a.id !== b.id || [a, b].some((one) => listReplyData(one, serial).length > 0))) return true;
+  if (!isTaken && a.id === b.id && [a, b].every((one) => returnsDeletedData(one, serial))) return true;
   const first = listIdsInReply(a, serial).join();
   const second = listIdsInReply(b, serial).join();
   if (first !== '' && second !== '' && first !== second) return true;
@@ -42,10 +46,34 @@ const isGenerated = (value: CellValue) => [ID_MASK, VALUE_MASK].some((mask) => S
 
 /** Returns the real values of the IDs in a reply. Other masked values, such as durations, give a client nothing. */
 function listIdsInReply(request: TrialRequest, serial: SerialRuns): unknown[] {
-  const masked = listRowsOfState(serial.replyOf(request)).flatMap(({ cells }) => cells);
+  const masked = listRowsOfState(serial.replies.stateOf(request)).flatMap(({ cells }) => cells);
   const generated = masked.filter(({ value }) => String(value).includes(ID_MASK));
-  const { cells } = flattenReply(request.operation, request.reply);
+  const { cells } = toReplyRow(request);
   return cells.flatMap(({ column, value }) => (generated.some((one) => one.column === column) ? value : []));
+}
+
+/** Returns the compared fields of a reply, apart from its status and its headers. */
+function listReplyData(request: TrialRequest, serial: SerialRuns): Cell[] {
+  const cells = listRowsOfState(serial.replies.stateOf(request)).flatMap((row) => row.cells);
+  return cells.filter(({ column }) => column !== 'status' && !column.startsWith('headers.'));
+}
+
+/** The key of the row does not count, because the client has usually named it. Nor does a flag, which is easily equal by chance. */
+function returnsDeletedData(request: TrialRequest, serial: SerialRuns): boolean {
+  const returned = toReplyRow(request).cells.flatMap(({ column, value }) => (column === 'status' ? [] : `${value}`));
+  return serial.find([request]).some((run) => {
+    const tables = [...groupByKey(serial.rowsOf(run), ({ table }) => table).values()];
+    const shrunk = tables.filter((rows) => sum(rows.map(({ sign }) => sign)) < 0);
+    return shrunk.some((rows) =>
+      listChangedCells(rows).some(
+        (cell) =>
+          cell.count < 0 &&
+          typeof cell.value !== 'boolean' &&
+          !isKeyCell(rows[0], cell) &&
+          returned.includes(`${cell.value}`),
+      ),
+    );
+  });
 }
 
 /** Returns the changes of each table in which a run has replaced rows, and has neither added nor removed any. */

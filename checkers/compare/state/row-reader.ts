@@ -12,6 +12,8 @@ import { type Cell, type ChangedRow, isReplyCell, omitPaths } from './rows.js';
  */
 export interface RowReader {
   readRows(trial: TrialEvent): ChangedRow[];
+  /** Treats other rows in the same way, such as those of replies. */
+  normalize(rows: ChangedRow[]): ChangedRow[];
   /** Returns the entries of `compare.ignore` that have matched something so far. */
   listUsedPatterns(): string[];
 }
@@ -43,8 +45,10 @@ export function createRowReader(
     return { ...row, cells: cells.map(hideMember) };
   }
 
+  const normalize = (rows: ChangedRow[]) => omitPaths(rows, isIgnored).map(normalizeRow);
   return {
-    readRows: (trial) => getOrCreate(rowsByTrial, trial, () => omitPaths(flatten(trial), isIgnored).map(normalizeRow)),
+    normalize,
+    readRows: (trial) => getOrCreate(rowsByTrial, trial, () => normalize(flatten(trial))),
     listUsedPatterns: () => [...new Set([...patternsByPath.values()].flat())],
   };
 }

@@ -15,6 +15,11 @@ export interface RunIndex {
   find(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
   /** Like `find`, but includes the early runs, in which the second request precedes the background work of the first. */
   findWithEarly(order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
+  /**
+   * Returns the runs of this order in which the second request was sent before the background work of the first had ended. Only their
+   * replies are of use, because that work may race.
+   */
+  findAtStage(stage: 'back-to-back' | 'during-work', order: readonly Pick<TrialRequest, 'id'>[]): TrialEvent[];
   /** For each order of requests, the observations that were made when the service had settled. */
   settled: TrialEvent[][];
   /** For each order of requests, the observations that were made after a long wait. */
@@ -48,6 +53,7 @@ export function indexRuns(events: readonly TrialEvent[]): RunIndex {
     all,
     find: (order) => byOrder.get(keyOfOrder(order)) ?? [],
     findWithEarly: (order) => byUsualOrder.get(keyOfOrder(order)) ?? [],
+    findAtStage: (stage, order) => groupByOrder(atStage(events, stage)).get(keyOfOrder(order)) ?? [],
     settled: listGroups('settled'),
     late: listGroups('late'),
     slowed: [...groupByOrder(atStage(events, 'slowed')).values()],

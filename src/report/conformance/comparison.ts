@@ -28,7 +28,7 @@ export interface ComparisonSummary extends Omit<ComparisonFacts, 'usedWaivers'> 
   otherFindings?: string[];
   /** Sentences on the failures that did not repeat on new members, and therefore do not count. */
   unrepeated: string[];
-  /** One trial for each pair or operation with a warning about a server error. */
+  /** One serial run for each operation with a warning about a server error. */
   serverErrors: ServerError[];
   /** `matched` is absent if it matched nothing, but a trial that it may match did not run. */
   waivers: { key: (typeof WAIVER_KEYS)[number]; entry: string; matched?: boolean }[];
@@ -180,7 +180,7 @@ export function listComparisonSections({
     ...SERVER_ERROR_NOTES.map((kind) => {
       const own = serverErrors.filter((one) => one.kind === kind);
       return {
-        heading: `WARNING, server errors ${kind === 'error-under-conflict' ? 'under conflict' : 'in serial runs'}`,
+        heading: 'WARNING, server errors in serial runs',
         items: [
           ...(notes[kind] ? [toNote([kind, notes[kind]])] : []),
           ...own.map(({ subject, summary, exception, statements }, i) => ({

@@ -51,8 +51,6 @@ export function listDataFindings(checks: readonly Verdict[], history?: History):
 export function listFailingTrials(history: History): (TrialResult & { id: string })[] {
   const settings = history.header.spec.compare || {};
   return trialResultsOf(history)
-    .tests.filter(
-      ({ anomaly, subject }) => isFailingAnomaly(anomaly, settings.strict) && !findWaiver(settings, subject),
-    )
+    .tests.filter(({ anomaly, subject }) => isFailingAnomaly(anomaly) && !findWaiver(settings, subject))
     .map((trial) => ({ ...trial, id: findingIdOf('compare', { rule: trial.anomaly!, name: trial.subject }) }));
 }

@@ -20,12 +20,23 @@ const count = (total: number): ModelOutcome => ({
 });
 
 /** The second request of the trial ends with an error. An earlier trial has printed another exception. */
-function failUnderConflict(strict = false, hasTimes = true) {
-  const { history, check } = checkModelTrial(
-    (order) => count(order.filter((name) => name !== 'read').length),
-    { order: ['pay', 'earn'], ...count(1), outcomes: ['acknowledged', 'error'], replies: [{}, { status: 500 }] },
-    { settings: { strict } },
-  );
+function failUnderConflict() {
+  const { history, check } = checkModelTrial((order) => count(order.filter((name) => name !== 'read').length), {
+    order: ['pay', 'earn'],
+    ...count(1),
+    outcomes: ['acknowledged', 'error'],
+    replies: [{}, { status: 500 }],
+  });
+  return { history, checks: [check], ...observeFirstError(history) };
+}
+
+/** The second of two payments always ends with an error. */
+function failInSerialRun(hasTimes = true) {
+  const serially = (order: string[]): ModelOutcome => ({
+    ...count(Math.min(1, order.filter((name) => name !== 'read').length)),
+    outcomes: ['acknowledged', 'error'],
+  });
+  const { history, check } = checkModelTrial(serially, { order: ['pay', 'pay'], ...serially(['pay']) });
   return { history, checks: [check], ...observeFirstError(history, hasTimes) };
 }
 
@@ -55,8 +66,8 @@ function observeFirstError(history: History, hasTimes = true) {
 
 const toReport = (checks: Verdict[]) => ({ ...sampleReport(), checks, unmet: [], verdict: checks[0].verdict });
 
-test('a warning has the exception and the statements of its own trial, as masked text', () => {
-  const { history, checks, logs, traffic } = failUnderConflict();
+test('a warning has the exception and the statements of its own run, as masked text', () => {
+  const { history, checks, logs, traffic } = failInSerialRun();
   const report = {
     ...toReport(checks),
     asExpected: true,
@@ -65,7 +76,7 @@ test('a warning has the exception and the statements of its own trial, as masked
   const summary = summarizeComparison({ settings: {}, scenarios: [], isWholeSuite: true }, [{ number: 1, report }], []);
   const [section] = listComparisonSections(summary);
   expect(section.items[1]).toEqual({
-    text: 'earn + pay: In the trial "at once", earn returned {"status":500}.',
+    text: 'pay: In the serial run "pay, then pay", pay returned {}.',
     lines: [
       expect.stringMatching(/^n1 prints: Error: <b>duplicate.* \(at server.js:6\)$/),
       expect.stringContaining('INSERT INTO users VALUES (1) ⇒ ERROR 23505'),
@@ -81,31 +92,14 @@ test('a warning has the exception and the statements of its own trial, as masked
 });
 
 test('a log without times is quoted with a caveat', () => {
-  const { history, checks, logs } = failUnderConflict(false, false);
+  const { history, checks, logs } = failInSerialRun(false);
   expect(explainServerErrors(history, checks, logs, undefined)[0].exception).toContain('perhaps in another trial');
 });
 
-test('a finding under strict has both on its screen', () => {
-  const { history, checks, logs, traffic } = failUnderConflict(true);
+test('a finding has both on its screen', () => {
+  const { history, checks, logs, traffic } = failUnderConflict();
   const explanations = explainChecks(history, checks, logs, traffic);
   const text = renderTerminalReport({ ...toReport(checks), explanations }, history);
   expect(text).toMatch(/ERROR 23505.*prints: Error: <b>duplicate|prints: Error: <b>duplicate.*ERROR 23505/s);
   expect(explainServerErrors(history, checks, logs, traffic)).toEqual([]);
-});
-
-test('an error in a serial run is explained too', () => {
-  const serially = (order: string[]): ModelOutcome => ({
-    ...count(Math.min(1, order.filter((name) => name !== 'read').length)),
-    outcomes: ['acknowledged', 'error'],
-  });
-  const { history, check } = checkModelTrial(serially, { order: ['pay', 'pay'], ...serially(['pay']) });
-  check.coverage.comparison!.notes = { 'error-in-serial-run': ['pay'] };
-  const { logs, traffic } = observeFirstError(history);
-  expect(explainServerErrors(history, [check], logs, traffic)).toMatchObject([
-    {
-      summary: 'In the serial run "pay, then pay", pay returned {}.',
-      exception: expect.stringContaining('duplicate'),
-      statements: [expect.stringContaining('ERROR 23505')],
-    },
-  ]);
 });

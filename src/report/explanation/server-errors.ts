@@ -1,8 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
-import { explainFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { describeTrialReply, trialResultsOf } from '../../../checkers/compare/trial-results.js';
 import { listServerErrorNotes, type Verdict } from '../../../checkers/core/verdict.js';
-import type { ComparedRun, ComparisonDetails } from '../../../checkers/core/violation-details.js';
+import type { ComparedRun } from '../../../checkers/core/violation-details.js';
 import type { History } from '../../history/history.js';
 import { maskReportText, rememberHistorySecrets } from '../../history/output-masking.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
@@ -18,13 +17,13 @@ import { type ExplanationStep, formatStepText, RELEVANCE } from './step.js';
 import { groupTraffic } from './traffic/traffic-story.js';
 import { describeComparedRun } from './traffic/trial-lines.js';
 
-/** The trial behind a warning about a server error. Its texts are masked, and escaped for a terminal. */
+/** The serial run behind a warning about a server error. Its texts are masked, and escaped for a terminal. */
 export interface ServerError {
   /** The kind of note. */
   kind: string;
-  /** The pair or the operation. */
+  /** The operation. */
   subject: string;
-  /** A sentence on the trial and the reply. */
+  /** A sentence on the run and the reply. */
   summary: string;
   /** A sentence on what a member printed. */
   exception: string;
@@ -36,7 +35,7 @@ export interface ServerError {
 const MAX_STATEMENTS = 6;
 const hasFailed = ({ outcome }: TrialRequest) => outcome === 'error';
 
-/** Explains the first trial of each pair or operation that has such a warning. `limit` is the number of statements. */
+/** Explains the first serial run of each operation that has such a warning. `limit` is the number of statements. */
 export function explainServerErrors(
   history: History,
   checks: readonly Verdict[],
@@ -50,17 +49,17 @@ export function explainServerErrors(
   const results = trialResultsOf(history);
   const tasks = traffic ? groupTraffic(history, traffic).tasks : [];
 
-  function explain(kind: string, subject: string, run: ComparedRun, serial: ComparisonDetails['serial']): ServerError {
+  function explain(kind: string, subject: string, run: ComparedRun): ServerError {
     const failed = readTrial(history, run).requests.findIndex(hasFailed);
     const { name, reply } = run.requests[Math.max(failed, 0)];
     const [step] = selectExceptionSteps(history, run, logs);
-    const lines = describeComparedRun(history, tasks, run, { serial });
+    const lines = describeComparedRun(history, tasks, run, { serial: [] });
     const best = lines.toSorted((a, b) => b.score - a.score).filter(({ causeRank }) => causeRank !== 0);
     const omitted = best.slice(Math.max(0, limit - (lines.length - best.length)));
     return {
       kind,
       subject,
-      summary: escapeTerminal(`In the ${serial.length > 0 ? 'trial' : 'serial run'} "${run.title}", ${name} ${reply}.`),
+      summary: escapeTerminal(`In the serial run "${run.title}", ${name} ${reply}.`),
       exception: step ? `${step.subject} ${formatStepText(step)}` : 'No member printed an error in that time.',
       statements: lines
         .filter((line) => !omitted.includes(line))
@@ -68,13 +67,7 @@ export function explainServerErrors(
     };
   }
 
-  return notes.flatMap(([kind, subjects]) => {
-    if (kind === 'error-under-conflict')
-      return subjects.flatMap((subject) => {
-        const test = results.tests.find((one) => one.subject === subject && one.anomaly === kind);
-        const { trial, serial } = (test && explainFinding(test, [test], results, history).details) ?? {};
-        return trial ? explain(kind, subject, trial, serial!) : [];
-      });
+  return notes.flatMap(([kind]) => {
     const runs = [...results.eventIndices].filter(
       ([{ test, requests }]) => test === undefined && requests.some(hasFailed),
     );
@@ -89,7 +82,7 @@ export function explainServerErrors(
           events: one.events,
         }));
         const title = requests.length > 1 ? order : `${order} alone`;
-        return explain(kind, operation, { title, requests: described, events: [since, row] }, []);
+        return explain(kind, operation, { title, requests: described, events: [since, row] });
       },
     );
   });

@@ -12,10 +12,11 @@ import {
 import { compareFakeService, createFakeScenario, type FakeScenarioRequest } from './run-fake.js';
 import type { Random, Style } from './style.js';
 import { createStyledData, INITIAL_AMOUNT, type StyledData, write, writeInTransaction } from './styled-data.js';
+import { redirectTo, styleReply } from './styled-replies.js';
 
 /** Bugs and their corrected versions. Each is written once, and must get the same verdict in every style. */
 
-type Updates = Pick<FakeService, 'pay' | 'cancel'>;
+type Handlers = Pick<FakeService, 'pay' | 'cancel' | 'show'>;
 
 export interface CatalogService {
   name: string;
@@ -26,13 +27,13 @@ export interface CatalogService {
   operations: FakeScenarioRequest[];
   /** Set if the second operation races with the background work of the first. */
   follows?: boolean;
-  create(data: StyledData): Updates;
+  create(data: StyledData): Handlers;
 }
 
 interface Pair extends Pick<CatalogService, 'sensitiveTo' | 'operations' | 'follows'> {
   bug: string;
   fix: string;
-  create(data: StyledData, isCorrect: boolean): Updates;
+  create(data: StyledData, isCorrect: boolean): Handlers;
 }
 
 const PAIRS: Pair[] = [
@@ -191,6 +192,88 @@ const PAIRS: Pair[] = [
       },
     }),
   },
+  {
+    bug: 'job that ignores its lost claim',
+    fix: 'job that checks its claim',
+    sensitiveTo: ['place', 'ids'],
+    operations: ['pay', 'cancel'],
+    follows: true,
+    create(data, isCorrect) {
+      function* ship(member: FakeMember): FakeTask {
+        yield* sleep(30);
+        const hasClaimed = yield* setIfAbsent('state', PACKED);
+        if (hasClaimed || !isCorrect)
+          yield* write(data.insertAmount('parcels', yield* data.createId(member, 'parcels'), 25));
+      }
+      return {
+        *pay(member) {
+          yield* write(data.insertAmount('orders', yield* data.createId(member, 'orders'), 25));
+          member.spawn(ship(member));
+        },
+        *cancel() {
+          return (yield* setIfAbsent('state', CANCELLED)) ? 200 : 409;
+        },
+      };
+    },
+  },
+  {
+    bug: 'torn read',
+    fix: 'read under the lock of the update',
+    sensitiveTo: ['reply', 'amountForm'],
+    operations: ['pay', 'show'],
+    create: (data, isCorrect) => ({
+      pay: (member) => lockIf(isCorrect, member, transfer(data)),
+      *show(member) {
+        let total = 0;
+        function* addUp(): FakeTask {
+          for (const name of ['balance', 'savings']) total += yield* data.readAmount(name);
+        }
+        yield* lockIf(isCorrect, member, addUp());
+        return { status: 200, body: { total: data.formatAmount(total) } };
+      },
+    }),
+  },
+  {
+    bug: 'two clients with the same number',
+    fix: 'number and ID in the reply',
+    sensitiveTo: ['reply', 'ids'],
+    operations: ['pay', 'pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        const id = yield* data.createId(member, 'tickets');
+        yield* write(data.insertAmount('tickets', id, 25));
+        const own = yield* add('sold', 100);
+        return { status: 201, body: { id, number: isCorrect ? own : yield* get('sold') } };
+      },
+    }),
+  },
+  {
+    bug: 'deadlock of opposite locks',
+    fix: 'locks in one order',
+    sensitiveTo: [],
+    operations: ['pay', 'cancel'],
+    create: (data, isCorrect) => ({
+      pay: (member) => changeUnderLocks(data, member, ['a', 'b'], 10),
+      cancel: (member) => changeUnderLocks(data, member, isCorrect ? ['a', 'b'] : ['b', 'a'], -3),
+    }),
+  },
+  {
+    bug: 'lost write behind the page of success',
+    fix: 'error page after a lost write',
+    sensitiveTo: ['reply'],
+    operations: ['pay'],
+    create: (data, isCorrect) => ({
+      *pay(member) {
+        const note = data.insertAmount('notes', yield* data.createId(member, 'notes'), 25);
+        try {
+          yield* write(note);
+        } catch {
+          if (isCorrect) return redirectTo('/error');
+        }
+        return redirectTo('/saved');
+      },
+    }),
+  },
 ];
 
 const PACKED = 1;
@@ -214,6 +297,33 @@ function* changeAmount(data: StyledData, name: string, difference: number): Fake
   yield* write(data.setAmount(name, (yield* data.readAmount(name)) + difference));
 }
 
+function* transfer(data: StyledData): FakeTask {
+  const [balance, savings] = [yield* data.readAmount('balance'), yield* data.readAmount('savings')];
+  yield* writeInTransaction(data.setAmount('balance', balance - 10), data.setAmount('savings', savings + 10));
+}
+
+/** Takes two locks in the member's memory, and reads in between. Like a database, it ends the request that would complete a deadlock. */
+function* changeUnderLocks(
+  data: StyledData,
+  { memory }: FakeMember,
+  [first, second]: string[],
+  difference: number,
+): FakeTask<number> {
+  while (memory[first]) yield* sleep(1);
+  memory[first] = 1;
+  yield* data.readAmount('balance');
+  const isDeadlock = Boolean(memory[`awaits ${first}`]);
+  if (!isDeadlock) {
+    memory[`awaits ${second}`] = 1;
+    while (memory[second]) yield* sleep(1);
+    Object.assign(memory, { [second]: 1, [`awaits ${second}`]: 0 });
+    yield* write(data.setAmount('balance', (yield* data.readAmount('balance')) + difference));
+    memory[second] = 0;
+  }
+  memory[first] = 0;
+  return isDeadlock ? 500 : 200;
+}
+
 /** The lock is in the member's memory. */
 function* lockIf(usesLock: boolean, { memory }: FakeMember, task: FakeTask): FakeTask {
   while (usesLock && memory.lock) yield* sleep(5);
@@ -229,11 +339,19 @@ function* lockIf(usesLock: boolean, { memory }: FakeMember, task: FakeTask): Fak
 export function compareInStyle({ create, operations, follows }: CatalogService, style: Style, random: Random) {
   const { read, timer } = style;
   const data = createStyledData(style, random);
-  const { pay, cancel } = create(data);
+  const { pay, cancel, show } = create(data);
   const recordFirst = (handler: FakeService['pay']) =>
     function* (member: FakeMember, args?: Record<string, unknown>) {
+      const start = member.readClock();
       yield* recordRequest(read, member);
-      return (yield* handler(member, args)) ?? undefined;
+      const result = (yield* handler(member, args)) ?? 200;
+      return styleReply(
+        typeof result === 'number' ? { status: result } : result,
+        style,
+        random,
+        start,
+        member.readClock(),
+      );
     };
   const service: FakeService = {
     pay: recordFirst(pay),
@@ -242,6 +360,7 @@ export function compareInStyle({ create, operations, follows }: CatalogService, 
     deposit: () => write(data.setAmount('credits', INITIAL_AMOUNT)),
     nameKey: (key) => key.replace(/:.*/, ':*'),
     ...(read && { show: (member: FakeMember) => serveRead(read, data, member) }),
+    ...(show && { show: recordFirst(show) }),
     ...(timer && { start: (member: FakeMember) => runTimer(timer, member) }),
   };
   const scenario = read

@@ -52,6 +52,7 @@ export interface FakeMember {
 export interface FakeReply {
   status: number;
   body?: unknown;
+  headers?: { location: string };
 }
 
 /** Returns a reply or only its status, by default 200. If it throws, the status is 500. */

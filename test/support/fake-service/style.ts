@@ -12,6 +12,8 @@ export interface Style {
   read?: 'nothing' | 'access log' | 'call counter' | 'metered credit';
   /** A timer never writes what an update writes, because the right verdict would then be unknown. */
   timer?: { writes: 'time' | 'counter' | 'log'; periodMs: number };
+  /** Whether a success and a refusal are redirects, or what a reply with data has besides. */
+  reply?: 'redirect' | 'request ID' | 'duration' | 'time in seconds' | 'random choice';
   /** Each write of an update also stores one of this many agents, chosen at random. */
   choice?: { among: number; form: 'number' | 'word' };
 }

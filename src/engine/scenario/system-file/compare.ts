@@ -20,7 +20,7 @@ export const COMPARE_SCHEMA: GrammarSchema = {
         ),
         strict: {
           description:
-            '`errors` also fails server errors under conflict. `true` adds replies that no serial order gives, and the traces of attempts.',
+            '`true` also fails a harmless second success, and the times and counts that a failed attempt leaves. `errors` is the same as `false`.',
           enum: [true, false, 'errors'],
           default: false,
         },

@@ -1,4 +1,5 @@
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
+import type { LostClaim } from '../../../history/trials.js';
 import { areInConflict, withoutResourceIds } from '../model/conflicts.js';
 import { hasWritten, mayWrite, type WireStep } from '../model/wire-steps.js';
 
@@ -62,6 +63,11 @@ export function mayDecline({ changedRows, isCounter }: TrafficExchange): boolean
 
 const hasEmptyReply = (write: TrafficExchange) => mayDecline(write) && /^(?:0|nil)\b/.test(write.reply ?? '');
 
+/** Returns whether a write has had the effect of the same `usual` one. */
+function hasRepeated(write: TrafficExchange, usual: TrafficExchange): boolean {
+  return hasWritten(write) && (!hasEmptyReply(write) || hasEmptyReply(usual));
+}
+
 /**
  * Returns whether the work of a request has given way to a second request, which shows in the usual writes that it
  * omits. `sent` has the exchanges of the members in a run of both. Data is contested if the second request writes it.
@@ -86,11 +92,53 @@ export function hasGivenUp(
       continue;
     }
     const index = omitted.findIndex(({ message }) => message === write.message);
-    if (index >= 0 && (!hasEmptyReply(write) || hasEmptyReply(omitted[index]))) omitted.splice(index, 1);
+    if (index >= 0 && hasRepeated(write, omitted[index])) omitted.splice(index, 1);
   }
   const isContested = (write: TrafficExchange) =>
     otherWrites.some((other) => areInConflict(withoutResourceIds(write), withoutResourceIds(other)));
   return omitted.some(isContested) || (omitted.length > 0 && !usual.some(isContested));
+}
+
+/**
+ * Returns a usual write of the work that has changed nothing in an early run, if the same job has then made all of its usual writes. `sent`
+ * has the members' exchanges in that run, without those of the second request. `nameData` returns the tables, keys or routes of a write.
+ *
+ * The result omits the data that was written in another way before. A job that updates or deletes its own record only marks itself as done.
+ */
+export function findLostClaim(
+  usualSteps: readonly WireStep[],
+  sent: readonly TrafficExchange[],
+  nameData: (write: TrafficExchange) => string[],
+): LostClaim | undefined {
+  const usual = [...new Set(usualSteps.flatMap(({ accesses }) => accesses))].filter(hasWritten);
+  const unmatched = [...sent];
+  const attempts = usual.map((write) => {
+    const index = unmatched.findIndex(({ message }) => message === write.message);
+    return index < 0 ? undefined : unmatched.splice(index, 1)[0];
+  });
+  const isDone = (i: number) => attempts[i] !== undefined && hasRepeated(attempts[i], usual[i]);
+  const positionOf = (write: TrafficExchange) => usualSteps.findIndex(({ accesses }) => accesses.includes(write));
+  const listData = (write: TrafficExchange) => nameData(withoutResourceIds(write));
+  for (const [i, claim] of usual.entries()) {
+    if (attempts[i] === undefined || isDone(i)) continue;
+    const rest = usualSteps.slice(positionOf(claim)).filter(({ exchange }) => exchange.from === claim.from);
+    const nextJob = rest.find((step, k) => k > 0 && beginsJob(step, rest[k - 1]));
+    const end = nextJob ? usualSteps.indexOf(nextJob) : Infinity;
+    const later = usual.filter((write, k) => k > i && write.from === claim.from && positionOf(write) < end);
+    if (!later.every((write) => isDone(usual.indexOf(write)))) continue;
+    const writes = later.flatMap((write) => {
+      const earlier = [claim, ...usual.slice(0, i).filter(({ label }) => label !== write.label)].flatMap(listData);
+      return listData(write).filter((name) => !earlier.includes(name));
+    });
+    if (writes.length > 0) return { step: claim.label ?? claim.request, writes: [...new Set(writes)] };
+  }
+  return undefined;
+}
+
+/** A job is delivered by a broker or a blocking read, which is no access, or else taken under a lease. */
+function beginsJob(step: WireStep, previous: WireStep | undefined): boolean {
+  const takesLease = step.isLeased && !previous?.isLeased;
+  return Boolean(takesLease || step.wasWoken || (step.exchange.outcome === 'sent' && step.accesses.length === 0));
 }
 
 /** A step with which the work may begin anew. */
@@ -114,9 +162,7 @@ export function listLaterStages(work: readonly WireStep[], conflicts: readonly W
   let reliedOn: WireStep[] = [];
   let isNewJob = false;
   for (const step of work) {
-    // A job is delivered by a broker or a blocking read, which is no access, or else taken under a lease.
-    const takesLease = step.isLeased && !work[work.indexOf(step) - 1]?.isLeased;
-    isNewJob ||= takesLease || step.wasWoken || (step.exchange.outcome === 'sent' && step.accesses.length === 0);
+    isNewJob ||= beginsJob(step, work[work.indexOf(step) - 1]);
     if (!conflicts.includes(step)) continue;
     const onOtherData = reliedOn.filter((read) => listStepsOnSameData([read], [step]).length === 0);
     const isIndependent = (step.isRead ? onOtherData : reliedOn).length === 0;

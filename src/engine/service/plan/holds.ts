@@ -69,22 +69,16 @@ export function planHolds(
 
 /**
  * Returns the reads among these steps at which a hold or a fault adds little. An ORM may read one table ten times between two writes, and only the
- * first and the last of those reads are worth a trial. The reads after the last write can change only the reply. Unless that is compared,
- * the first of them is enough.
+ * first and the last of those reads are worth a trial.
  */
-export function listRedundantReads(
-  held: LoneRequest,
-  steps: readonly WireStep[],
-  comparesReplies: boolean,
-): WireStep[] {
+export function listRedundantReads(held: LoneRequest, steps: readonly WireStep[]): WireStep[] {
   const writes = held.steps.filter(({ accesses }) => accesses.some(mayWrite));
   const countWritesBefore = (step: WireStep) =>
     writes.filter((write) => held.steps.indexOf(write) < held.steps.indexOf(step)).length;
   const reads = steps.filter(({ isRead }) => isRead);
-  return [...groupByKey(reads, countWritesBefore)].flatMap(([count, stretch]) => {
-    if (count > 0 && count === writes.length && !comparesReplies) return stretch.slice(1);
-    return [...groupByKey(stretch, ({ label }) => label).values()].flatMap((same) => same.slice(1, -1));
-  });
+  return [...groupByKey(reads, (step) => `${countWritesBefore(step)} ${step.label}`).values()].flatMap((same) =>
+    same.slice(1, -1),
+  );
 }
 
 /** Returns the COMMIT or ROLLBACK of the transaction that is open when a step begins, unless the step is that itself. */

@@ -27,6 +27,7 @@ function compareWithJob(
   job: (member: FakeMember) => FakeTask,
   cancel: FakeService['pay'] = cancelAlways,
   follows = true,
+  ignore: string[] = [],
 ) {
   function* startLater(member: FakeMember): FakeTask {
     yield* sleep(5);
@@ -36,7 +37,10 @@ function compareWithJob(
     yield* set('state', NEW);
     member.spawn(startLater(member));
   }
-  return compareFakeService({ pay, cancel, tableOf }, createFakeScenario(['pay', 'cancel'], { follows }));
+  return compareFakeService(
+    { pay, cancel, tableOf },
+    createFakeScenario(['pay', 'cancel'], { follows, compare: { ignore } }),
+  );
 }
 
 function* pack(): FakeTask {
@@ -118,13 +122,24 @@ describe('in an ordinary race, an update that needs the other may precede its jo
     expect(compareWithJob(checkAndIgnoreClaim, cancelIfFound, false).verdict).toBe('fail');
   });
 
-  // A job that ships without a claim has the same traffic and data, and therefore passes too.
-  test('a job may record its run after it has lost its claim', () => {
+  // A job that only records its run has the same traffic and data as one that ships, so the user must name that record.
+  test('a job that carries on after it has lost its claim fails, unless what it writes is ignored', () => {
     function* claimAndCount(): FakeTask {
       yield* setIfAbsent('decision', PACKED);
       yield* add('runs', 1);
     }
-    expect(compareWithJob(claimAndCount, cancelIfFound, false).verdict).toBe('pass');
+    expect(compareWithJob(claimAndCount, cancelIfFound, false).text).toMatch(
+      /^fail.*The job of pay changed nothing with SETNX decision, but still wrote to runs/,
+    );
+    expect(compareWithJob(claimAndCount, cancelIfFound, false, ['runs']).verdict).toBe('pass');
+  });
+
+  test('a job may record its run if it omits the work', () => {
+    function* claimPackAndCount(): FakeTask {
+      yield* claim();
+      yield* add('runs', 1);
+    }
+    expect(compareWithJob(claimPackAndCount, cancelIfFound, false).verdict).toBe('pass');
   });
 
   test('a job may write another column of the row instead', () => {

@@ -40,6 +40,8 @@ import { ensureSerialRun } from './round-serial-runs.js';
  * In an ordinary race, neither request `follows` the other, and an early run counts only if the work then gives up. A shipment may rightly
  * be cancelled before its job, but two withdrawals must not both succeed because a job has yet to debit the first.
  * The work gives up if it leaves alone the data at which it was held, or omits usual writes (see `hasGivenUp`).
+ *
+ * A job that loses its claim in an early run, and carries on as usual, is recorded as such. The checker then allows no trial to end like that.
  */
 
 /** A hold that lasts this share of `limits.timeout` lets a slow request end, and does not make a blocked one time out. */
@@ -93,10 +95,27 @@ export function* addEarlyRuns(round: Round, order: readonly OperationStep[]): Tr
   const { ports, state } = round.runner;
   const withinLimit = limitSteps(held, ports.run.scenario, (text) => state.omissions.add(text));
   if (withinLimit.length === 0) return atOnce;
-  return withinLimit.map((step) => ({
+  const holds = withinLimit.map((step) => ({
     name: `${step.operation} held at ${formatStepLabel(step.label, step.ordinal)}`,
     plans: [{ requests: [...order], workHold: planWorkHold(round, pair, step) }],
   }));
+  // If only a quick request can get ahead of the work, no hold shows what the job does after it has lost its claim.
+  const ids = order.map((request) => ({ id: round.runner.crossTrial.idOf(request) }));
+  const needsQuickRequest = start?.hold === undefined && round.serial.listIgnoredClaims(ids).length > 0;
+  return needsQuickRequest ? [...atOnce, ...holds] : holds;
+}
+
+/**
+ * Returns the ways to send the second request of a pair during the work of the first: a hold before each lasting write of that work, and
+ * undefined for sending it right after the first reply. The latter lets the two overlap, so it serves only where a hold cannot.
+ */
+export function listWorkHolds(round: Round, order: readonly OperationStep[]): (WorkHold | undefined)[] {
+  const first = studyLastRequest(round, order.slice(0, 1));
+  const work = listWorkSteps(first.steps, (member) => first.groupOf(member) !== undefined);
+  const pair = { first, second: studyLastRequest(round, order), work };
+  const writes = work.filter(({ effect, accesses }) => effect === 'lasting' && accesses.length > 0);
+  const needsNoHold = writes.length === 0 || writes.some((step) => blocksSecond(pair, step));
+  return [...writes.map((step) => planWorkHold(round, pair, step)), ...(needsNoHold ? [undefined] : [])];
 }
 
 /** Only such a pair gets early runs. */
@@ -128,7 +147,7 @@ function blocksSecond(pair: StudiedPair, step: WireStep): boolean {
   return sharesConnection(step, { ...pair.second, steps: listAwaitedSteps(pair) });
 }
 
-type Place = Omit<Overtaking, 'request'>;
+type Place = Omit<Overtaking, 'request' | 'usualSteps'>;
 
 /** Returns how the second request can end before the work has used its data, if it can. Adds to `pair.second` what it does then. */
 function* findStartOfWork(round: Round, pair: StudiedPair): TrialTask<Place | undefined> {
@@ -180,8 +199,8 @@ function* addEarlyRun(round: Round, pair: StudiedPair, place: Place): TrialTask 
 function toEarlyOrder({ first, second: { request } }: StudiedPair, place: Place): SerialRequest[] {
   const mustGiveUp = place.mustGiveUp || !request.follows;
   // In the middle of a job, any further write to the step's data may rely on an earlier read.
-  const usualSteps = place.mustGiveUp ? undefined : first.steps;
-  return [first.request, { ...request, overtakes: { ...place, mustGiveUp, usualSteps, request } }];
+  const overtakes = { ...place, mustGiveUp, isWithinJob: place.mustGiveUp, usualSteps: first.steps, request };
+  return [first.request, { ...request, overtakes }];
 }
 
 /** Plans to stop the work at a step for as long as the second request needs. */

@@ -156,8 +156,7 @@ export function* observeTrial(
 ): TrialTask<TrialEvent> {
   const observed = yield* readTrialState(round, trial, stage);
   const answered = markRefusalsInBody(round, trial.requests);
-  const requests =
-    test?.list === 'breaks' ? markRedirectRefusals(round, { ...observed, requests: answered }) : answered;
+  const requests = test ? markRedirectRefusals(round, { ...observed, requests: answered }) : answered;
   const { given } = round.runner.ports.context.results!;
   const isSingleReference = test === undefined && requests.length === 1;
   const givenColumns = isSingleReference ? findGivenColumns(given, observed.changes) : [];
@@ -219,21 +218,23 @@ function isRefusalInBody({ serial }: Round, request: TrialRequest): boolean {
 function markRedirectRefusals(round: Round, observation: TrialEvent): TrialRequest[] {
   const { serial } = round;
   const isRefusal = (request: TrialRequest) =>
-    isOtherRedirect(round, request) &&
-    isFailingAnomaly(findAnomaly([{ ...observation, stage: 'settled' }], serial), serial.settings.strict);
+    isOtherRedirect(round, request, observation) &&
+    isFailingAnomaly(findAnomaly([{ ...observation, stage: 'settled' }], serial));
   return observation.requests.map((request) => (isRefusal(request) ? { ...request, outcome: 'refused' } : request));
 }
 
 /**
- * A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its recorded reply is
- * that of the serial runs, and has a body or a `Location` that shows where it leads.
+ * A form reports a failure by a redirect too, as to `/invalid-link`. So a redirect acknowledges a request only if its reply, which includes
+ * its `Location`, is one that the request gets in a serial run.
  */
-function isOtherRedirect({ serial }: Round, request: TrialRequest): boolean {
-  const { status, body, headers } = Object(request.reply);
-  const [alone] = serial.find([request]);
-  if (!isAcknowledged(request) || !(status >= 300 && status < 400) || alone === undefined) return false;
-  if (!body && !Object.keys(headers ?? {}).some((name) => name.toLowerCase() === 'location')) return true;
-  return subtractStates(serial.replyOf(request), serial.replyOf(alone.requests[0])).length > 0;
+function isOtherRedirect({ serial, references }: Round, request: TrialRequest, trial: TrialEvent): boolean {
+  const { status } = Object(request.reply);
+  if (!isAcknowledged(request) || !(status >= 300 && status < 400)) return false;
+  const isUsualIn = (run: TrialEvent) =>
+    run.requests.some(
+      (one) => (one.overtakes ?? one).id === request.id && serial.replies.areEqual(request, trial, one, run),
+    );
+  return !references.some(isUsualIn);
 }
 
 /**

@@ -19,6 +19,7 @@ import { groupByKey } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
 import { addEarlyRuns, areDifferentUpdates, hasEarlyRun } from '../controls/early-runs.js';
 import { findRareTimersInTrial } from '../controls/rare-timers.js';
+import { listReplyControls } from '../controls/reply-controls.js';
 import { haveDifferentStates, observeTrial, type Round } from '../controls/round.js';
 import { addPatientSerialRun, addSerialRun, addSlowedRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { findStoredCounters } from '../controls/stored-counters.js';
@@ -64,9 +65,8 @@ interface Investigation {
 }
 
 /** Returns whether the checker would fail a trial with these observations, given the serial runs so far. */
-export function isFailingTrial({ runner, serial }: Round, observations: TrialEvent[]): boolean {
-  const { strict } = runner.ports.run.header.spec.compare || {};
-  return isFailingAnomaly(findAnomaly(observations, serial), strict);
+export function isFailingTrial({ serial }: Round, observations: TrialEvent[]): boolean {
+  return isFailingAnomaly(findAnomaly(observations, serial));
 }
 
 /**
@@ -95,6 +95,7 @@ export function* investigate(
     findIdCounters,
     sendBackToBack,
     sendBeforeWork,
+    explainReplies,
     repeatSerialRuns,
     repeatSerialRunsPatiently,
     ruleOutRareTimers,
@@ -265,6 +266,13 @@ function* sendBeforeWork(round: Round, { observations, plan: { requests } }: Inv
   if (!areDifferentUpdates(round, requests) || requests[1].follows) return;
   for (const order of [requests, requests.toReversed()])
     if (isFailingTrial(round, observations) && !hasEarlyRun(round, order.slice(1))) yield* addEarlyRuns(round, order);
+}
+
+/** If only the replies of a race differ, runs without a race may give them too. */
+function* explainReplies(round: Round, { observations, plan }: Investigation): TrialTask {
+  const hasOtherReplies = () => findAnomaly(observations, round.serial) === 'replies';
+  if (!hasOtherReplies()) return;
+  for (const control of listReplyControls(round, plan.requests)) if (hasOtherReplies()) yield* control();
 }
 
 /**

@@ -1,6 +1,7 @@
 import { trialResultsOf } from '../../../../../checkers/compare/trial-results.js';
 import {
   add,
+  addInTransaction,
   type FakeService,
   type FakeTask,
   get,
@@ -38,9 +39,19 @@ describe('requests that use different rows of a table', () => {
     expect(describeFakeRun(runFakeService(service, RACE))).toMatch(/^pass; trials that would nearly repeat another/);
   });
 
-  test('get every hold with a limit on the steps, or in strict mode', () => {
-    const strict = createFakeScenario(['pay', 'cancel'], { compare: { strict: 'errors' } });
-    for (const scenario of [FULL_RACE, strict]) expect(listTrials(service, scenario).length).toBeGreaterThan(7);
+  test('get every hold with a limit on the steps', () => {
+    expect(listTrials(service, FULL_RACE).length).toBeGreaterThan(7);
+  });
+
+  test('get every hold within a transaction, whose locks can cause a deadlock', () => {
+    const writing = (row: string) => () =>
+      addInTransaction(
+        ['a', 'b', 'c', 'd'].map((column) => row + column),
+        1,
+      );
+    const locking: FakeService = { ...ONE_TABLE, pay: writing('x'), cancel: writing('y') };
+    const listNames = (scenario = RACE) => [...new Set(listTrials(locking, scenario).map(({ name }) => name))];
+    expect(listNames()).toEqual(listNames(FULL_RACE));
   });
 
   test.each([

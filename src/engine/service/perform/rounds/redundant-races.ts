@@ -24,7 +24,8 @@ import type { PlannedTest, StudiedRequest, TrialPlan } from '../trial/trial-plan
  *   trials of its own.
  * - `independent`: the requests change different rows, and each sends and receives the same after the other as alone. That is so for
  *   the login of one user and the sign-up of another. Only a half-done request can then disturb the other, or data in a member's memory.
- *   So the pair is sent at once, and each request is held at most three times for each of its lasting writes.
+ *   So the pair is sent at once, and each request is held at most three times for each of its lasting writes. The
+ *   holds within a transaction remain, because the serial runs do not show its locks on unchanged rows, which can cause a deadlock.
  */
 export type Redundancy = 'repeated' | 'independent';
 
@@ -41,7 +42,7 @@ type PairOrders = { alone: StudiedOrder; second: StudiedOrder }[];
 
 /** Call this for each pair of a round in turn, when both of its orders have run. */
 export function findRedundancy(round: Round, pair: Order): Redundancy | undefined {
-  const { trials, definition } = round.runner.ports.run.scenario;
+  const { trials } = round.runner.ports.run.scenario;
   if (trials!.maxSteps !== undefined || trials!.first !== undefined || trials!.readsAfter) return undefined;
   const studied = [pair.toReversed(), pair].map((order) => ({
     alone: studyOrder(round, order.slice(1)),
@@ -49,11 +50,9 @@ export function findRedundancy(round: Round, pair: Order): Redundancy | undefine
   }));
   const isIndependent = areIndependent(studied);
   if (!addIfAbsent(round.racedOutlines, `${isIndependent} ${outlineRace(studied)}`)) return 'repeated';
-  // The serial runs do not show a lock on a row that stays unchanged. It can cause a deadlock, which is a finding in strict mode.
-  const { strict } = definition.spec.compare || {};
   // Requests of one operation run the same code, and lock the same gaps of an index.
   const areDifferent = pair[0].operation !== pair[1].operation;
-  return !strict && areDifferent && isIndependent ? 'independent' : undefined;
+  return areDifferent && isIndependent ? 'independent' : undefined;
 }
 
 /** Marks the plans that add nothing. The first plan of `tests` sends both requests at once. */
@@ -62,7 +61,9 @@ export function markRedundantPlans(round: Round, tests: PlannedTest[], redundanc
   const holds = plans.filter(({ fault, isRedundant }) => fault && !isRedundant);
   // Without holds, only chance varies the interleaving, so a repetition is worthwhile.
   if (redundancy === undefined || (redundancy === 'repeated' && holds.length === 0)) return tests;
-  const needed = redundancy === 'independent' ? [plans[0], ...chooseHoldsBetweenWrites(round, holds)] : [];
+  const withLocks = holds.filter(({ transactionEnd }) => transactionEnd !== undefined);
+  const needed =
+    redundancy === 'independent' ? [plans[0], ...chooseHoldsBetweenWrites(round, holds), ...withLocks] : [];
   return tests.map((test) => ({
     ...test,
     plans: test.plans.map((plan) => (needed.includes(plan) ? plan : { ...plan, isRedundant: true })),

@@ -14,6 +14,7 @@ import { PROMPT_WORK_NS } from '../../model/timer-work.js';
 import type { WireStep } from '../../model/wire-steps.js';
 import { explainsChange } from '../../plan/unseen-writes.js';
 import { addEarlyRuns, areDifferentUpdates, studyLastRequest } from '../controls/early-runs.js';
+import { hasNewReply } from '../controls/reply-controls.js';
 import { findSerialRuns, type Round } from '../controls/round.js';
 import { addSerialRun, ensureSerialRun, ensureTwoSerialRuns, watchTimers } from '../controls/round-serial-runs.js';
 import { performSample } from '../controls/samples.js';
@@ -144,7 +145,8 @@ function* testRace(round: Round, tests: TestRunner, pair: OperationStep[], index
   // Independent requests store the values that they do alone, whose masks are known.
   const needsMasks = redundancy === undefined || (redundancy === 'repeated' && hasTrial());
   for (const order of needsMasks ? orders : [])
-    if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0])) yield* ensureSerialRun(round, order, 2);
+    if (mayMaskConstant(round, pair, findSerialRuns(round, order)[0]) || hasNewReply(round, order))
+      yield* ensureSerialRun(round, order, 2);
   const duringWork = needy && (yield* addEarlyRuns(round, needy === b ? pair : pair.toReversed()));
   yield* tests.runTests({ list: 'races', index }, () => [...plan(), ...(duringWork ?? [])]);
   yield* tests.forceOverlap({ list: 'races', index, name: AT_ONCE }, pair);

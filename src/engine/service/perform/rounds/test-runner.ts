@@ -19,7 +19,7 @@ import type { WireStep } from '../../model/wire-steps.js';
 import { DEFAULT_MAX_STEPS } from '../../plan/choose-steps.js';
 import { mayBeRateLimited, ruleOutRateLimit } from '../controls/rate-limits.js';
 import { observeTrial, RememberedError, type Round } from '../controls/round.js';
-import { addSerialRun, ensureSerialRun } from '../controls/round-serial-runs.js';
+import { addSerialRun } from '../controls/round-serial-runs.js';
 import { listShortTallies } from '../controls/tallies.js';
 import { runPlan, wasSecondBlocked } from '../trial/planned-trials.js';
 import type { TrialTask } from '../trial/task.js';
@@ -103,7 +103,6 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
     if (plan.requests.length > 1) {
       if (hasOverlap(trial)) overlapped.add(subject);
       yield* ruleOutShortTallies(round, observations[0], plan);
-      yield* learnGeneratedReplies(round, observations, plan);
     }
     const known = knownSymptoms.get(subject);
     const isKnown = () => known !== undefined && listSymptoms(round, observations).every((one) => known.has(one));
@@ -117,7 +116,7 @@ export function createTestRunner(round: Round, onTest: (name: string) => void) {
       const isUndecided = !runner.pace.isHurried && findHeldJob(observations, round.serial) !== undefined;
       if (isFailingTrial(round, observations) && !isUndecided) {
         knownSymptoms.set(subject, new Set([...(known ?? []), ...listSymptoms(round, observations)]));
-        if (findAnomaly(observations, round.serial) !== 'both-succeeded') withWrongData.add(subject);
+        if (listDifferingPaths(observations, round.serial).length > 0) withWrongData.add(subject);
       }
     }
     if (mayBeRateLimited(round, observations[0]) && addIfAbsent(checkedForLimit, subject))
@@ -181,18 +180,6 @@ function listSymptoms({ serial }: Round, observations: TrialEvent[]): string[] {
   const [a, b = a] = observations[0].requests;
   const requests = a.id === b.id ? [] : ['different requests'];
   return [findAnomaly(observations, serial)!, ...listDifferingPaths(observations, serial), ...requests];
-}
-
-/**
- * A race that differs only in its replies gets a note in the report, and is not investigated. The difference may be a generated value,
- * so this adds a second serial run of each order, which shows that.
- */
-function* learnGeneratedReplies(round: Round, observations: TrialEvent[], { requests }: TrialPlan): TrialTask {
-  if (isFailingTrial(round, observations)) return;
-  if (findAnomaly(observations, round.serial) !== 'replies') return;
-  // The serial runs of a request that follows another are all repeated anyway.
-  if (requests[1].follows) return;
-  for (const order of [requests, requests.toReversed()]) yield* ensureSerialRun(round, order, 2);
 }
 
 /** Throws RememberedError if a race may have lost an update of a number in a member's memory. */

@@ -61,7 +61,7 @@ export function planFaults(
     tests.push(...(hasLateWork ? [...afterReply, ...planCrashes(false)] : [...planCrashes(false), ...afterReply]));
   }
   const mayOmit = scenario.trials!.maxSteps === undefined && !hasUnseenWrite;
-  const redundant = mayOmit ? [...listRedundantReads(studied, steps, true), ...listRedundantLosses(studied)] : [];
+  const redundant = mayOmit ? [...listRedundantReads(studied, steps), ...listRedundantLosses(studied)] : [];
   const planLostReply = (step: WireStep) =>
     withFlags(planAt('lose-reply', step), { isRedundant: redundant.includes(step) });
   if (loss) tests.push(...steps.flatMap(planLostReply));

@@ -3,8 +3,8 @@ import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import { listTrialRequests, type OperationStep } from '../../../scenario/scenario.js';
 import { outlineExchange } from '../../model/caused-exchanges.js';
-import { hasWritten } from '../../model/wire-steps.js';
-import { createSameDataTest, hasGivenUp, mayDecline } from '../../plan/background-work.js';
+import { createGroupLookup, hasWritten } from '../../model/wire-steps.js';
+import { createSameDataTest, findLostClaim, hasGivenUp, mayDecline } from '../../plan/background-work.js';
 import { sendDuringWork } from './planned-trials.js';
 import { awaitCallback, type TrialTask } from './task.js';
 import { planCrashOf, planFaultAt } from './trial-faults.js';
@@ -123,7 +123,7 @@ export function* attemptEarlyRun(
   first: OperationStep,
   second: SerialRequest,
 ): TrialTask<SerialTrial | undefined> {
-  const { step, hold, mustGiveUp, usualSteps } = second.overtakes!;
+  const { step, hold, mustGiveUp, isWithinJob, usualSteps } = second.overtakes!;
   const trial = yield* runner.begin();
   const start = runner.ports.context.now();
   const sent = yield* sendDuringWork(runner, first, second, hold);
@@ -142,10 +142,18 @@ export function* attemptEarlyRun(
   const ofMembers = runner.crossTrial.traffic.sent.filter((one) => one.from !== ADAPTER_NAME && one.start >= start);
   const isOfSecond = (one: TrafficExchange) =>
     one.start >= sent.start && !later.includes(one) && !hold?.isOtherJob(one);
-  const carriesOn = laterOnData.some(hasChangedData) && !(usualSteps && hasGivenUp(usualSteps, ofMembers, isOfSecond));
+  const carriesOn = laterOnData.some(hasChangedData) && (isWithinJob || !hasGivenUp(usualSteps, ofMembers, isOfSecond));
   // If the first request has failed, it has no work. The caller then sees that its outcome has changed.
   const hasWork = requests[0].outcome === 'acknowledged';
   if (hasWork && (!isInTime || (mustGiveUp && carriesOn))) return undefined;
+  const groupOf = createGroupLookup(runner.ports.run.scenario);
+  const nameData = (write: TrafficExchange) => write.resources ?? [`${groupOf(write.to)} ${write.message}`];
+  const lostClaim = findLostClaim(
+    usualSteps,
+    ofMembers.filter((one) => !isOfSecond(one)),
+    nameData,
+  );
+  if (lostClaim) requests[1].overtakes!.lostClaim = lostClaim;
   const windows = [{ operation: second.operation, from: sent.start, to: sent.end }];
   return { ...trial, requests, trace: readSerialTrace(runner, { start, windows, latencyMs }) };
 }

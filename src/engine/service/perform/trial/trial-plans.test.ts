@@ -365,8 +365,15 @@ describe('holds that would nearly repeat another', () => {
   });
   const atomic = rereading(() => add('total', 5));
 
-  test('are those in the middle of several reads, and at all but the first read after the last write', () => {
-    expect(listHolds(atomic)).toEqual(['GET total', 'GET total #2', 'GET total #4', 'INCRBY total', 'GET total #5']);
+  test('are those in the middle of several reads before a write', () => {
+    expect(listHolds(atomic)).toEqual([
+      'GET total',
+      'GET total #2',
+      'GET total #4',
+      'INCRBY total',
+      'GET total #5',
+      'GET total #6',
+    ]);
   });
 
   test('are tried with a limit of the user', () => {
@@ -375,7 +382,7 @@ describe('holds that would nearly repeat another', () => {
 
   test('include all reads once a brief scenario has a finding', () => {
     const racy = rereading((total) => set('total', total + 5));
-    expect([listHolds(racy, { brief: true }), listHolds(racy).length]).toEqual([['SET total'], 5]);
+    expect([listHolds(racy, { brief: true }), listHolds(racy).length]).toEqual([['SET total'], 6]);
   });
 });
 

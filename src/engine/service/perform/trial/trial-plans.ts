@@ -7,6 +7,7 @@ import {
   createGroupLookup,
   findWireSteps,
   formatStepLabel,
+  mayWrite,
   type WireStep,
   type WireTrace,
 } from '../../model/wire-steps.js';
@@ -90,8 +91,10 @@ export interface Overtaking {
   hold?: WorkHold | undefined;
   /** Set if the run is serial only if the work then writes nothing more to the step's data. */
   mustGiveUp?: boolean;
-  /** The usual steps of the first request. With them, the work also gives up by omitting some of their writes. */
-  usualSteps?: readonly WireStep[] | undefined;
+  /** Set if the step is in the middle of a job. Otherwise the work also gives up by omitting some of its usual writes. */
+  isWithinJob?: boolean | undefined;
+  /** The usual steps of the first request. */
+  usualSteps: readonly WireStep[];
 }
 
 /** A request of a serial run. */
@@ -238,10 +241,10 @@ function planHoldsOf(
       `races of ${held.request.operation} with background work of ${other.request.operation} that outlasts a hold in real time`,
     );
   const { maxSteps, readsAfter } = scenario.trials!;
-  const { strict } = scenario.definition.spec.compare || {};
-  const comparesReplies = readsAfter !== undefined || strict === true;
+  // The reads after the last write make up the reply, and the other request may tear it between any two of them.
+  const lastWrite = held.steps.findLastIndex(({ accesses }) => accesses.some(mayWrite));
   const interrupting = holds.flatMap(({ step, isFirstConflict }) => (isFirstConflict ? [] : step));
-  const redundant = listRedundantReads(held, interrupting, comparesReplies);
+  const redundant = listRedundantReads(held, interrupting).filter((step) => held.steps.indexOf(step) < lastWrite);
   const tests = holds.flatMap((hold) => {
     // A user who sets a limit gets every hold within it.
     const savings = maxSteps === undefined && {
