@@ -1,6 +1,5 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { load } from 'js-yaml';
 import { sum } from '../../src/support/numbers.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { inTempDir } from '../../test/campaigns/temp-dir.js';
@@ -28,15 +27,15 @@ export interface KindsOptions {
 interface Count {
   label: string;
   includes: (run: KindRun) => boolean;
-  target?: number | 'all';
+  isTarget?: true;
 }
 
 const isOriginalIn = (group: KindCase['group']) => (run: KindRun) => run.of.group === group && run.version !== 'fixed';
 
 const COUNTS: readonly Count[] = [
-  { label: 'kinds of bug found', includes: isOriginalIn('bugs'), target: 23 },
-  { label: 'habits passed', includes: isOriginalIn('habits'), target: 25 },
-  { label: 'corrected versions passed', includes: ({ version }) => version === 'fixed', target: 'all' },
+  { label: 'kinds of bug found', includes: isOriginalIn('bugs'), isTarget: true },
+  { label: 'habits passed', includes: isOriginalIn('habits'), isTarget: true },
+  { label: 'corrected versions passed', includes: ({ version }) => version === 'fixed', isTarget: true },
   { label: 'further bugs found', includes: isOriginalIn('further-bugs') },
   { label: 'further habits passed', includes: isOriginalIn('further-habits') },
 ];
@@ -61,21 +60,18 @@ export async function measureKinds({ cases, logs }: KindsOptions): Promise<void>
   }
   await Promise.all(Array.from({ length: CONCURRENT_COMMANDS }, drain));
 
-  printStrictBugs(runs);
   const isWhole = runs.length === ALL_RUNS.length;
   const missed: string[] = [];
-  for (const { label, includes, target } of COUNTS) {
+  for (const { label, includes, isTarget } of COUNTS) {
     const total = countKinds(runs.filter(includes));
     if (total === 0) continue;
     const right = total - countKinds(wrong.filter(includes));
-    if (!isWhole || target === undefined) {
+    if (!isWhole || !isTarget) {
       print(`${right} of ${total} ${label}`);
       continue;
     }
-    const isMet = right >= (target === 'all' ? total : target);
-    print(
-      `${right} of ${total} ${label} (target: ${target === 'all' ? 'all' : `at least ${target}`}, ${isMet ? 'met' : 'missed'})`,
-    );
+    const isMet = right === total;
+    print(`${right} of ${total} ${label} (target: all, ${isMet ? 'met' : 'missed'})`);
     if (!isMet) missed.push(label);
   }
   if (wrong.length > 0) print(`wrong results: ${wrong.map(({ name }) => name).join(' ')}`);
@@ -113,19 +109,6 @@ async function measureRun(run: KindRun, folder: string): Promise<boolean> {
   ];
   print(columns.join('  '));
   return isRight;
-}
-
-function printStrictBugs(runs: readonly KindRun[]): void {
-  const bugs = runs.flatMap(({ of, version }) => (version === 'bug' ? of : []));
-  for (const level of [true, 'errors']) {
-    const names = bugs.filter((bug) => readStrictness(bug) === level).map(({ name }) => name);
-    if (names.length > 0) print(`bugs that need "strict: ${level}": ${names.join(', ')}`);
-  }
-}
-
-function readStrictness(bug: KindCase): unknown {
-  const { compare } = load(readFileSync(locateKindFile(bug), 'utf8')) as { compare?: { strict?: unknown } };
-  return compare?.strict;
 }
 
 function countKinds(runs: readonly KindRun[]): number {

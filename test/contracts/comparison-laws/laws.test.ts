@@ -55,6 +55,10 @@ const LAWS: Record<string, Variant[]> = {
   'a timer is added': listVariants(['time', 'counter', 'log'], (writes, random) => ({
     timer: { writes, periodMs: pickOne(random, [70, 300, 1000]) },
   })),
+  'replies are redirects, or have noise': listVariants(
+    ['redirect', 'request ID', 'duration', 'time in seconds', 'random choice'],
+    (reply) => ({ reply }),
+  ),
   'a column with a random choice is added': listVariants([2, 3, 10], (among, random) => ({
     choice: { among, form: pickOne(random, ['number', 'word'] as const) },
   })),

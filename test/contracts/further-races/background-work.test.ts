@@ -22,6 +22,7 @@ function describeShop(env: Shop) {
       order: { http: 'POST /carts/{cart}/order', args: { cart: { from: 'cart.body.id' } } },
       cancel: { http: 'POST /orders/{id}/cancel', args: { id: { from: 'order.body.id' } } },
     },
+    tolerates: { crashes: false, loss: false },
     limits: { patience: '2s' },
     members: {
       command: `node ${FOLDER}/server.cjs`,

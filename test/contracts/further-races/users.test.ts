@@ -17,6 +17,7 @@ function describeSeats(env: { GUARD?: string }) {
     given: [{ login: {}, user }],
     requests: { headers: { Authorization: 'Bearer {login.body.token}' } },
     errorsIn: ['userErrors'],
+    tolerates: { crashes: false, loss: false },
     limits: { patience: '2s' },
     members: {
       command: `node ${join(TESTDATA, 'seats/server.cjs')}`,

@@ -3,7 +3,6 @@ config: {fixed: false}
 operations:
   reprice: {http: PUT /price, args: {price: {int: [20, 23]}}}
   show: {http: GET /price}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

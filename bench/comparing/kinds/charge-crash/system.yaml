@@ -2,7 +2,6 @@ name: charge-crash
 config: {fixed: false}
 operations:
   pay: {http: POST /pay, args: {order: 1}, retries: 1, timeout: 3s}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,6 +2,7 @@ name: coupon-reuse
 config: {fixed: false}
 operations:
   redeem: {http: POST /redeem, args: {code: {const: WELCOME}}}
+tolerates: {crashes: false, loss: false} # the fix closes the race, but a fault can still separate its writes
 members:
   command: node {folder}/server.cjs
   ports: [http]

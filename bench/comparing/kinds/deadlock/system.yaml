@@ -2,8 +2,6 @@ name: deadlock
 config: {fixed: false}
 operations:
   transfer: {http: POST /transfer, args: {source: {int: [1, 2]}, target: {int: [1, 2]}}}
-compare: {strict: errors}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

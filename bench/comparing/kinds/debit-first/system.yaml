@@ -2,7 +2,6 @@ name: debit-first
 config: {fixed: false}
 operations:
   buy: {http: POST /buy}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: double-charge
 config: {fixed: false}
 operations:
   pay: {http: POST /pay, args: {order: 1}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

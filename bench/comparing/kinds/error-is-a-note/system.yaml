@@ -2,7 +2,6 @@ name: error-is-a-note
 config: {fixed: false}
 operations:
   upload: {http: PUT /avatar}
-compare: {strict: errors}
 members:
   command: node {folder}/server.cjs
   ports: {http: 3000}

@@ -2,7 +2,6 @@ name: guard-first
 config: {fixed: false}
 operations:
   claim: {http: POST /gift}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,6 +2,7 @@ name: job-before-commit
 config: {fixed: false}
 operations:
   order: {http: POST /orders}
+tolerates: {crashes: false, loss: false} # the fix closes the race, but a fault can still separate its writes
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: late-key
 config: {fixed: false}
 operations:
   deposit: {http: POST /deposit, args: {key: tx}, headers: {Idempotency-Key: "{key}"}, body: {}, retries: 1, timeout: 3s}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,7 @@ name: leaked-lock
 config: {fixed: false}
 operations:
   export: {http: POST /exports}
-tolerates: {crashes: true}
+tolerates: {loss: false} # after a lost reply, ioredis sends the command again
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: lost-update
 config: {fixed: false}
 operations:
   deposit: {http: POST /deposit, args: {amount: {int: [1, 5]}}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: missing-outbox
 config: {fixed: false}
 operations:
   order: {http: POST /orders}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,7 @@ name: no-transaction
 config: {fixed: false}
 operations:
   transfer: {http: POST /transfer}
-tolerates: {crashes: true}
+tolerates: {loss: false} # after a lost reply, ioredis sends the transaction again
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -1,7 +1,6 @@
 name: ok-cancel
 operations:
   cancel: {http: POST /cancel}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

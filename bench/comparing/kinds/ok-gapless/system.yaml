@@ -1,7 +1,6 @@
 name: ok-gapless
 operations:
   invoice: {http: POST /invoices, args: {customer: {oneOf: [ann, bob]}}}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: ok-graphql
 operations:
   deposit: {http: POST /graphql, body: {query: "mutation", variables: {amount: "{amount}"}}, args: {amount: {int: [1, 5]}}}
 errors: {conflict: refused}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -1,7 +1,6 @@
 name: ok-jitter
 operations:
   schedule: {http: POST /jobs}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

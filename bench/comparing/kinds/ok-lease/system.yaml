@@ -1,7 +1,6 @@
 name: ok-lease
 operations:
   deposit: {http: POST /deposit, args: {amount: {int: [1, 2]}}}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -1,7 +1,6 @@
 name: ok-limiter
 operations:
   save: {http: PUT /address, args: {city: {const: Oslo}}}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

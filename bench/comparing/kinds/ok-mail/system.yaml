@@ -2,7 +2,6 @@ name: ok-mail
 operations:
   send: {http: POST /send}
 compare: {repeatable: ["provider POST /mails"]}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -1,7 +1,6 @@
 name: ok-orm
 operations:
   create: {http: POST /notes}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

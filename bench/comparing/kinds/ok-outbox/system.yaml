@@ -1,7 +1,6 @@
 name: ok-outbox
 operations:
   order: {http: POST /orders}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -1,7 +1,6 @@
 name: ok-seen
 operations:
   count: {http: POST /count}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: pay-new-key
 config: {fixed: false}
 operations:
   pay: {http: POST /pay}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,7 @@ name: redelivery
 config: {fixed: false}
 operations:
   deposit: {http: POST /deposit}
-tolerates: {crashes: true}
+tolerates: {loss: false} # after a lost reply, ioredis sends the command again
 members:
   command: node {folder}/server.cjs
   ports: [http]

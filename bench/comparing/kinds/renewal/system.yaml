@@ -2,7 +2,6 @@ name: renewal
 config: {fixed: false}
 operations:
   renew: {http: POST /renew}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

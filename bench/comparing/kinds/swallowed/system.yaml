@@ -2,7 +2,6 @@ name: swallowed
 config: {fixed: false}
 operations:
   save: {http: PUT /address, args: {city: {oneOf: [Oslo, Rome]}}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -2,7 +2,6 @@ name: time-first
 config: {fixed: false}
 operations:
   ship: {http: POST /ship}
-tolerates: {crashes: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

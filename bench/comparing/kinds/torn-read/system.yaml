@@ -3,7 +3,6 @@ config: {fixed: false}
 operations:
   transfer: {http: POST /transfer}
   show: {http: GET /balances}
-compare: {strict: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -5,7 +5,6 @@ operations:
   reserve: {http: POST /reserve, args: {seat: {int: [1, 2]}}}
 given: [login]
 requests: {headers: {Authorization: "{login.body.token}"}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

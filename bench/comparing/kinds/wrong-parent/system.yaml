@@ -2,7 +2,6 @@ name: wrong-parent
 config: {fixed: false}
 operations:
   order: {http: POST /orders, args: {customer: {oneOf: [ann, bob]}, item: {oneOf: [pen, ink]}}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -91,17 +91,6 @@ export function convertCompose(
         'cancel: {http: "DELETE /orders/{id}", args: {id: {from: order.body.id}}}',
       ],
     },
-    compare: {
-      comments: ['With "strict: errors", a server error that only a race causes is a finding.'],
-      strict: 'errors',
-    },
-    tolerates: {
-      comments: [
-        'The faults to inject: the service crashes after a write, and the network loses a write or its reply.',
-      ],
-      crashes: true,
-      loss: true,
-    },
     members,
   };
   return { text: `${formatSystemSection(document).join('\n')}\n`, preparations };

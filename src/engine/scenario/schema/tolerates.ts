@@ -9,11 +9,18 @@ const DESCRIPTIONS = {
   skew: 'Clocks may be wrong, and may jump in either direction.',
 };
 
+function describeDefault(key: string, text: string): GrammarSchema {
+  if (key !== 'crashes' && key !== 'loss') return { default: key === 'powerLoss' };
+  return {
+    description: `${text} By default that is true for a service: members with \`http\` or \`nats\` operations, with a store, or without \`checks\`.`,
+  };
+}
+
 /** The key `tolerates` of a system file, or of a scenario, which takes its defaults from the system. */
 export function toleratesSchema(description: string, { hasDefaults = false } = {}): GrammarSchema {
   const properties = Object.entries(DESCRIPTIONS).map(([key, text]) => [
     key,
-    { description: text, type: 'boolean', ...(hasDefaults && { default: key === 'powerLoss' }) },
+    { description: text, type: 'boolean', ...(hasDefaults && describeDefault(key, text)) },
   ]);
   const wipe = {
     description:

@@ -57,12 +57,25 @@ export function loadSystemFile(
     source.throwIfInvalid();
   const base = document.extends === undefined ? undefined : systems[document.extends];
   const variant = base && document.members && BANK_SYSTEMS[base.name]?.forMembers?.(document.members);
-  const system = compileSystem(source, document, variant ?? base);
+  const system = compileSystem(source, withServiceFaults(document), variant ?? base);
   // Checking a history needs no program, so these alone are errors only when a run is planned.
   if (source.hasErrors() && system.cluster !== undefined)
     for (const problem of machine?.listSetupProblems(system.cluster) ?? []) source.report(problem);
   source.throwIfInvalid();
   return system;
+}
+
+/**
+ * Every service is restarted now and then, and loses connections. So it must tolerate both, unless its file says otherwise. A service has
+ * requests over HTTP or NATS, has a store, or has no checks of its own. What any other cluster survives is for its file to state.
+ */
+function withServiceFaults(document: SystemDocument): SystemDocument {
+  const { members, operations = {}, checks, compare, tolerates } = document;
+  if (members === undefined || document.extends !== undefined) return document;
+  const hasRequests = Object.values(operations).some((one) => (one?.http ?? one?.nats) !== undefined);
+  const hasStore = listMemberGroups(members).some(({ group }) => group.state !== undefined);
+  const isService = hasRequests || hasStore || checks === undefined || Boolean(compare);
+  return isService ? { ...document, tolerates: { crashes: true, loss: true, ...tolerates } } : document;
 }
 
 /** `init --compose` writes a key such as `UNFINISHED` or `UNFINISHED 2` for each thing that it cannot know. */

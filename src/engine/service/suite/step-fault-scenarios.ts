@@ -144,13 +144,13 @@ function createTitleNumbering(): (title: string) => string {
 }
 
 const UNTOLERATED = {
-  crash: { fault: 'crash', setting: 'crashes: true' },
-  'lose-reply': { fault: 'lost reply', setting: 'loss: true' },
+  crash: { fault: 'crash', setting: 'crashes: false' },
+  'lose-reply': { fault: 'lost reply', setting: 'loss: false' },
 };
 
 function describeUntolerated(kinds: ReadonlySet<keyof typeof UNTOLERATED>): string[] {
   const rows = [...kinds].sort().map((kind) => UNTOLERATED[kind]);
   const faults = rows.map(({ fault }) => fault).join(' or ');
   const settings = rows.map(({ setting }) => setting).join(', ');
-  return rows.length === 0 ? [] : [`A ${faults} at each step: that needs "tolerates: {${settings}}".`];
+  return rows.length === 0 ? [] : [`A ${faults} at each step: the system has "tolerates: {${settings}}".`];
 }

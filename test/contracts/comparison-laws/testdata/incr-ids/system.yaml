@@ -1,7 +1,7 @@
 name: incr-ids
 operations:
   create: {http: POST /notes}
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 2s}
 members:
   command: node {folder}/server.cjs

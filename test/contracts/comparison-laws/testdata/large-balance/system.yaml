@@ -3,6 +3,7 @@ operations:
   deposit: {http: POST /deposit}
   withdraw: {http: POST /withdraw}
 limits: {patience: 2s}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -5,6 +5,7 @@ operations:
   top-up: {http: POST /top-up}
 given: [open]
 limits: {patience: 2s}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.cjs
   ports: [http]

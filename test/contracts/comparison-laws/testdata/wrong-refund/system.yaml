@@ -2,6 +2,7 @@ name: wrong-refund
 operations:
   checkout: {http: POST /checkout}
 limits: {patience: 2s}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.cjs
   ports: [http]

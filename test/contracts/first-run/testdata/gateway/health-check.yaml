@@ -2,7 +2,7 @@ name: gateway
 config: {mode: correct}
 operations:
   lend: {http: POST /loans}
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]

@@ -4,7 +4,7 @@ operations:
   open: {http: POST /shelves, weight: 0}
   lend: {http: POST /loans}
 given: [open]
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]

@@ -2,6 +2,7 @@ name: gateway
 config: {mode: correct}
 operations:
   lend: {http: POST /loans}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]

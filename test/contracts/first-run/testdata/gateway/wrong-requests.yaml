@@ -5,6 +5,7 @@ operations:
   misspelled: {http: POST /loan}
   return: {http: POST /returns}
   visit: {http: POST /visits}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]

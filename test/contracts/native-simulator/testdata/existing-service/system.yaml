@@ -3,6 +3,7 @@ adapter: ./adapter.mjs
 operations: {ask: {}}
 checks: [./rules.mjs]
 config: {addresses: exported}
+tolerates: {crashes: false, loss: false}
 members:
   ports: [http]
   env: {PORT: "{port.http}", ADDRESSES: "{config.addresses}"}

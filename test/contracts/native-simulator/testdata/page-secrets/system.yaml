@@ -6,6 +6,7 @@ operations:
     args: {session: {from: login.body.token}}
     headers: {Authorization: "Bearer {session}"}
 checks: [./rules.mjs]
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]

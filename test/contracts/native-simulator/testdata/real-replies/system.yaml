@@ -12,6 +12,7 @@ operations:
   export: {}
 adapter: ./adapter.mjs
 checks: [./rules.mjs]
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.cjs
   ports: [http]

@@ -3,6 +3,7 @@ config: {mode: plain}
 operations:
   wash: {http: POST /wash}
   dry: {http: POST /dry}
+tolerates: {crashes: false, loss: false}
 members:
   ports: [http]
   inheritEnv: []

@@ -3,7 +3,7 @@ config: {mode: correct}
 operations:
   price: {http: POST /price}
   rate: {http: POST /rate}
-tolerates: {loss: true}
+tolerates: {loss: true, crashes: false}
 limits: {patience: 3s}
 members:
   ports: [http]

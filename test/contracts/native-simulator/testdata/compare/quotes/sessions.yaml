@@ -3,6 +3,7 @@ operations:
   login: {http: POST /login, weight: 0}
   accept: {http: POST /accept, headers: {Session: "{login.headers.session}"}}
 given: [login]
+tolerates: {crashes: false, loss: false}
 members:
   ports: [http]
   inheritEnv: []

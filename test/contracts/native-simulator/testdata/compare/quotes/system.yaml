@@ -5,7 +5,7 @@ operations:
   discount: {http: POST /discount}
   quote: {http: POST /quote}
   rate: {http: POST /rate}
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 3s}
 members:
   ports: [http]

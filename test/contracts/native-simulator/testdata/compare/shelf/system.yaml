@@ -6,7 +6,7 @@ operations:
   lend: {http: POST /lend, args: {token: {from: login.body.token}}}
   rate: {http: POST /rate, args: {token: {from: login.body.token}}}
 given: [{login: {}}]
-tolerates: {loss: true}
+tolerates: {loss: true, crashes: false}
 limits: {patience: 20s}
 members:
   ports: [http]

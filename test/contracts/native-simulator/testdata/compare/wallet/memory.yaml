@@ -4,6 +4,7 @@ config: {mode: memory}
 operations: {pay: {}, total: {readOnly: true, weight: 0}}
 finalRead: total
 limits: {patience: 10s}
+tolerates: {crashes: false, loss: false}
 members:
   ports: [http]
   inheritEnv: []

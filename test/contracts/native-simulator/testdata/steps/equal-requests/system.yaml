@@ -6,7 +6,7 @@ operations:
   list: {readOnly: true, weight: 0}
 finalRead: list
 checks: [../blocking-pop/rules.mjs]
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 5s}
 members:
   count: 1

@@ -5,7 +5,7 @@ operations:
   list: {readOnly: true, weight: 0}
 finalRead: list
 checks: [./rules.mjs]
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 5s}
 members:
   command: node {folder}/service.mjs

@@ -8,6 +8,7 @@ operations:
 finalRead: read
 checks: [./rules.mjs]
 limits: {patience: 2s}
+tolerates: {crashes: false, loss: false}
 members:
   ports: [http]
   env: {PORT: "{port.http}", LOCKS: "{config.locks}"}

@@ -5,7 +5,7 @@ operations:
   list: {readOnly: true, weight: 0}
 finalRead: list
 checks: [./rules.mjs]
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 3s}
 members:
   count: 1

@@ -5,7 +5,7 @@ operations:
   list: {readOnly: true, weight: 0}
 finalRead: list
 checks: [./rules.mjs]
-tolerates: {crashes: true, powerLoss: false}
+tolerates: {crashes: true, powerLoss: false, loss: false}
 limits: {patience: 5s}
 members:
   ports: [http]

@@ -2,6 +2,7 @@
 name: slow-worker
 operations:
   visit: {http: POST /visits}
+tolerates: {crashes: false, loss: false}
 members:
   command: cd {folder} && ../venv/bin/gunicorn app:web --bind {listen.http} --threads 4
   ports: [http]

@@ -2,6 +2,7 @@
 name: chained-jobs
 operations:
   visit: {http: POST /visits}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.js
   ports: [http]
