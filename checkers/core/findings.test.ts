@@ -145,7 +145,6 @@ test.each([
   ['read-your-writes', 'unknown-unsupported', 'stale-read unsupported, stale-refusal unsupported'],
   ['replica-agreement', 'pass-at-comparisons', 'missing-blocks incomplete-history, final-balances incomplete-history'],
   ['replica-agreement', 'fail-missing-blocks', 'final-balances unsupported'],
-  ['money-conservation', 'unknown-precondition-transit-crash', 'balance precondition, grand-total precondition'],
   ['exactly-once', 'fail-ghost-refused', 'everywhere incomplete-history'],
   ['snapshot-consistency', 'fail-marker-none-but-a-transfer', 'complete incomplete-history'],
   ['snapshot-consistency', 'fail-total', 'state ambiguous, channel ambiguous'],

@@ -125,7 +125,7 @@ test('lists the assumptions and warnings of a pass, in both the full and the bri
     ['pass     contention  (seed 7, in simulation)', ...caveats].join('\n         ').concat('\n'),
   );
   expect(renderTerminalReport(report, undefined)).toContain(
-    ['PASS (black box)  0 checks passed.', ...caveats].join('\n      ').concat('\n\n'),
+    ['PASS (black box)  no rule was violated.', ...caveats].join('\n      ').concat('\n\n'),
   );
 });
 

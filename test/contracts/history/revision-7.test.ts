@@ -6,9 +6,13 @@ import { runCli } from '../../support/cli/run-cli.js';
 
 const pathOf = (name: string) => join(PACKAGE_ROOT, 'src/history/testdata/revision-7', `${name}.jsonl.gz`);
 
-describe.each(['partition', 'staying-customers'])('the stored history %s', (name) => {
-  test.each(['check', 'replay'])('exits with 0 under %s', async (command) => {
-    expect(await runCli([command, pathOf(name)])).toMatchObject({ code: 0 });
+describe.each([
+  ['partition', 0],
+  // It names a check that it does not exercise.
+  ['staying-customers', 3],
+])('the stored history %s', (name, code) => {
+  test.each(['check', 'replay'])(`exits with ${code} under %s`, async (command) => {
+    expect(await runCli([command, pathOf(name)])).toMatchObject({ code });
   });
 });
 

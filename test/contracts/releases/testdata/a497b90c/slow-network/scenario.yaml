@@ -1,4 +1,4 @@
 system: branch-bank
 workload: {clients: 3, operations: 30}
 network: {delay: 6s}
-checks: [default, read-your-writes]
+checks: [default, {read-your-writes: {optional: true}}]
