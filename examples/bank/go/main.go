@@ -159,7 +159,7 @@ func (b *bank) apply(transfer request) {
 	// Invariants, which Touchstone checks across all nodes and restarts.
 	key := fmt.Sprint("transfer/", len(b.results))
 	writeLine(fields{"kind": "agree", "key": key, "value": []string{transfer.Tx, b.results[transfer.Tx]}})
-	writeLine(fields{"kind": "assert", "name": "no overdraft", "ok": b.balances[transfer.From] >= 0, "account": transfer.From})
+	writeLine(fields{"kind": "assert", "name": "no overdraft", "ok": b.allowsOverdraft || b.balances[transfer.From] >= 0, "account": transfer.From})
 }
 
 func (b *bank) send(dest string, body fields) {

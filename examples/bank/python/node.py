@@ -82,7 +82,8 @@ class Bank:
         self.results[transfer['tx']] = 'applied' if is_covered else 'refused'
         report('agree', key=f'transfer/{len(self.results)}', value=[transfer['tx'], self.results[transfer['tx']]])
         balance = self.balances[transfer['from']]
-        report('assert', name='no overdraft', ok=balance >= 0, account=transfer['from'], balance=balance)
+        is_allowed = self.allows_overdraft or balance >= 0
+        report('assert', name='no overdraft', ok=is_allowed, account=transfer['from'], balance=balance)
 
 
 def main():

@@ -31,7 +31,7 @@ serve<Protocol>((node, { balances, negativeBalances = false }): Handlers<Protoco
     }
     results.set(tx, isCovered ? 'applied' : 'refused');
     // This is an invariant of our own, which Touchstone checks.
-    node.record('assert', { name: 'no overdraft', ok: balances[from] >= 0, account: from });
+    node.record('assert', { name: 'no overdraft', ok: negativeBalances || balances[from] >= 0, account: from });
   }
 
   function transfer({ tx, from, to, amount }: Transfer): Reply {

@@ -136,7 +136,7 @@ export const DECLARATIONS: readonly Declaration[] = [
   [under(FILES, 'tolerates'), 'setting', 'loss duplication reordering crashes powerLoss skew wipe'],
   [under(FILES, 'limits'), ['recovery'], 'recovery patience'],
   [under(FILES, 'limits'), ['completion'], 'settle start'],
-  [under(FILES, 'limits'), 'setting', 'quiet timeout timerSlack'],
+  [under(FILES, 'limits'), 'setting', 'quiet timeout timerSlack traffic'],
   [under(FILES, 'outside'), ['completion'], 'setup'],
   [under(FILES, 'outside'), 'setting', 'teardown environment proxies faults timeout parallel'],
   [under(FILES, 'outside.faults.NAME'), 'setting', 'begin end'],
