@@ -7,8 +7,6 @@ import type { RunExercise } from '../exercise/exercise.js';
 import type { CheckerRequest } from '../run-checkers.js';
 import type { Verdict } from '../verdict.js';
 
-export { operationStepsOf };
-
 /** What the obligations of a run are derived from. A stored history has all of it but the flags. */
 export interface RunFacts {
   history: History;

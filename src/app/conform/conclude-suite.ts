@@ -7,7 +7,8 @@
  * A baseline is a file of known failures. What it lists is left out of that code, and everything else counts as it does without one.
  */
 
-import { decide, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
+import { listOpenInSuite } from '../../../checkers/core/obligations/many-runs.js';
+import { decide, type Obligation, obligate, sortObligations } from '../../../checkers/core/obligations/obligation.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
 import { isInconclusive } from '../../report/conformance/conformance-run.js';
 import { escapeTerminal } from '../../report/escape.js';
@@ -62,7 +63,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
   const evidence = {
     runs,
     search: completedSearchOf(tested.results.search),
-    obligations: [...tested.obligations, ...stepsUnknown],
+    obligations: [...tested.obligations, ...stepsUnknown, ...listUndecidedChecks(tested)],
   };
 
   const baseline = applyBaseline(tested, evidence);
@@ -77,7 +78,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
     baseline?.code ?? worstExitCode([...tested.codes, search?.code ?? EXIT.asExpected]),
     suiteReport === undefined ? EXIT.asExpected : exitCodeOf(suiteReport),
     // A baseline may list the run at which the suite has stopped, but not the scenarios after it.
-    guard.stopReason() === 'nondeterministic' || (baseline && guard.stopReason()) ? EXIT.broken : EXIT.asExpected,
+    guard.stopReason() === 'nondeterministic' || (baseline && hasStoppedEarly(tested)) ? EXIT.broken : EXIT.asExpected,
   ]);
 
   // Every exit code but 0 needs a report that explains it.
@@ -112,6 +113,14 @@ function formatConformArguments({ nameOrPath, request: { flags } }: TestedSuite)
   ];
 }
 
+/** A check that the system file lists must decide somewhere in a whole suite. That is reported if no run shows another problem. */
+function listUndecidedChecks(tested: TestedSuite): Obligation[] {
+  const { runs, summary, search, interrupted } = tested.results;
+  if (isSelection(summary) || interrupted || exitCodeOfRuns(tested) !== EXIT.asExpected) return [];
+  const ofSearch = completedSearchOf(search)?.report.outcome.obligations ?? [];
+  return listOpenInSuite([...runs.flatMap(({ report }) => report.obligations ?? []), ...ofSearch]);
+}
+
 /** Unknown steps are reported only if the user has asked for the whole suite, and no run shows a more specific problem. */
 function doUnknownStepsCount(tested: TestedSuite): boolean {
   const { suite } = tested;
@@ -135,16 +144,19 @@ export function exitCodeOfRuns({ suite, codes, results: { runs, summary } }: Tes
   return suite.outdatedBaseline !== undefined && hasAllResults ? EXIT.asExpected : worstExitCode(codes);
 }
 
+function hasStoppedEarly({ guard, results: { summary } }: TestedSuite): boolean {
+  const isCutShort = summary.notRun.some(({ reason }) => ['not-started', 'flood', 'workers'].includes(reason));
+  return isCutShort || guard.stopReason() !== undefined;
+}
+
 /** Compares the suite with the baseline, or updates the file. Returns undefined without `--baseline`. */
-function applyBaseline(
-  { request, suite, results, guard }: TestedSuite,
-  evidence: SuiteEvidence,
-): BaselineResult | undefined {
+function applyBaseline(tested: TestedSuite, evidence: SuiteEvidence): BaselineResult | undefined {
+  const { request, suite, results } = tested;
   if (suite.outdatedBaseline === undefined) return suite.baseline && compareWithBaseline(suite.baseline, evidence);
   return updateBaseline(request.baseline!, suite.outdatedBaseline, evidence, {
     scenarios: suite.plan.scenarios.map(({ name }) => name),
     notRun: results.summary.notRun,
     interrupted: results.interrupted,
-    hasStopped: guard.stopReason() !== undefined,
+    hasStopped: hasStoppedEarly(tested),
   });
 }

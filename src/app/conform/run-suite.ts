@@ -8,7 +8,7 @@
  */
 
 import { dirname } from 'node:path';
-import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import { findFlood } from '../../../checkers/analysis/operations.js';
 import { findComparisonFinding } from '../../../checkers/compare/findings/explain-finding.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { authorOf } from '../../engine/run/scenario-author.js';
@@ -38,7 +38,7 @@ import { type FirstRaces, repeatFirstRequests, type SuiteContext } from './first
 import type { PlannedSuite } from './plan-suite.js';
 import { createSeedMerger, type RunGroup } from './seed-merger.js';
 import { testsDetails } from './select-scenarios.js';
-import { setAsideShoulds } from './should-expectations.js';
+import { type CountedRun, setAsideShoulds } from './should-expectations.js';
 import { createSimulationGuard, type SimulationGuard } from './simulation-guard.js';
 import { createTimeEstimate, estimateScenarioSeconds } from './time-estimate.js';
 
@@ -82,15 +82,8 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
   const isUnordered = planned.length === selected.length && selected.every(({ scenario }) => canShareMembers(scenario));
   const groups = groupScenarios(selected, isUnordered);
   const groupOf = ({ index }: FinishedRun) => groups[planned[index].number - 1];
-  const toRun = (finished: FinishedRun) =>
-    toConformanceRun(finished, planned[finished.index], fullReports.get(finished.index));
-  /** The reports from before their `should` expectations were set aside, by the index of the run. */
-  const fullReports = new Map<number, Report>();
-  function withoutShoulds(finished: FinishedRun): FinishedRun {
-    const counted = setAsideShoulds(finished, plan.requirements);
-    if (counted !== finished) fullReports.set(finished.index, finished.report);
-    return counted;
-  }
+  const toRun = (finished: CountedRun) => toConformanceRun(finished, planned[finished.index]);
+  const withoutShoulds = (finished: FinishedRun) => setAsideShoulds(finished, plan.requirements);
   const remote = hooks.distribute?.(selected, plan.seeds);
   const guard = createSimulationGuard(planned, remote?.checkMachine);
   const onVerdict: ConformHooks['onVerdict'] = (run, errorText) => {
@@ -125,7 +118,7 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
     ...(sharesMembers && { sessions, afterLocalRun: testDeterminism }),
     isUnordered,
     findEarlier: (index) => firstRaces.find(planned[index].scenario),
-    // A flood is a violation whether or not its seed reproduces it, and each repetition would take seconds.
+    // A flood has no verdict to confirm, and each repetition would take seconds.
     review: (finished) => (hasEndedInFlood(finished) ? finished : guard.review(finished)),
     repetitionOf: (index) => ({
       ...guard.repetitionOf(index),
@@ -148,8 +141,8 @@ export async function runSuite(suite: PlannedSuite, options: SuiteRunOptions): P
         request.failFast === true &&
         isNewFailure(toRun(withoutShoulds(finished)), baseline) &&
         missingFeatureOf(finished) === undefined;
-      // Other scenarios would flood too, each for seconds. A baseline needs their results all the same.
-      hasFlooded ||= request.baseline === undefined && hasEndedInFlood(finished);
+      // Other scenarios would flood too, each for seconds.
+      hasFlooded ||= hasEndedInFlood(finished);
       return cannotStart || finished.stop !== undefined || hasFailedFast || hasFlooded;
     },
     onRun: (finished) => seedMerger.add(withoutShoulds(finished)),
@@ -190,9 +183,8 @@ function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean
 }
 
 function toConformanceRun(
-  { report, code }: FinishedRun,
+  { report, code, warning }: CountedRun,
   { number, seeds, scenario }: SuiteRun,
-  warning: Report | undefined,
 ): ConformanceRun {
   const interrupted = code === EXIT.interrupted;
   // An interrupt is the user's choice, so the run does not count as broken.
@@ -281,11 +273,8 @@ function createRunCollector(
 }
 
 function hasEndedInFlood({ report, loadHistory }: FinishedRun): boolean {
-  const hasMisbehaved = report.checks.some(({ violations }) => violations.some(({ rule }) => rule === 'misbehaved'));
-  const history = hasMisbehaved && !report.asExpected ? loadHistory() : undefined;
-  return (
-    history !== undefined && rowsOfKind(history, 'run', 'misbehaved').some((row) => history.body(row).isFlood === true)
-  );
+  const history = report.broken === undefined ? undefined : loadHistory();
+  return history !== undefined && findFlood(history) !== undefined;
 }
 
 function hasNotStarted({ broken, exercise }: Report): boolean {

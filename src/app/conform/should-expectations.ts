@@ -1,17 +1,17 @@
 import { violateExpectation } from '../../engine/run/scenario-obligations.js';
+import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
 import { expectsShould, type PlannedRequirement } from '../../report/conformance/requirements.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { withObligations } from '../reports/decide-again.js';
 import type { FinishedRun } from '../run/execute-runs.js';
 
+export type CountedRun = FinishedRun & Pick<ConformanceRun, 'warning'>;
+
 /**
  * Decides a run again without its unmet expectations that name a `should`, because those only warn. Everything else counts as in any
  * scenario: a violated rule, another unmet expectation, missing evidence or a broken run. Returns the same run if it missed no `should`.
  */
-export function setAsideShoulds<Run extends Pick<FinishedRun, 'report' | 'code' | 'stop'>>(
-  run: Run,
-  requirements: readonly PlannedRequirement[] = [],
-): Run {
+export function setAsideShoulds(run: FinishedRun, requirements: readonly PlannedRequirement[] = []): CountedRun {
   const { unmet, obligations = [], broken } = run.report;
   const missed = unmet.filter((one) => expectsShould(requirements, one));
   if (missed.length === 0 || run.code === EXIT.interrupted || run.stop !== undefined) return run;
@@ -21,5 +21,5 @@ export function setAsideShoulds<Run extends Pick<FinishedRun, 'report' | 'code' 
     obligations.filter(({ what }) => !waived.includes(what)),
   );
   const report = { ...decided, asExpected: decided.asExpected && broken === undefined };
-  return { ...run, report, code: exitCodeOf(report) };
+  return { ...run, report, code: exitCodeOf(report), warning: run.report };
 }

@@ -1,10 +1,10 @@
 import { basename, extname } from 'node:path';
+import { operationStepsOf } from '../../../checkers/analysis/operation-steps.js';
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
 import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIneffectiveFaults } from '../../../checkers/core/obligations/faults.js';
 import { assessProperties, type PropertyCoverage } from '../../../checkers/core/obligations/properties.js';
-import { operationStepsOf } from '../../../checkers/core/obligations/run-facts.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { PromiseSpec } from '../../history/header.js';
 import type { History } from '../../history/history.js';

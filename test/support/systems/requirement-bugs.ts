@@ -38,7 +38,7 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
   afterAll(() => rmSync(folder, { recursive: true }));
 
   test.each(Object.entries(bugs))('conform names the requirement %s for a node that breaks it', (name, bug) => {
-    const { scenarios: own } = planned.find((one) => one.name === name)!;
+    const { scenarios: own, level } = planned.find((one) => one.name === name)!;
     const wanted = bug.scenario ?? own[0];
     expect(own).toContain(wanted);
     const scenario = scenarios.find(({ file }) => scenarioNameOf(file) === wanted)!;
@@ -47,6 +47,8 @@ export function testRequirementBugs(system: System<any>, bugs: RequirementBugs):
     const results = assessRequirements(planned, [{ file: scenario.file, asExpected, checks, unmet }]);
     const named = results.filter(hasFailed).map((one) => one.name);
     if (!named.includes(name)) throw new Error(`${wanted} shows [${named}] instead of ${name}: ${verdict.because}`);
+    // A `should` is for what does no harm, so breaking it violates no rule.
+    if (level === 'should') expect([verdict.verdict, verdict.because]).toEqual(['pass', verdict.because]);
   });
 }
 

@@ -200,9 +200,7 @@ export function isSelection({ notRun }: Pick<ConformanceSummary, 'notRun'>): boo
 const INTERRUPT: Obstacle = { why: 'the test was interrupted', code: EXIT.interrupted };
 
 function listStops({ notRun, hasStopped }: SuiteScope): Obstacle[] {
-  const reasons = notRun.map(({ reason }) => reason);
-  if (reasons.includes('fail-fast'))
+  if (notRun.some(({ reason }) => reason === 'fail-fast'))
     return [{ why: '--fail-fast skipped some runs. Run once without it', code: EXIT.notAsExpected }];
-  const isCutShort = hasStopped || reasons.includes('not-started');
-  return isCutShort ? [{ why: 'the test stopped early', code: EXIT.broken }] : [];
+  return hasStopped ? [{ why: 'the test stopped early', code: EXIT.broken }] : [];
 }
