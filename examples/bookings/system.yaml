@@ -6,7 +6,6 @@ operations:
   pay: {nats: payments.create, args: {booking: {from: book.body.id}}}
 given: [login]
 requests: {headers: {Authorization: "Bearer {login.body.token}"}}
-tolerates: {crashes: true, loss: true}
 members:
   command: node {folder}/server.js
   ports: {http: 3000}

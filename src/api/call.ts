@@ -21,7 +21,7 @@ import { PLAIN_LAYOUT, type TextLayout } from '../report/terminal/layout.js';
 import { discardPooledProcesses } from '../runtime/hosts/sim/lockstep/pool.js';
 import { withCommandCache } from '../support/command-cache.js';
 import { realDelay } from '../support/real-timers.js';
-import { addSecretVariables } from '../support/redact.js';
+import { addCallerSecrets } from '../support/redact.js';
 import type { System } from '../systems/api/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption } from './check.js';
@@ -56,7 +56,7 @@ export async function performCall<Options extends CommonOptions, T>(
   { apiFunction, name, subject, options, names }: ApiCall<Options, OptionName & keyof Options>,
   work: (request: RunRequest, context: AppContext) => Promise<T>,
 ): Promise<T> {
-  addSecretVariables(process.env);
+  addCallerSecrets();
   try {
     const all = [...COMMON_OPTIONS, ...names];
     const system = all.includes('system' as never) && { system: 'string or object' };

@@ -1,14 +1,14 @@
 import { flagOfOption, OPTION_NAMES } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
 import { maskReportText } from '../history/output-masking.js';
-import { addSecretVariables } from '../support/redact.js';
+import { addCallerSecrets } from '../support/redact.js';
 
 type ApiFunction = (...given: never[]) => unknown;
 
 /** Runs the body of an API function and applies `trimUserErrorStack` to any error that it throws. */
 export function withTrimmedStack<T>(apiFunction: ApiFunction, work: () => T): T {
   // The caller may have set variables since the last call.
-  addSecretVariables(process.env);
+  addCallerSecrets();
   try {
     return work();
   } catch (error) {

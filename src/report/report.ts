@@ -127,8 +127,6 @@ export function formatOpenObligations(obligations: readonly Obligation[]): strin
   return more > 0 ? [...lines, `--json lists ${more} more.`] : lines;
 }
 
-export const secretNotesOf = (_report: Report): string[] => [];
-
 export function formatExpectedVerdict(expected: ExpectedVerdict): string {
   return typeof expected === 'string' ? expected : `fail: ${expected.fail.join(', ')}`;
 }

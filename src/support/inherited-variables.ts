@@ -6,7 +6,7 @@
  * for Touchstone, and gets all that do not look secret.
  */
 
-import { findVariableSecrets } from './redact.js';
+import { addSecretVariables, findVariableSecrets } from './redact.js';
 
 type Variables = Record<string, string>;
 
@@ -49,18 +49,20 @@ export function pickVariables(variables: Variables, names: readonly string[] = [
 }
 
 /** Returns what a node, a client, a whole program, their build or an outside command inherits. */
-export function inheritForNode(inheritEnv: readonly string[] = []): Variables {
-  return selectVariables(
-    readCallerVariables(),
-    (name, value) => inheritEnv.includes(name) || !looksSecret(name, value),
-  );
+export function inheritForNode(inheritEnv?: readonly string[]): Variables {
+  return inherit(() => true, inheritEnv);
 }
 
 /** Returns what the members, their commands and their adapter inherit. The caller adds PATH. */
-export function inheritForMember(inheritEnv: readonly string[] = []): Variables {
-  const isInherited = (name: string, value: string) =>
-    inheritEnv.includes(name) || (BASIC_VARIABLES.has(name) && !looksSecret(name, value));
-  return { LANG: UTF8_LOCALE, ...selectVariables(readCallerVariables(), isInherited) };
+export function inheritForMember(inheritEnv?: readonly string[]): Variables {
+  return { LANG: UTF8_LOCALE, ...inherit((name) => BASIC_VARIABLES.has(name), inheritEnv) };
+}
+
+function inherit(isUsual: (name: string) => boolean, inheritEnv: readonly string[] | undefined): Variables {
+  const all = readCallerVariables();
+  const listed = pickVariables(all, inheritEnv);
+  addSecretVariables(listed);
+  return { ...selectVariables(all, (name, value) => isUsual(name) && !looksSecret(name, value)), ...listed };
 }
 
 function selectVariables(all: NodeJS.ProcessEnv, isSelected: (name: string, value: string) => boolean): Variables {

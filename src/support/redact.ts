@@ -75,6 +75,8 @@ export interface Secret {
   name?: string | undefined;
   /** Whether the run itself hands it to a program, as it does a broker's login. */
   isIssued?: boolean | undefined;
+  /** Whether it is only in the caller's environment, and no program has inherited it. */
+  isWithheld?: boolean | undefined;
   /** Whether it is also an ordinary word of the output, and so is masked only where it stands as a password. */
   isCommon?: boolean | undefined;
 }
@@ -95,9 +97,15 @@ export function addSecrets(added: readonly Secret[]): void {
   for (const secret of added) {
     const known = secrets.get(secret.value);
     const isCommon = known?.isCommon || secret.isCommon;
-    if (known === undefined || isCommon !== known.isCommon) masker = undefined;
+    const isWithheld = secret.isWithheld && (known === undefined || known.isWithheld) ? true : undefined;
+    if (known === undefined || isCommon !== known.isCommon || isWithheld !== known.isWithheld) masker = undefined;
     if (secret.value.trim() !== '')
-      secrets.set(secret.value, { ...(known ?? secret), isIssued: known?.isIssued || secret.isIssued, isCommon });
+      secrets.set(secret.value, {
+        ...(known ?? secret),
+        isIssued: known?.isIssued || secret.isIssued,
+        isCommon,
+        isWithheld,
+      });
   }
   if (secrets.size <= MAX_GENERATED) return;
   const generated = listSecrets().filter(({ name }) => name === undefined);
@@ -109,12 +117,19 @@ export function addSecretVariables(variables: Readonly<Record<string, string | u
     addSecrets(findVariableSecrets(name, text).map((value) => ({ value, name, isIssued })));
 }
 
+/** Adds the secrets in the caller's environment. */
+export function addCallerSecrets(): void {
+  const variables = (globalThis as { process?: { env: Record<string, string | undefined> } }).process?.env ?? {};
+  for (const [name, text = ''] of Object.entries(variables))
+    addSecrets(findVariableSecrets(name, text).map((value) => ({ value, name, isWithheld: true })));
+}
+
 /** Forgets all secrets except those in the environment. */
 export function resetSecrets(): void {
   secrets.clear();
   forgetSeenSecrets();
   masker = undefined;
-  addSecretVariables((globalThis as { process?: { env: Record<string, string | undefined> } }).process?.env ?? {});
+  addCallerSecrets();
 }
 
 resetSecrets();

@@ -1,4 +1,4 @@
-import { addSecretVariables, resetSecrets } from './redact.js';
+import { addSecrets, addSecretVariables, resetSecrets } from './redact.js';
 import { createPlaceholderWriter, restorePlaceholders, withPlaceholders } from './secret-placeholders.js';
 
 afterEach(resetSecrets);
@@ -38,6 +38,14 @@ test.each(['applied', '20', 'n1', 'transfer_ok', 'linearizable', '123456789012']
     );
   },
 );
+
+test('plain words are masked only once a program has been given them', () => {
+  const value = 'the lock is taken';
+  addSecrets([{ name: 'A_TOKEN', value, isWithheld: true }]);
+  expect(withPlaceholders(value)).toBe(value);
+  addSecretVariables({ A_TOKEN: value });
+  expect(withPlaceholders(value)).toBe('<masked A_TOKEN>');
+});
 
 test('lines without a secret are not copied', () => {
   addSecretVariables({ A_TOKEN: FIRST });

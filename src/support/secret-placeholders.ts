@@ -4,7 +4,7 @@
  * `<masked API_TOKEN>`, and text that already looks like one is escaped. Two strings are then equal if and only if they were before,
  * and numbers never change, so a checker cannot tell the difference. Loading a scenario puts the secrets back.
  *
- * A secret such as `postgres`, `1234` or `account_id` may also be a word of a protocol or a rule, which must stay as it is.
+ * A secret such as `postgres`, `1234` or `lock taken` may also be a word of a protocol or a rule, which must stay as it is.
  * It is replaced only where it stands as a password.
  */
 
@@ -28,13 +28,15 @@ interface Spelling {
   needle: string;
 }
 
-function listSpellings({ value, name = 'password', isCommon }: Secret, vocabulary: string): Spelling[] {
+function listSpellings({ value, name = 'password', isCommon, isWithheld }: Secret, vocabulary: string): Spelling[] {
   const label = name.replace(/[^\w ]/g, '');
   const spell = (text: string, suffix = '', before = '', after = ''): Spelling => {
     const runs = (before + text.slice(0, MIN_CUT_LENGTH) + after).match(/[\w:@.-]+/g) ?? [''];
     return { text, label: label + suffix, before, after, needle: runs.sort((a, b) => b.length - a.length)[0]! };
   };
-  const isTerm = /^[a-z]+_[a-z]+$/.test(value) || (/^[a-z_-]+$/i.test(value) && vocabulary.includes(`"${value}"`));
+  // If no program has been given such words, they are in a history only by chance.
+  const isPhrase = /^[a-z _-]+$/i.test(value) && (isWithheld || vocabulary.includes(`"${value}"`));
+  const isTerm = isPhrase || /^[a-z]+[ _][a-z]+$/.test(value);
   if (isCommon || isTerm || value.length < MIN_LENGTH || WORD_OR_NUMBER.test(value))
     return [spell(value, '', ':', '@'), spell(value, '', `${name}=`), spell(value, '', `"${name}":"`, '"')];
   const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
@@ -158,7 +160,7 @@ export function withPlaceholders<Value>(document: Value): Value {
 /** Replaces the placeholders of the secrets that this process knows. Others stay. */
 export function restorePlaceholders(text: string): string {
   if (!text.includes(PLACEHOLDER_START)) return text;
-  const spellings = listSecrets().flatMap((secret) => listSpellings(secret, ''));
+  const spellings = listSecrets().flatMap((secret) => listSpellings({ ...secret, isWithheld: false }, ''));
   return text.replace(new RegExp(`${ESCAPED_START}|${PLACEHOLDER_START}([\\w ]+)>`, 'g'), (all, label?: string) =>
     label === undefined ? PLACEHOLDER_START : (spellings.find((one) => one.label === label)?.text ?? all),
   );

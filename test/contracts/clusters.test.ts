@@ -102,8 +102,9 @@ test.each([
 test('an exception in some requests is noted, without the secrets in it', async () => {
   const failing = "if (element % 2) throw new Error('bad ' + process.env.STORE_TOKEN); await get(url + element)";
   write('adapter.mjs', ADAPTER.replace('await get(url + element)', failing));
+  writeSystem({ inheritEnv: ['STORE_TOKEN'] });
   const { output } = await run(scenarioWith([]));
-  expect(output).toMatch(/Note: without any fault, \d+ operations? ended with: bad \*\*\*/);
+  expect(output).toMatch(/Note: without any fault, \d+ operations? ended with: bad <masked STORE_TOKEN>/);
 });
 
 test('a fault that is aimed at the leader needs an adapter that finds it', async () => {

@@ -52,6 +52,7 @@ function writeVariant(url: string, members: object, store: object, keys: object 
     adapter: join(WALLET, '../adapter.mjs'),
     config: { mode: 'atomic' },
     operations: { pay: {} },
+    tolerates: { crashes: false, loss: false },
     members: { ports: ['http'], env: { PORT: '{port.http}' }, command, groups, ...members },
     ...keys,
   };

@@ -6,6 +6,7 @@ operations:
   d: {http: POST /d}
   e: {http: POST /e}
   f: {http: POST /f}
+tolerates: {crashes: false, loss: false}
 members:
   command: node {folder}/server.cjs
   ports: {http: 3000}

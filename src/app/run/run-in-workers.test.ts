@@ -32,7 +32,7 @@ function createProject(statement: string): string {
     });`,
   );
   FILES.forEach((file, i) => {
-    const nodes = { count: i === 2 ? 3 : 1 };
+    const nodes = { count: i === 2 ? 3 : 1, run: { command: ['node', 'node.mjs'], inheritEnv: ['MY_TOKEN'] } };
     const scenario = { scenario: `s${i + 1}`, system: 'echo', seed: 1, nodes, workload: { operations: 6, clients: 3 } };
     writeFileSync(join(folder, file), JSON.stringify(scenario));
   });

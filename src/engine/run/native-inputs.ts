@@ -44,7 +44,6 @@ const sourceLists = new Map<string, { files: string[]; stamp: string }>();
 export function describeNativeInputs(
   scenario: Scenario,
   nodeCommands: readonly (readonly string[])[],
-  _adapterSimulator?: unknown,
 ): NonNullable<Header['native']> {
   const plan = scenario.members;
   const memberPrograms = plan ? listPrograms(plan) : [];

@@ -39,8 +39,11 @@ export async function withOutsideSystem<Outcome extends { broken?: string | unde
     config,
     members && { plan: members, needs: { ...findMemberNeeds(scenario, proxyUse), afterVerdict } },
   );
+  // `first` may be one of the problems with a hint after it.
   const withProblems = (first: string | undefined) =>
-    [...new Set([...(first === undefined ? [] : [first]), ...outside.problems])].join('\nAlso, ');
+    [...new Set([first ?? [], outside.problems.filter((problem) => !first?.startsWith(problem))].flat())].join(
+      '\nAlso, ',
+    );
   const close = () => {
     onProgress?.(members === undefined ? 'running teardown' : 'stopping the members');
     return outside.close();

@@ -91,8 +91,8 @@ test('a member gets no address that its file does not name', async () => {
 
 test.each(['command', 'install'])('a failing %s is reported with the withheld variable', async (key) => {
   const { text } = await run(LOOK, [], serviceWith({ [key]: 'test -n "$CACHE_URL"' }));
-  expect(text).toMatch(/withheld CACHE_URL of your environment.*inheritEnv: \[CACHE_URL\]/);
-  expect(text).not.toContain('cache.invalid');
+  expect(text).toMatch(/withheld CACHE_URL .*inheritEnv: \[CACHE_URL/);
+  expect(text).not.toMatch(/cache\.invalid|Also,/);
 });
 
 testUnlessMissing(

@@ -1,6 +1,6 @@
 name: own-files
 operations: {deposit: {http: POST /deposit}}
-tolerates: {crashes: true}
+tolerates: {crashes: true, loss: false}
 limits: {patience: 1s}
 members:
   command: python3 {folder}/server.py
