@@ -71,7 +71,8 @@ const PROTOCOL_BUGS: RequirementBugs = {
     diff: `
       ${NODE}
       -const isValid = typeof tx === 'string' && tx !== '' && Number.isInteger(amount) && amount > 0;
-      +const isValid = tx !== undefined && Number.isInteger(amount) && amount > 0;`,
+      +if (tx === '') return { type: 'error', code: 14, text: 'no tx' };
+      +const isValid = typeof tx === 'string' && Number.isInteger(amount) && amount > 0;`,
   },
   'definite-errors': { mutant: 'false-failure' },
   'init-once': {
