@@ -70,6 +70,17 @@ test('an outside command gets the secrets that it names, or that are listed for 
   expect([code, saved]).toEqual([0, expect.not.stringContaining('made-up')]);
 });
 
+test.each([
+  [undefined, 'runs/\n'],
+  ['mine', 'mine\nruns/\n'],
+  ['/runs\nmine\n', '/runs\nmine\n'],
+])('init makes git ignore runs/, and keeps the lines of %j', async (before, after) => {
+  const folder = mkdtempSync(join(parent, 'starter-'));
+  if (before !== undefined) writeFileSync(join(folder, '.gitignore'), before);
+  await runCli(['init', folder, '--database', 'redis']);
+  expect(readFileSync(join(folder, '.gitignore'), 'utf8')).toBe(after);
+});
+
 const LOOK = { system: './system.yaml', steps: [{ client: 'c1', do: 'look', expect: { status: 200 } }] };
 const serviceWith = (members: object) => ({
   name: 'service',
