@@ -1,3 +1,4 @@
+import { UNMATCHED } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { traitsOf } from '../../src/history/traits.js';
@@ -6,6 +7,7 @@ import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js';
 import { listIgnoredByMembers } from '../analysis/lost-requests.js';
+import { operationClassesOf } from '../analysis/operation-classes.js';
 import { isExpected } from '../analysis/operation-steps.js';
 import { clientOperationsOf, ENDED_INFO, findFlood, findGivenFailure, PENDING } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
@@ -114,9 +116,11 @@ function checkIgnoredRequests(findings: FindingsBuilder): void {
   const { history } = findings;
   const { invoke, end } = clientOperationsOf(history);
   const { patience = LONG_SILENCE } = history.header;
-  for (const i of listIgnoredByMembers(history))
-    if (history.time[end[i]] - history.time[invoke[i]] >= patience && !isExpected(history, i))
-      reportUnanswered(findings, i);
+  for (const i of listIgnoredByMembers(history)) {
+    const isSilent = operationClassesOf(history)[i].reply?.[UNMATCHED] !== true;
+    const hasWaited = history.time[end[i]] - history.time[invoke[i]] >= patience;
+    if (isSilent && hasWaited && !isExpected(history, i)) reportUnanswered(findings, i);
+  }
 }
 
 function reportUnrecoveredMembers({ history, violation }: FindingsBuilder, row: number): void {

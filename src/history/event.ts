@@ -194,6 +194,8 @@ export const ASKED_MEMBER = 'asked_member';
 export const WHOLE_RESULT = '$result';
 /** The field of an adapter's error which says that the request used up its time. */
 export const TIMED_OUT = 'timed_out';
+/** The field of such an error which says that a console printed nothing that matches, so the pattern may be at fault. */
+export const UNMATCHED = '$unmatched';
 /** The field of an adapter's error which says that the adapter has thrown it: `timeout` or `error`. */
 export const THROWN = '$thrown';
 /** The field of an adapter's reply with the HTTP status that the adapter has received, unless that was a success. */

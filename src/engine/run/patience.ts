@@ -37,7 +37,9 @@ export function withPatientClients(scenario: Scenario): Scenario {
   const mayHaveFaults = faults.length > 0 || network.loss > 0 || (live ?? trials) !== undefined;
   // Generated steps measure the members, or test them for one thing.
   const isProbe = source.generated === true && scenario.workload === undefined;
-  if (!traitsOf(definition.spec).hasShortTimeout || isStated || mayHaveFaults || isProbe) return scenario;
+  // What looks like the silence of a console may be a wrong pattern, however long it lasts.
+  const isConsole = definition.cluster?.members.terminal === true;
+  if (!traitsOf(definition.spec).hasShortTimeout || isConsole || isStated || mayHaveFaults || isProbe) return scenario;
   const timeout = Math.ceil(TIMEOUT_PER_SILENCE * (limits.patience ?? LONG_SILENCE));
   return { ...scenario, limits: { ...limits, timeout: Math.max(timeout, limits.timeout) } };
 }

@@ -1,5 +1,5 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
-import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, WHOLE_RESULT } from '../../history/event.js';
+import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, UNMATCHED, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
@@ -29,6 +29,7 @@ const ENVELOPE_FIELDS = new Set([
   'answers',
   ASKED_MEMBER,
   TIMED_OUT,
+  UNMATCHED,
   THROWN,
   HTTP_STATUS,
 ]);

@@ -93,15 +93,15 @@ describe('a node that loses some requests and serves others', () => {
   });
 });
 
-testCluster('a member may stall once, but not hang again and again', async () => {
+testCluster('a member must not ignore a request, not even once', async () => {
   const project = withScenario(ID_CLUSTER, { workload: { clients: 2, operations: 36 } });
-  expect((await runProject(withBug(project, 'skip'))).code).toBe(3);
-  expect((await runProject(withBug(project, 'lose'))).code).toBe(0);
+  expect((await runProject(withBug(project, 'skip'))).code).toBe(1);
+  expect((await runProject(withBug(project, 'lose'))).code).toBe(1);
 });
 
 testCluster('a long timeout does not hide that a member hangs on one kind of request', async () => {
   const project = withBug(withSystem(ID_CLUSTER, { finalRead: 'status' }), 'hang-generate');
-  expect((await runProject(withScenario(project, { limits: { timeout: '2m' } }))).code).toBe(3);
+  expect((await runProject(withScenario(project, { limits: { timeout: '2m' } }))).code).toBe(1);
 });
 
 testCluster('a member that hangs at its console, and misses the only final read, is not a pass', () =>

@@ -2,7 +2,14 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
-import { ASKED_MEMBER, PAUSE_AFTER_EXCEPTION_MS, THROWN, TIMED_OUT, WHOLE_RESULT } from '../../../history/event.js';
+import {
+  ASKED_MEMBER,
+  PAUSE_AFTER_EXCEPTION_MS,
+  THROWN,
+  TIMED_OUT,
+  UNMATCHED,
+  WHOLE_RESULT,
+} from '../../../history/event.js';
 import { isUpdate } from '../../../history/updates.js';
 import { isUsersFile, listStackFrames } from '../../../support/assertion-errors.js';
 import { addIfAbsent } from '../../../support/collections.js';
@@ -90,6 +97,9 @@ const NAMED_ERRORS = new Map<unknown, number>([
 const AMBIGUOUS_CODES: readonly unknown[] = [ERROR_CODES.nodeNotFound.code, ERROR_CODES.abort.code];
 
 export class DeadlineError extends Error {}
+
+/** A member's console did not do what the adapter expected. */
+export class ConsoleError extends Error {}
 
 /** The request never reached its member, so it has had no effect. */
 export class UnsentRequestError extends Error {}
@@ -226,7 +236,10 @@ export function createRequestHandler(
         type: 'error',
         code,
         text,
-        ...(leftMs < timeoutMs * LAST_SHARE && { [TIMED_OUT]: true }),
+        ...(leftMs < timeoutMs * LAST_SHARE && {
+          [TIMED_OUT]: true,
+          ...(error instanceof ConsoleError && { [UNMATCHED]: true }),
+        }),
         ...(recordsReplyFacts && listErrorFacts(fetches, error ?? text)),
       });
     }

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { inspect, types } from 'node:util';
 import type { ConsoleAction, ConsoleCall, ConsoleReply } from '../api/console-protocol.js';
-import { type Adapter, AdapterMistakeError, type MemberConsole, UnsentRequestError } from './adapter.js';
+import { type Adapter, AdapterMistakeError, ConsoleError, type MemberConsole, UnsentRequestError } from './adapter.js';
 
 /** The adapter's side of the members' consoles. terminal/shared-console.ts is the run's. */
 export interface ConsoleClient {
@@ -35,8 +35,6 @@ interface Session {
   /** Fails the request, while the adapter's function goes on. */
   giveUp(error: Error): void;
 }
-
-class ConsoleError extends Error {}
 
 /** A wait must fail before its request does, because only its error says what was printed. */
 const SHARE_OF_TIMEOUT = 0.95;
