@@ -193,6 +193,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/systems',
   ],
   commander: ['bench', 'src/cli', 'test/campaigns', 'tools/ci', 'tools/docs'],
+  '@exodus': ['src/support/plain-text.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'jest-light-runner': ['tools/jest/runner.ts'],

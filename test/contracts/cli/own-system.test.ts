@@ -116,7 +116,7 @@ test('the shell offers the operations, and saves a scenario that runs', async ()
   const lines = ['take', 'take "a b" @n2', 'take not=1', 'help take', `save ${saved}`];
   const { code, out, err } = await runCli(['shell', SYSTEM, '--sim', ...newOut()], pipedInput(lines.join('\n')));
   expect(out).toContain('"ticket":1}\nok {"result":"applied","ticket":2}\ntake [note=VALUE]\n  Take a ticket.');
-  expect([code, err]).toEqual([EXIT.asExpected, expect.stringContaining('did you mean note?')]);
+  expect([code, err]).toEqual([EXIT.badInput, expect.stringContaining('did you mean note?')]);
   expect((await record(saved)).code).toBe(EXIT.asExpected);
 });
 
