@@ -16,3 +16,4 @@ members:
   ports: {http: 3000}
   env: {BOOKING: "{config.booking}"}
   groups: {cache: {use: redis}}
+tolerates: {crashes: false, loss: false} # added on upgrading, because its writes are not atomic
