@@ -25,10 +25,11 @@ function sizeOf(folder: string): number {
 }
 
 test.each([
-  ['mutex-ledger', 'current = backlog.shift();', ';', 'REQUEST'],
-  ['mutex-ledger', 'current === undefined && backlog', 'current === undefined || backlog', 'REQUEST'],
-  ['branch-bank', 'names.includes(src) ? applyRemoteWrite', 'false ? applyRemoteWrite', 'error'],
-])('conform stops at the flood of a %s node that gets "%s" wrong', (system, correct, wrong, type) =>
+  ['mutex-ledger', 'current = backlog.shift();', ';', 'REQUEST', 4],
+  ['mutex-ledger', 'current === undefined && backlog', 'current === undefined || backlog', 'REQUEST', 4],
+  // Its messages also violate the protocol.
+  ['branch-bank', 'names.includes(src) ? applyRemoteWrite', 'false ? applyRemoteWrite', 'error', 1],
+])('conform stops at the flood of a %s node that gets "%s" wrong', (system, correct, wrong, type, exitCode) =>
   inProject(CHATTER, async ({ paths }) => {
     const examples = `${paths.out}-examples`;
     const main = join(examples, system, 'javascript/node.mjs');
@@ -39,8 +40,8 @@ test.each([
 
     const options = ['--node', `node ${main}`, '--sim', '--jobs', '1', '--out', paths.out];
     const { code, out } = await runCli(['conform', system, ...options]);
-    expect(code).toBe(4);
-    expect(out).toContain('not run because the ');
+    expect(code).toBe(exitCode);
+    expect(out).toContain('not run because the traffic exceeded');
     expect(out.replace(/\s+/g, ' ')).toMatch(new RegExp(`Touchstone's limit: [^;]* from n\\d [^;]*; types "${type}"`));
     expect(sizeOf(paths.out)).toBeLessThan(MAX_OUTPUT_BYTES);
   }),
