@@ -79,7 +79,7 @@ export interface RunOptions extends CommonOptions, WholeProgramOptions {
   mutant?: string;
   /** Run in the deterministic simulator, where the same seed always gives the same history. Works with `node`. */
   sim?: boolean;
-  /** With `sim`: the file for the run's packets, which Wireshark reads. Passwords in them are not masked. */
+  /** With `sim`: the file for the run's packets, which Wireshark reads. Only known secrets in them are masked. */
   pcap?: string;
   /** Checkers to run in addition to the scenario's checks. */
   checkers?: readonly (string | CustomChecker | AnyRules)[];
