@@ -62,7 +62,7 @@ export function expectsValues(history: History): boolean {
   const steps = [...operationStepsOf(history).values()];
   return (
     scenarioFieldsOf(history).finally !== undefined ||
-    steps.some(({ expect }) => expect !== undefined && [expect].flat().every(isResult))
+    steps.some(({ expect }) => [Object(expect).anyOf ?? expect].flat().every(isResult))
   );
 }
 
