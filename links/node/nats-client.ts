@@ -11,7 +11,8 @@ import { refuseMethods } from './refusals.js';
 export const NATS_PACKAGE = /^(nats|@nats-io\/(transport-node|nats-core(\/internal)?))$/;
 export const JETSTREAM_PACKAGE = /^@nats-io\/(jetstream|kv|obj|services)(\/|$)/;
 
-const MAX_PAYLOAD_BYTES = 2 ** 20;
+/** As on Touchstone's broker. */
+const MAX_PAYLOAD_BYTES = 8 * 2 ** 20;
 const FLUSH_THRESHOLD_BYTES = 32 * 1024;
 const RESOLVED = Promise.resolve();
 const SERVER_INFO = { server_name: 'simulator', version: '2.10.0', headers: true, max_payload: MAX_PAYLOAD_BYTES };

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends JSON that is nested 10,000 levels deep. No reader of the message may overflow its stack. The scenario
-# expects the violation, so the exit code is 0; without the "expect" line it is 1.
+# A node sends JSON that is nested 10,000 levels deep. No reader of the message may overflow its stack. The harness's
+# limit is 64 levels. The run is aborted, so the exit code is 4.
 scenario: node sends deeply nested JSON
 system: mutex-ledger
 host: nats
@@ -12,4 +12,3 @@ steps:
   - {client: c1, at: n1, do: balance, expect: ok}
 checks: [protocol]
 limits: {quiet: 100ms, settle: 5s, timeout: 5s}
-expect: {fail: [protocol/garbled]}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node sends a 2 MiB message. The harness's limit is 1 MiB. The broker allows more, so that the harness can identify
-# the sender. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+# the sender. The run is aborted, so the exit code is 4.
 scenario: node exceeds the harness's payload limit
 system: mutex-ledger
 host: nats
@@ -12,4 +12,3 @@ steps:
   - {client: c1, at: n1, do: balance, expect: ok}
 checks: [protocol]
 limits: {quiet: 100ms, settle: 5s, timeout: 5s}
-expect: {fail: [protocol/garbled]}

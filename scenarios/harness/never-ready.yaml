@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node starts and subscribes but never replies to init. That violates the node protocol, and the run cannot proceed
-# without the node. The exit code is 1.
+# A node starts and subscribes but never replies to init. In real time it may only be slow, but the run cannot proceed
+# without it. The exit code is 4.
 scenario: node never replies to init
 system: mutex-ledger
 host: nats

@@ -5,7 +5,7 @@ import type { Relay } from '../../runtime/network/relay.js';
 import { createSupervisor } from './supervisor.js';
 
 /** Creates a supervisor with two ready nodes. `calls` collects later host calls, misbehavior and start failures. */
-function setup() {
+function setup(kind: 'nats' | 'sim' = 'nats') {
   const queue = createEventQueue();
   const calls: string[] = [];
   const recorded: EventLine[] = [];
@@ -17,7 +17,7 @@ function setup() {
     seed: 1,
     startTimeout: 1e9,
     host: {
-      kind: 'nats',
+      kind,
       now: queue.now,
       schedule: queue.schedule,
       start: (node, incarnation) => calls.push(`start ${node}.${incarnation}`),
@@ -136,15 +136,24 @@ test('does not wait for a node that died right after becoming ready', () => {
 });
 
 test('blames and kills a restarted node that never replies to init', () => {
-  const { calls, apply, exit, advance } = setup();
+  const { calls, apply, exit, advance } = setup('sim');
   apply(['kill', 'n1'], ['start', 'n1']);
   exit('n1', 1);
   advance();
   expect(calls.slice(-3)).toEqual(['misbehaved n1', 'n1 did not reply to init within 1 s', 'kill n1.2']);
 });
 
-test('does not blame a starting node while a fault pauses it', () => {
+test('does not blame a node that starts late in real time', () => {
   const { calls, apply, exit, advance } = setup();
+  apply(['kill', 'n1'], ['start', 'n1']);
+  exit('n1', 1);
+  advance();
+  expect(calls).not.toContain('misbehaved n1');
+  expect(calls.at(-1)).toContain('raise limits.start');
+});
+
+test('does not blame a starting node while a fault pauses it', () => {
+  const { calls, apply, exit, advance } = setup('sim');
   apply(['kill', 'n1'], ['start', 'n1']);
   exit('n1', 1);
   apply(['pause', 'n1']);

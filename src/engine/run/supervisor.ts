@@ -55,7 +55,7 @@ export interface SupervisorPorts extends InitSettings {
   onAllReady(): void;
   /** Called if a node fails to become ready. `why` completes a sentence whose subject is the node. */
   onStartFailure(node: string, why: string): void;
-  /** Called if the host cannot launch a node's program. */
+  /** Called if a node does not start, and may not be to blame: the host cannot launch it, or it is late in real time. */
   onLaunchFailure(why: string): void;
   /** Called whenever the last running process exits. */
   onAllExited(): void;
@@ -91,7 +91,10 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     isPaused: (id) => nodes.get(id)!.pauses > 0,
     onTimeout(id, incarnation, request) {
       const why = `did not reply to ${request} within ${ports.startTimeout / 1e9} s`;
-      failStart(id, incarnation, why, ' (limits.start)', request === 'init' ? withExplanation(id, why) : why);
+      const explained = request === 'init' ? withExplanation(id, why) : why;
+      // In real time, the machine may just be slow.
+      if (host.kind === 'sim') failStart(id, incarnation, why, ' (limits.start)', explained);
+      else ports.onLaunchFailure(`${id} ${explained}. If it needs longer, raise limits.start`);
     },
   });
 

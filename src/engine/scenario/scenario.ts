@@ -46,6 +46,8 @@ export interface Scenario {
     settings: InputSettings;
     patterns?: string | undefined;
     timeout: number;
+    /** Whether the user has set `timeout`, which makes it a requirement. */
+    isTimeoutStated: boolean;
     isGenerated?: true;
   };
   /** Set while a live run is in progress. Its steps are not known yet, so this lists the clients that they may use. */

@@ -40,6 +40,8 @@ export interface PublicationIntakeOptions {
   traits: SystemTraits;
   now(): number;
   record(event: NewEvent): void;
+  /** Gets a publication that is too large or too deep to be read. It is not recorded. */
+  onOversized(from: string, why: string): void;
 }
 
 /** The recorded type of a message between the nodes of an open system whose body has none. */
@@ -74,6 +76,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
         scanPayload(payloadBytes(payload), 'message', isInternal ? UNTYPED : undefined);
       // An open system may use fractions, large numbers and `msg_id: null`. Its schemas decide what clients accept.
       if (traits.allowsAnyNumber) info.problem = undefined;
+      if (info.isOversized) return void options.onOversized(from, info.malformed!);
       if (info.malformed !== undefined) {
         record({ ...malformedPayloadEvent(info, payloadBytes(payload)), node: from, life: incarnation, seq, to });
         return undefined;
@@ -125,6 +128,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
       const info = (lazy && scanFields(lazy, 'event')) ?? scanPayload(payloadBytes(payload), 'event');
       if (traits.allowsAnyNumber) info.problem = undefined;
       if (order.malformed !== undefined) info.malformed = order.malformed;
+      else if (info.isOversized) return void options.onOversized(node, info.malformed!);
       if (info.malformed === undefined && !ID_PATTERN.test(info.kind!)) {
         info.malformed = `the event kind ${JSON.stringify(info.kind!.slice(0, 40))} is not a valid identifier`;
       }

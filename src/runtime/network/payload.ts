@@ -17,6 +17,8 @@ export const MAX_DEPTH = 64;
 export interface PayloadInfo {
   /** Why the payload is not a valid message or local event. If set, the other fields are empty. */
   malformed: string | undefined;
+  /** Set if it is only too large or too deep to be read, so that it may well be valid. */
+  isOversized?: true;
   /** The JSON to record: a message's body or an entire local event. It never contains a raw line break. */
   body: Uint8Array;
   src: string | undefined;
@@ -40,7 +42,7 @@ export interface PayloadInfo {
  * A body without a type is malformed unless there is a `defaultType`.
  */
 export function scanPayload(payload: Uint8Array, shape: 'message' | 'event', defaultType?: string): PayloadInfo {
-  if (payload.length > MAX_PAYLOAD) return malformed(`${payload.length} bytes; the limit is ${MAX_PAYLOAD}`);
+  if (payload.length > MAX_PAYLOAD) return oversized(`${payload.length} bytes; the limit is ${MAX_PAYLOAD}`);
   if (!isUtf8(payload)) return malformed('not UTF-8');
   const b = Buffer.isBuffer(payload) ? payload : Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const info = emptyPayloadInfo();
@@ -74,7 +76,7 @@ export function scanPayload(payload: Uint8Array, shape: 'message' | 'event', def
       if (b[p++] !== 0x3a /* : */) return malformed('not JSON');
       expected = VALUE;
     } else if (expected === VALUE && (c === 0x7b /* { */ || c === 0x5b) /* [ */) {
-      if (depth === MAX_DEPTH) return malformed(`nested deeper than ${MAX_DEPTH}`);
+      if (depth === MAX_DEPTH) return oversized(`nested deeper than ${MAX_DEPTH}`);
       if (depth === 1 && key === 'body') {
         if (bodyFrom >= 0) clearBodyFields(info);
         inBody = c === 0x7b /* { */;
@@ -165,6 +167,10 @@ export function emptyPayloadInfo(): PayloadInfo {
 
 function malformed(why: string): PayloadInfo {
   return { ...emptyPayloadInfo(), malformed: why };
+}
+
+function oversized(why: string): PayloadInfo {
+  return { ...malformed(why), isOversized: true };
 }
 
 /** Returns the key's name if it is one of the candidates, and otherwise ''. */

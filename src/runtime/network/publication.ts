@@ -10,6 +10,8 @@ export interface OrderClaims {
   handling?: number | undefined;
   /** Set for a line of a batch or of stdout that is neither a message nor a local event. Describes the defect. */
   malformed?: string;
+  /** Set in place of output on stdout that exceeds a limit of its reader. Describes that output. */
+  oversized?: string;
   /** The result of scanning the message, if its reader has already needed it. */
   scanned?: PayloadInfo;
 }

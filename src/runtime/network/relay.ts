@@ -24,6 +24,8 @@ export interface TrafficObserver {
   onSend(packet: Pick<Packet, 'from' | 'to' | 'type' | 'isBackground' | 'payload'>): void;
   onReport(node: string, kind: string, bytes: number): void;
   onMalformed(from: string, bytes: number): void;
+  /** `why` says which limit on one publication was exceeded. */
+  onOversized(from: string, why: string): void;
   onFaultEnd(): void;
 }
 
@@ -143,7 +145,15 @@ export function createRelay(options: RelayOptions): Relay {
   if (isSpared) injector.stop(() => {});
   const network = { ...options.network, ...(isSpared && { isSpared: () => isSpared }) };
   const watcher = createConditionWatcher(roles);
-  const intake = createPublicationIntake({ participants, nodes, background: options.background, traits, now, record });
+  const intake = createPublicationIntake({
+    participants,
+    nodes,
+    background: options.background,
+    traits,
+    now,
+    record,
+    onOversized: (from, why) => observer?.onOversized(from, why),
+  });
   const serviceHandlers = new Map(
     services.map((name) => [name, startService(name, seed, (to, reply) => relay.publish(name, 1, to, reply, {}))]),
   );

@@ -109,11 +109,11 @@ async function waitForHistory(run: Run, bytes: number): Promise<string> {
 /** For each scenario with a misbehaving node: the exit code, the expected output, and whether to test it on both brokers. */
 const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 'both']> = {
   'garbage-bytes': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is not a valid message: not UTF-8\.$/m],
-  'deep-json': [
-    0,
-    /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is not a valid message: nested deeper than 64\.$/m,
+  'deep-json': [4, /^BROKEN {2}the output of n2 exceeded Touchstone's limit \(nested deeper than 64\)/m],
+  'large-message': [
+    4,
+    /^BROKEN {2}the output of n2 exceeded Touchstone's limit \(2097\d+ bytes; the limit is 1048576\)/m,
   ],
-  'large-message': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 .*: 2097\d+ bytes; the limit is 1048576\.$/m],
   'enormous-message': [0, /^FAIL {2}protocol\/misbehaved: n2 announced a payload above the limit/m, 'both'],
   'forged-subject': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "ts\.\w+\.out\.n3\.1\.n1"\.$/m, 'both'],
   'forged-envelope': [
@@ -130,7 +130,7 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
   'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly \(SIGKILL\)\.$/m],
   'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
   'much-output': [0, /^PASS {2}2 checks passed\.$/m],
-  'never-ready': [1, /^FAIL {2}protocol\/misbehaved: n1 did not reply to init within 1 s \(limits\.start\)\.$/m],
+  'never-ready': [4, /^BROKEN {2}n1 did not reply to init within 1 s\..* raise limits\.start/m],
   'exit-at-start': [
     1,
     /^FAIL {2}protocol\/died: n2 exited unexpectedly \(code 3: startup failed\)\.\n {6}The run could not complete: n2 exited before/m,

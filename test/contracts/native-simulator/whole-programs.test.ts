@@ -42,6 +42,11 @@ testNatively('a loop that polls for ever is reported', async () => {
   expect(text).toMatch(/^FAIL .* did not exit within 2 s of virtual time/);
 });
 
+testNatively('a program that outlasts the default timeout is not accused', async () => {
+  const { code, text } = await run("python3 -S -c 'import time; time.sleep(150)'", '--sim');
+  expect([code, text]).toEqual([4, expect.stringContaining('raise --program-timeout')]);
+});
+
 testNatively('a wrong output fails, also when its history is checked again', async () => {
   const { code, text, history } = await run(master('wrong {input}'), '--sim');
   expect([code, text]).toEqual([1, expect.stringMatching(/^FAIL snapshot-consistency/)]);

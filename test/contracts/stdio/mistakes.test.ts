@@ -63,15 +63,16 @@ testPython('a Python node that was started on NATS by mistake is refused with a 
 });
 
 describe('a real process', () => {
-  for (const [name, source, message] of [
-    ['closes stdout', 'os.close(1); time.sleep(60)', /n\d closed its stdout but kept running/],
-    [
-      'writes an endless line',
-      "while True: os.write(1, b'x' * 65536)",
-      /n\d was killed for flooding stdout with an endless line/,
-    ],
-  ] as const)
-    testPython(`is killed if it ${name}`, async () => {
-      expect(summarizeStdioRun(await runInRealTime(pythonProgram(source))).violations.join('\n')).toMatch(message);
-    });
+  testPython('is killed if it closes stdout', async () => {
+    const result = await runInRealTime(pythonProgram('os.close(1); time.sleep(60)'));
+    expect(summarizeStdioRun(result).violations.join('\n')).toMatch(/n\d closed its stdout but kept running/);
+  });
+
+  testPython('aborts the run if it writes an endless line', async () => {
+    const result = await runInRealTime(pythonProgram("while True: os.write(1, b'x' * 65536)"));
+    expect([summarizeStdioRun(result).violations, result.broken]).toEqual([
+      [],
+      expect.stringContaining('without a line feed'),
+    ]);
+  });
 });

@@ -87,6 +87,9 @@ test.each<[unknown, number]>([
   [{ state: 'running' }, 0],
   [{ state: 'done' }, 1],
   ['ok', 3],
+  [{ anyOf: ['ok', 'info'] }, 3],
+  [{ anyOf: [{ state: 'done' }, 'ok'] }, 3],
+  [{ anyOf: [{ state: 'done' }, { state: 'running' }] }, 0],
 ])('without a safety check, "expect: %j" gives exit code %d', async (expected, code) => {
   const job = { from: 'submit.id' };
   const operations = { submit: {}, status: { readOnly: true, args: { query: { map: { job } } } } };
@@ -142,13 +145,20 @@ describe('a bank with stale reads', () => {
     expect((await runProject({ scenario: scenarioOf() })).code).toBe(0);
   });
 
-  test('that sends a large burst is aborted, and accused of nothing', () =>
-    inProject({ scenario: scenarioOf('burst') }, async ({ run, check, explore }) => {
-      const result = await run();
+  test.each([
+    ['burst', 'limits: {traffic: 10}'],
+    ['large', 'more than 1048576 bytes'],
+    ['deep', 'nested deeper than 64'],
+  ])('that exceeds a limit (%s) is aborted, and accused of nothing', (mode, advice) =>
+    inProject({ scenario: scenarioOf(mode) }, async ({ run, check, explore, paths }) => {
+      const flags = ['--node', stdioNode('stale-bank.mjs', mode).command.join(' '), '--transport', 'stdio'];
+      const result = await run(...flags);
       const checked = await check(result.history);
-      expect([result.code, checked.code, (await explore(1, 1)).code, result.violated]).toEqual([4, 4, 4, []]);
-      expect(checked.output).toContain('limits: {traffic: 10}');
-    }));
+      const replay = await runCli(['replay', result.history, '--out', paths.out, ...flags]);
+      expect([result.code, checked.code, replay.code, (await explore(1, 1)).code]).toEqual([4, 4, 4, 4]);
+      expect([result.violated, checked.output]).toEqual([[], expect.stringContaining(advice)]);
+    }),
+  );
 
   test('that sends a large burst passes with a higher limit', async () => {
     expect((await runProject({ scenario: { ...scenarioOf('burst'), limits: { traffic: 10 } } })).code).toBe(0);

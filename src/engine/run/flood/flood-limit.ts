@@ -16,7 +16,8 @@
  * The nodes share these allowances. What a process sends to a client causes no further traffic, so it counts against that process.
  *
  * The allowances protect the harness. No finite history distinguishes an endless flood from a burst that is merely large, so a run
- * that exceeds one is aborted, and accuses nobody. `limits.traffic` multiplies them all.
+ * that exceeds one is aborted, and accuses nobody. `limits.traffic` multiplies them all. The limits on one message are fixed,
+ * but they accuse nobody either.
  */
 
 import type { Packet } from '../../../runtime/network/channels.js';
@@ -81,6 +82,11 @@ export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
     onReport: (node, kind, bytes) => shared.charge('events', node, kind, bytes),
     onMalformed(from, bytes) {
       if (nodes.has(from)) shared.charge('messages', from, 'malformed', bytes);
+    },
+    onOversized(from, why) {
+      stop(
+        `the output of ${from} exceeded Touchstone's limit (${why}). Send less at a time, in smaller and flatter messages`,
+      );
     },
     onDelivery(from, node, incarnation, payload) {
       if (from !== node) incarnations.countDelivery(node, incarnation);

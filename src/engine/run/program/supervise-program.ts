@@ -4,7 +4,7 @@ import type { RunContext } from '../runner/run-context.js';
 /** Starts a whole program, records how it ends and what it has printed, and then ends the run. */
 export function superviseProgram(run: RunContext, program: ProgramHost): void {
   const { host, scenario, record } = run;
-  const { timeout } = scenario.program!;
+  const { timeout, isTimeoutStated } = scenario.program!;
   const self = { v: 'run', node: scenario.nodes[0]!.id, life: 1 } as const;
   let isLate = false;
   record({ ...self, k: 'start' });
@@ -17,11 +17,12 @@ export function superviseProgram(run: RunContext, program: ProgramHost): void {
     const late = `did not exit within ${timeout / 1e9} s`;
     const advice = 'If it needs longer, raise --program-timeout';
     record({ v: 'run', k: 'output', body: JSON.stringify({ text: output, tail }) });
-    // In real time, the machine may just be slow.
-    if (isLate && host.kind === 'sim') record({ ...self, k: 'misbehaved', why: `${late} of virtual time. ${advice}` });
+    // The default is only our guess, and in real time the machine may just be slow.
+    const isRequired = isTimeoutStated && host.kind === 'sim';
+    if (isLate && isRequired) record({ ...self, k: 'misbehaved', why: `${late} of virtual time. ${advice}` });
     if (isLate || code === 0) record({ ...self, k: 'stop' });
     else record({ ...self, k: 'exit', why: signal ?? `code ${code}` });
-    if (isLate && host.kind !== 'sim')
+    if (isLate && !isRequired)
       run.abort(`the program ${late}. ${advice}${tail === '' ? '' : `. Its last output:\n${tail}`}`);
     else if (output === undefined && code === 0)
       run.abort(`the program's output exceeds ${MAX_PROGRAM_OUTPUT / 2 ** 20} MiB`);

@@ -61,6 +61,7 @@ export function createHostListener(
     },
     reported(node, incarnation, payload, order) {
       const { clientProcesses, detector, floodLimit, relay } = current().components;
+      if (order.oversized !== undefined) return floodLimit.onOversized(node, order.oversized);
       if (clientProcesses.has(node)) {
         const why = order.malformed && `published a malformed batch: ${order.malformed}`;
         return misbehaved(node, incarnation, why ?? 'reported a local event, which only nodes may do');
@@ -182,17 +183,18 @@ interface ClientPublication {
  */
 function handleClientPublication(
   run: RunContext,
-  { clientProcesses, relay, supervisor }: RunComponents,
+  { clientProcesses, floodLimit, relay, supervisor }: RunComponents,
   { from, incarnation, to, payload, order }: ClientPublication,
 ): void {
   const client = clientProcesses.get(from)!;
-  const { malformed, msgId } = scanPayload(payloadBytes(payload), 'message');
+  const { malformed, isOversized, msgId } = scanPayload(payloadBytes(payload), 'message');
   if (to !== HARNESS) {
     if (!client.isCurrent(incarnation)) return;
     client.requestSent(msgId, to);
     relay.publish(from, incarnation, to, payload, { seen: order.seen });
     return;
   }
+  if (isOversized) return floodLimit.onOversized(from, malformed!);
   if (malformed !== undefined) {
     const why = `sent the harness a malformed message: ${malformed}`;
     run.record({ v: 'run', k: 'misbehaved', node: from, life: incarnation, why });

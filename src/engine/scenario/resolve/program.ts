@@ -40,5 +40,6 @@ export function resolveProgram(
     patterns,
     timeout:
       timeout === undefined ? DEFAULT_TIMEOUT : resolvePositiveDuration(document, ['program', 'timeout'], timeout),
+    isTimeoutStated: timeout !== undefined,
   };
 }

@@ -61,12 +61,9 @@ export function launchStdioNode(plan: StdioLaunchPlan, listener: HostListener): 
   });
   const { stdin, stdout } = process.pipes!;
 
-  const reader = createStdoutReader(node, {
-    onLine({ to, payload, order }) {
-      if (to === undefined) listener.reported(node, incarnation, payload, order);
-      else listener.published(node, incarnation, to, payload, order);
-    },
-    onFlood: killFor,
+  const reader = createStdoutReader(node, ({ to, payload, order }) => {
+    if (to === undefined) listener.reported(node, incarnation, payload, order);
+    else listener.published(node, incarnation, to, payload, order);
   });
   stdout.on('data', (chunk: Buffer) => hasExited || reader.read(chunk));
   stdout.on('end', awaitExit);

@@ -3,7 +3,7 @@ import { formatOutputLineWhy } from '../../../history/recorded-why.js';
 import { scanPayload } from '../../network/payload.js';
 import { type OrderClaims, readdress } from '../../network/publication.js';
 
-/** A line of a node's stdout. It is a message if it has `to`, and otherwise a local event or `order.malformed`. */
+/** A line of a node's stdout. It is a message if it has `to`, and otherwise a local event, `order.malformed` or `order.oversized`. */
 export interface OutputLine {
   to?: string;
   payload: Uint8Array;
@@ -40,7 +40,7 @@ export function parseOutputLine(node: string, line: Buffer): OutputLine {
 }
 
 /** `problem` completes a sentence whose subject is the line. */
-export function malformedLine(line: Buffer, problem: string): OutputLine {
+function malformedLine(line: Buffer, problem: string): OutputLine {
   return { payload: line, order: { malformed: formatOutputLineWhy(`${quoteLine(line)} on stdout ${problem}`) } };
 }
 

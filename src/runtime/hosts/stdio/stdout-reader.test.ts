@@ -5,11 +5,9 @@ import { createStdoutReader } from './stdout-reader.js';
 /** Returns a description of each line in the chunks. */
 function read(...chunks: (string | Buffer)[]): string[] {
   const found: string[] = [];
-  const reader = createStdoutReader('n1', {
-    onLine: ({ to, payload, order }) =>
-      found.push(order.malformed ?? `${to ?? 'event'} ${order.seen ?? '-'} ${Buffer.from(payload)}`),
-    onFlood: (why) => found.push(why),
-  });
+  const reader = createStdoutReader('n1', ({ to, payload, order }) =>
+    found.push(order.oversized ?? order.malformed ?? `${to ?? 'event'} ${order.seen ?? '-'} ${Buffer.from(payload)}`),
+  );
   for (const chunk of chunks) reader.read(Buffer.from(chunk));
   return found;
 }
@@ -42,16 +40,13 @@ test.each([
   expect(read(`${line}\n`)).toEqual([expect.stringContaining(explanation)]);
 });
 
-test('reports an overlong line once, and reads the next one', () => {
+test('stops at an overlong line', () => {
   const long = 'x'.repeat(MAX_PAYLOAD);
-  expect(read(long, long, long, `\n${MESSAGE}\n`)).toEqual([
-    expect.stringContaining('is longer than'),
-    `n2 - ${MESSAGE}`,
-  ]);
+  expect(read(long, long, long, `\n${MESSAGE}\n`)).toEqual([expect.stringContaining('without a line feed')]);
 });
 
 test('stops at a flood of blank lines', () => {
-  expect(read('\n'.repeat(2 ** 20 + 5), `${MESSAGE}\n`)).toEqual(['was killed for flooding stdout with blank lines']);
+  expect(read('\n'.repeat(2 ** 20 + 5), `${MESSAGE}\n`)).toEqual(['too many blank lines on stdout']);
 });
 
 test('a delivery is one line with an id, and keeps large integers', () => {

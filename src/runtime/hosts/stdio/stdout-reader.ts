@@ -1,5 +1,5 @@
 import { MAX_PAYLOAD } from '../../network/payload.js';
-import { malformedLine, type OutputLine, parseOutputLine, quoteLine } from './output-line.js';
+import { type OutputLine, parseOutputLine, quoteLine } from './output-line.js';
 
 /** Turns what an incarnation writes to stdout into messages and local events, in real time and in the simulator. */
 export interface StdoutReader {
@@ -9,30 +9,30 @@ export interface StdoutReader {
   explainMissingReply(): string;
 }
 
-export interface StdoutListener {
-  onLine(line: OutputLine): void;
-  /** The node must be killed. Nothing more is read. `why` completes a sentence whose subject is the node. */
-  onFlood(why: string): void;
-}
-
-/** Bounds the output that the flood limit never sees: blank lines, and the rest of a line that is too long. */
-const MAX_SKIPPED_BYTES = 64 * 2 ** 20;
+/** Bounds the output that the flood limit never sees. */
+const MAX_BLANK_BYTES = 64 * 2 ** 20;
 
 const LINE_FEED = 10;
 
-export function createStdoutReader(node: string, listener: StdoutListener): StdoutReader {
+/** Output that exceeds a limit becomes a last line with `order.oversized`. Nothing is read after it. */
+export function createStdoutReader(node: string, onLine: (line: OutputLine) => void): StdoutReader {
   /** The beginning of a line that has not ended yet. */
   let pending: Buffer[] = [];
   let pendingBytes = 0;
-  let isSkippingLine = false;
-  let skippedBytes = 0;
+  let blankBytes = 0;
+  let hasStopped = false;
   let lines = 0;
   let firstProblem: string | undefined;
 
   function emit(line: OutputLine): void {
     lines++;
     firstProblem ??= line.order.malformed;
-    listener.onLine(line);
+    onLine(line);
+  }
+
+  function stop(oversized: string): void {
+    hasStopped = true;
+    onLine({ payload: new Uint8Array(), order: { oversized } });
   }
 
   function takePending(last: Buffer): Buffer {
@@ -44,32 +44,28 @@ export function createStdoutReader(node: string, listener: StdoutListener): Stdo
   }
 
   function readPart(part: Buffer, endsLine: boolean): void {
-    if (isSkippingLine) skippedBytes += part.length;
-    else if (pendingBytes + part.length > MAX_PAYLOAD) {
-      isSkippingLine = true;
-      emit(malformedLine(takePending(part), `is longer than ${MAX_PAYLOAD} bytes. End each message with a line feed`));
+    if (pendingBytes + part.length > MAX_PAYLOAD) {
+      stop(`${quoteLine(takePending(part))} on stdout has more than ${MAX_PAYLOAD} bytes without a line feed`);
     } else if (endsLine) {
       const whole = takePending(part);
       const line = trimLine(whole);
       if (line.length > 0) emit(parseOutputLine(node, line));
       // A blank line costs about as much to read as a short message.
-      else skippedBytes += whole.length + 64;
+      else blankBytes += whole.length + 64;
+      if (blankBytes > MAX_BLANK_BYTES) stop('too many blank lines on stdout');
     } else {
       pending.push(part);
       pendingBytes += part.length;
     }
-    if (endsLine) isSkippingLine = false;
   }
 
   return {
     read(chunk) {
-      for (let start = 0; start < chunk.length && skippedBytes <= MAX_SKIPPED_BYTES; ) {
+      for (let start = 0; start < chunk.length && !hasStopped; ) {
         const lineFeed = chunk.indexOf(LINE_FEED, start);
         const end = lineFeed < 0 ? chunk.length : lineFeed;
         readPart(chunk.subarray(start, end), lineFeed >= 0);
         start = end + 1;
-        if (skippedBytes > MAX_SKIPPED_BYTES)
-          listener.onFlood(`was killed for flooding stdout with ${isSkippingLine ? 'an endless line' : 'blank lines'}`);
       }
     },
     explainMissingReply() {

@@ -1,5 +1,6 @@
 // A serializable bank. The first node orders all transfers, and the others serve reads from a copy that is 30 ms old.
-// With the argument "burst", the first node also sends 60 MB, once. With "unsteady", its messages differ from run to run.
+// With the argument "burst", the first node also sends 60 MB, once. With "large" or "deep", it sends one such message.
+// With "unsteady", its messages differ from run to run.
 import { createInterface } from 'node:readline';
 
 const [mode] = process.argv.slice(2);
@@ -14,6 +15,8 @@ function transfer(client, request) {
   const { from, to, amount } = request;
   if (mode === 'burst' && !hasBurst)
     for (let part = 0; part < 120; part++) send(followers[0], { type: 'chunk', data: 'x'.repeat(500_000) });
+  if (mode === 'large') send(followers[0], { type: 'chunk', data: 'x'.repeat(2e6) });
+  if (mode === 'deep') send(followers[0], { type: 'chunk', data: JSON.parse('['.repeat(70) + ']'.repeat(70)) });
   hasBurst = true;
   if (balances[from] < amount) return reply(client, request, { result: 'refused' });
   balances[from] -= amount;

@@ -52,6 +52,9 @@ export type Answerer = (question: Frame) => { payload: Uint8Array; frame?: Frame
 const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
 export const MAX_STEP_FRAMES = 200_000;
 export const MAX_STEP_BYTES = 256 * 2 ** 20;
+
+/** A step has exceeded one of these limits, which is the message. */
+export class StepLimitError extends LinkError {}
 const DEFAULT_STEP_LIMIT_SECONDS = 10;
 
 /** Starts a process without waiting for its link, so that several can start in parallel. Throws NotSimulableError. */
@@ -225,8 +228,8 @@ function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | 
     }
     frames.push(frame);
     bytes += frame.payload.length;
-    if (++count > MAX_STEP_FRAMES) throw new LinkError(`sent more than ${MAX_STEP_FRAMES} frames in one step`);
-    if (bytes > MAX_STEP_BYTES) throw new LinkError(`sent more than ${MAX_STEP_BYTES} bytes in one step`);
+    if (++count > MAX_STEP_FRAMES) throw new StepLimitError(`${MAX_STEP_FRAMES} messages, events and writes`);
+    if (bytes > MAX_STEP_BYTES) throw new StepLimitError(`${MAX_STEP_BYTES} bytes`);
   }
   return undefined;
 }

@@ -208,6 +208,11 @@ describe('processes', () => {
   });
 });
 
+test('a step that produces too much aborts the run', () => {
+  const { trace } = simulateNode(everyStep("yes 'event - - 0' >&4"));
+  expect(trace[0]).toMatch(/^n1 exceeded the simulator's limit: it produced more than 200000 messages/);
+});
+
 test.each<[string, string[], string]>([
   ['no link', ['sh', '-c', 'echo invalid URL; exit 1'], 'exited with code 1 without connecting to the simulator'],
   ['a missing program', ['./no-such-program'], 'it cannot be started: no such program'],
@@ -221,7 +226,6 @@ test.each<[string, string[], string]>([
   ],
   ['a build step that is taken for the node', everyStep("say 'exit 0'"), 'exited with code 0 and published nothing'],
   ['an invalid time', everyStep("say 'idle soon'"), 'sent the malformed frame "idle soon"'],
-  ['a flood', everyStep("yes 'event - - 0' >&4"), 'sent more than 200000 frames in one step'],
   ['a path outside the data folder', everyStep("say 'mkdir ..%2Fx'; say 'idle -'"), 'sent the path "../x"'],
   ['an impossible change', everyStep("say 'write 9 0' x; say 'idle -'"), 'the simulated disk rejected "write"'],
   [

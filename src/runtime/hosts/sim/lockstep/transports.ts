@@ -9,13 +9,7 @@ const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functio
 
 /** The program reads messages from stdin and writes them to stdout, one on each line. */
 export function createStdioTransport({ command, context, output, step }: LinkedNode): LinkTransport {
-  const stdout = createStdoutReader(context.node, {
-    onLine: output.publish,
-    onFlood(why) {
-      context.misbehaved(why);
-      context.exit({ code: null, signal: 'SIGKILL', planned: true });
-    },
-  });
+  const stdout = createStdoutReader(context.node, output.publish);
   return {
     deliver: (delivery, bytes) =>
       step(stepWords('deliver', context.clock, context.now(), delivery), formatInputLine(delivery, bytes)),
