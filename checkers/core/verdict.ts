@@ -108,14 +108,11 @@ export interface ComparisonFacts {
   notes: Record<string, string[]>;
 }
 
-/** The kinds of note that are warnings, because a request ended with a server error. */
-export const SERVER_ERROR_NOTES: readonly string[] = ['error-in-serial-run'];
+/** The kind of note that is a warning, because a request of a serial run ended with a server error. */
+export const SERVER_ERROR_NOTE = 'error-in-serial-run';
 
-/** Returns each such kind with its operations and pairs. */
-export function listServerErrorNotes(checks: readonly Verdict[]): [kind: string, subjects: string[]][] {
-  return checks
-    .flatMap(({ coverage }) => Object.entries(coverage.comparison?.notes ?? {}))
-    .filter(([kind]) => SERVER_ERROR_NOTES.includes(kind));
+export function hasServerErrorNote(checks: readonly Verdict[]): boolean {
+  return checks.some(({ coverage }) => coverage.comparison?.notes[SERVER_ERROR_NOTE] !== undefined);
 }
 
 export interface Coverage extends CoverageFacts {

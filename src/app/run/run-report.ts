@@ -1,6 +1,6 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { quoteMemberError } from '../../../checkers/core/member-output.js';
-import { listServerErrorNotes } from '../../../checkers/core/verdict.js';
+import { hasServerErrorNote } from '../../../checkers/core/verdict.js';
 import { formatFlow } from '../../engine/explore/shrink/yaml-writer.js';
 import { explainCertificateDate } from '../../engine/run/members/certificate-date.js';
 import { findUntrustedSettings } from '../../engine/run/members/foreign-config.js';
@@ -48,7 +48,7 @@ export function buildRunReport(
         explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
       }),
     ...(log &&
-      listServerErrorNotes(result.checks).length > 0 && {
+      hasServerErrorNote(result.checks) && {
         serverErrors: explainServerErrors(log, result.checks, nodeLogsOfRun(result, log), trafficOfRun(result, log)),
       }),
     obligations: locateObligations(verdict.obligations, scenario),

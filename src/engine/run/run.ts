@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { customAlphabet } from 'nanoid';
 import { concludeIncomplete } from '../../../checkers/core/obligations/conclude.js';
-import { listServerErrorNotes } from '../../../checkers/core/verdict.js';
+import { hasServerErrorNote } from '../../../checkers/core/verdict.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import { fileSink } from '../../history/io/recorder/sinks.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
@@ -86,7 +86,7 @@ export async function runScenario(
     };
     hasPassed = result.verdict.verdict === 'pass' && result.asExpected;
     const captured =
-      hasPassed && !options.keepsTraffic && listServerErrorNotes(result.checks).length === 0
+      hasPassed && !options.keepsTraffic && !hasServerErrorNote(result.checks)
         ? undefined
         : (outcome.traffic ?? recorded?.readTraffic?.() ?? capture?.decode());
     if (captured === undefined) return result;

@@ -65,7 +65,7 @@ limits: {quiet: 150ms}`;
     expect(run(election(), { kind: 'sim' })).toMatchObject({ verdict: 'fail', reads: 1 });
   });
 
-  test.each(['default', 'default, {serializability: {level: strict-serializable}}'])(
+  test.each(['default', 'default, {serializability: {level: strict-serializable, optional: true}}'])(
     'is read again, and only the last read counts (checks: %s)',
     (checks) => expect(run(election(checks))).toMatchObject({ verdict: 'pass', reads: 2 }),
   );

@@ -4,7 +4,7 @@ import { FINDING_REPEATS } from '../../../checkers/compare/obligations.js';
 import { formatWaiver } from '../../../checkers/compare/trial-results.js';
 import { listFindingIds } from '../../../checkers/core/finding-id.js';
 import { isNote } from '../../../checkers/core/obligations/obligation.js';
-import { type ComparisonFacts, SERVER_ERROR_NOTES } from '../../../checkers/core/verdict.js';
+import { type ComparisonFacts, SERVER_ERROR_NOTE } from '../../../checkers/core/verdict.js';
 import { type CompareSettings, findWaiver, matchesIgnored } from '../../history/trials.js';
 import { groupByKey } from '../../support/collections.js';
 import { joinWithAnd } from '../../support/format-text.js';
@@ -158,7 +158,7 @@ export interface SummarySection {
   link?: string;
 }
 
-/** Only so many errors of each kind have their statements. More would push the findings off the screen. */
+/** Only so many errors have their statements. More would push the findings off the screen. */
 const MAX_EXPLAINED_ERRORS = 3;
 
 export function listComparisonSections({
@@ -171,26 +171,25 @@ export function listComparisonSections({
 }: ComparisonSummary): SummarySection[] {
   const allowed = waivers.flatMap(({ key, entry }) => (key === 'allow' ? entry : []));
   const code = formatWaiver('allow', [...new Set([...allowed, ...findings.map(({ subject }) => subject)])]);
-  const minor = Object.entries(notes).filter(([kind]) => !SERVER_ERROR_NOTES.includes(kind));
+  const minor = Object.entries(notes).filter(([kind]) => kind !== SERVER_ERROR_NOTE);
   const toNote = ([kind, subjects]: [string, string[]]) => ({
     text: `${subjects.join(', ')}: ${COMPARISON_NOTES[kind]}.`,
   });
   return [
     ...Array.from(groupByKey(findings, ({ cause }) => cause).values(), describeCause),
-    ...SERVER_ERROR_NOTES.map((kind) => {
-      const own = serverErrors.filter((one) => one.kind === kind);
-      return {
-        heading: 'WARNING, server errors in serial runs',
-        items: [
-          ...(notes[kind] ? [toNote([kind, notes[kind]])] : []),
-          ...own.map(({ subject, summary, exception, statements }, i) => ({
-            text: `${subject}: ${summary}`,
-            lines: [exception, ...(i < MAX_EXPLAINED_ERRORS ? statements : [])],
-          })),
-        ],
-        ...(own.length > 0 && { link: SERVER_ERRORS_ID }),
-      };
-    }),
+    {
+      heading: 'WARNING, server errors in serial runs',
+      items: [
+        ...Object.entries(notes)
+          .filter(([kind]) => kind === SERVER_ERROR_NOTE)
+          .map(toNote),
+        ...serverErrors.map(({ subject, summary, exception, statements }, i) => ({
+          text: `${subject}: ${summary}`,
+          lines: [exception, ...(i < MAX_EXPLAINED_ERRORS ? statements : [])],
+        })),
+      ],
+      ...(serverErrors.length > 0 && { link: SERVER_ERRORS_ID }),
+    },
     { heading: 'WARNING, failures that did not repeat on new members', items: unrepeated.map((text) => ({ text })) },
     { heading: 'Notes', items: minor.map(toNote) },
     {

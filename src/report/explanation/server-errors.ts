@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describeTrialReply, trialResultsOf } from '../../../checkers/compare/trial-results.js';
-import { listServerErrorNotes, type Verdict } from '../../../checkers/core/verdict.js';
+import { hasServerErrorNote, SERVER_ERROR_NOTE, type Verdict } from '../../../checkers/core/verdict.js';
 import type { ComparedRun } from '../../../checkers/core/violation-details.js';
 import type { History } from '../../history/history.js';
 import { maskReportText, rememberHistorySecrets } from '../../history/output-masking.js';
@@ -43,13 +43,12 @@ export function explainServerErrors(
   traffic: CapturedTraffic | undefined,
   limit = MAX_STATEMENTS,
 ): ServerError[] {
-  const notes = listServerErrorNotes(checks);
-  if (notes.length === 0) return [];
+  if (!hasServerErrorNote(checks)) return [];
   rememberHistorySecrets(history);
   const results = trialResultsOf(history);
   const tasks = traffic ? groupTraffic(history, traffic).tasks : [];
 
-  function explain(kind: string, subject: string, run: ComparedRun): ServerError {
+  function explain(subject: string, run: ComparedRun): ServerError {
     const failed = readTrial(history, run).requests.findIndex(hasFailed);
     const { name, reply } = run.requests[Math.max(failed, 0)];
     const [step] = selectExceptionSteps(history, run, logs);
@@ -57,7 +56,7 @@ export function explainServerErrors(
     const best = lines.toSorted((a, b) => b.score - a.score).filter(({ causeRank }) => causeRank !== 0);
     const omitted = best.slice(Math.max(0, limit - (lines.length - best.length)));
     return {
-      kind,
+      kind: SERVER_ERROR_NOTE,
       subject,
       summary: escapeTerminal(`In the serial run "${run.title}", ${name} ${reply}.`),
       exception: step ? `${step.subject} ${formatStepText(step)}` : 'No member printed an error in that time.',
@@ -67,25 +66,23 @@ export function explainServerErrors(
     };
   }
 
-  return notes.flatMap(([kind]) => {
-    const runs = [...results.eventIndices].filter(
-      ([{ test, requests }]) => test === undefined && requests.some(hasFailed),
-    );
-    return Array.from(
-      groupByKey(runs, ([{ requests }]) => requests.find(hasFailed)!.operation),
-      ([operation, [[{ since, requests }, row]]]) => {
-        const order = requests.map((one) => one.operation).join(', then ');
-        const described = requests.map((one) => ({
-          name: one.operation,
-          arguments: '',
-          reply: describeTrialReply(one),
-          events: one.events,
-        }));
-        const title = requests.length > 1 ? order : `${order} alone`;
-        return explain(kind, operation, { title, requests: described, events: [since, row] });
-      },
-    );
-  });
+  const runs = [...results.eventIndices].filter(
+    ([{ test, requests }]) => test === undefined && requests.some(hasFailed),
+  );
+  return Array.from(
+    groupByKey(runs, ([{ requests }]) => requests.find(hasFailed)!.operation),
+    ([operation, [[{ since, requests }, row]]]) => {
+      const order = requests.map((one) => one.operation).join(', then ');
+      const described = requests.map((one) => ({
+        name: one.operation,
+        arguments: '',
+        reply: describeTrialReply(one),
+        events: one.events,
+      }));
+      const title = requests.length > 1 ? order : `${order} alone`;
+      return explain(operation, { title, requests: described, events: [since, row] });
+    },
+  );
 }
 
 function readTrial(history: History, { events: [, row] }: ComparedRun): TrialEvent {
