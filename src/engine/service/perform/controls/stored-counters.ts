@@ -12,6 +12,7 @@ import type { StoreChange, StoredRow } from '../../../../history/store-changes.j
 import type { IdCounter } from '../../../../history/trials.js';
 import { addIfAbsent, getOrCreate } from '../../../../support/collections.js';
 import { sum } from '../../../../support/numbers.js';
+import { currentMasker } from '../../../../support/redact.js';
 import type { OperationStep } from '../../../scenario/scenario.js';
 import type { TrialTask } from '../trial/task.js';
 import { callStateHook, TrialError } from '../trial/trial-ports.js';
@@ -72,7 +73,7 @@ export function* findStoredCounters(round: Round, request: OperationStep): Trial
   const candidates = first.changes
     .filter((change) => !round.serial.queues.isQueueChange(first, change))
     .flatMap(listRaisedNumbers)
-    .filter(mayBeSource)
+    .filter((raised) => mayBeSource(raised) && !isWithinSecret(raised))
     .sort((a, b) => Number(isNearKey(b)) - Number(isNearKey(a)));
   for (const raised of candidates.slice(0, MAX_EXPERIMENTS)) {
     const holders = yield* findHolders(round, request, raised, steady);
@@ -80,6 +81,12 @@ export function* findStoredCounters(round: Round, request: OperationStep): Trial
     if (holders.length > 0)
       addNoise(round, { counters: [{ name: change.name, row: identifyChange(change), column, holders }] });
   }
+}
+
+/** With other digits, the rest of a secret would be stored in a form that nothing masks. */
+function isWithinSecret(raised: RaisedNumber): boolean {
+  const [before, after] = [raised.change, moveNumber(raised, FAR_AHEAD)].map(({ added }) => JSON.stringify(added));
+  return currentMasker().distinctive.some((form) => before.split(form).length > after.split(form).length);
 }
 
 /** Returns the places whose words follow the number, or none if it is no ID counter. `steady` has the words of the usual runs. */
