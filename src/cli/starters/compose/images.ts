@@ -8,9 +8,9 @@ export interface StoreImage {
   port: [name: string, number: number];
   /** The variables and the flags that set each part of the login. The first that is set counts. */
   login: { [Key in keyof GroupLogin]: string[] };
-  /** The image can also run these programs, and is then a job. */
   /** Set if the image needs no login. It is the template of the generated one in a URL. */
   urlLogin?: string;
+  /** The image can also run these programs, and is then a job. */
   clients: RegExp;
 }
 
