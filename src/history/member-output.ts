@@ -8,7 +8,7 @@ export interface MemberOutputGaps {
   repeatedErrors?: RepeatedError[];
   /** The first `assert` event with `ok: false` that each member printed, as a node would, instead of writing it to its event file. */
   falseAssertions?: { member: string; line: string }[];
-  /** The failed lookups and refused connections that no fault explains, as sentences with a remedy. */
+  /** The failed lookups, refused connections and refused logins that no fault explains, as sentences with a remedy. */
   deadEnds?: string[];
   misspelledExports?: MisspelledExport[];
 }

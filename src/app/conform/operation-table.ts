@@ -61,7 +61,7 @@ export function showOperation(row: OperationRow): ShownOperation {
       summary: PROBLEM_SUMMARIES[problem.cause],
       errors: errors.slice(0, MAX_QUOTED_MEMBERS),
       ...(moreErrors > 0 && { moreErrors }),
-      advice: advise(row, problem),
+      advice: [problem.deadEnd ?? [], advise(row, problem)].flat().join('. '),
     },
   };
 }

@@ -120,6 +120,8 @@ export interface MemberListener {
   connectionClosed?(connection: number): void;
   /** A real member has a connection that no proxy sees. `why` includes the remedy. */
   bypassedProxy?(why: string): void;
+  /** Redis or NATS has refused a real member that did not log in. `why` includes the remedy. */
+  refusedLogin?(why: string): void;
   /** A simulated member's disk has reported an error. */
   diskFailed(error: MemberDiskError): void;
   /** A fault has discarded a member's reply. */

@@ -320,6 +320,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
         },
         isAdapterCalled: adapter.isWaiting,
         connectionClosed: (connection) => work.close(connection),
+        refusedLogin: (why) => run.record({ v: 'run', k: 'member-output', body: JSON.stringify({ deadEnds: [why] }) }),
         bypassedProxy: (bypass) => run.record({ v: 'run', k: 'member-output', body: JSON.stringify({ bypass }) }),
         wentDown(loss) {
           work.forget(loss.member);

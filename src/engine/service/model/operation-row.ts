@@ -28,6 +28,8 @@ export interface OperationProblem {
   why?: string | undefined;
   /** How a member has exited while the operation was tried, if one has. */
   exit?: string | undefined;
+  /** Why a member could not reach or log in to another, with the remedy. */
+  deadEnd?: string | undefined;
   /** What the members have printed meanwhile. */
   output: readonly NodeOutput[];
 }

@@ -163,7 +163,8 @@ function hasOnlyError({ result }: RequestEnding): boolean {
 }
 
 function withProblem(row: OperationRow, cause: OperationProblem['cause'], traced: ScriptTrace): OperationRow {
-  return { ...row, problem: { cause, why: traced.unsent, exit: traced.exit, output: traced.output ?? [] } };
+  const { unsent: why, exit, deadEnd, output = [] } = traced;
+  return { ...row, problem: { cause, why, exit, deadEnd, output } };
 }
 
 /** Cuts a script off after its first request under test, so that the changes in the stores are that request's alone. */

@@ -50,6 +50,8 @@ export interface ScriptTrace {
   isCheckedRefusal?: boolean;
   /** How a member has exited during the script, if one has. */
   exit?: string | undefined;
+  /** Why a member could not reach or log in to another, if that is known. */
+  deadEnd?: string | undefined;
   /** On shared members: the tables, keys and streams that the script has changed, without those that idle members change too. */
   changed?: string[] | undefined;
   output?: readonly NodeOutput[] | undefined;

@@ -2,6 +2,7 @@ import { rowsOfKind } from '../../../../checkers/analysis/event-index.js';
 import { operationStepsOf } from '../../../../checkers/analysis/operation-steps.js';
 import { clientOperationsOf } from '../../../../checkers/analysis/operations.js';
 import type { Checker } from '../../../../checkers/core/checker.js';
+import { quoteDeadEnds } from '../../../../checkers/core/member-output.js';
 import { examinesRefusals } from '../../../../checkers/core/obligations/checked-refusals.js';
 import type { History } from '../../../history/history.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
@@ -67,6 +68,7 @@ export function readScriptTrace(
     isCheckedRefusal,
     output: recording.output,
     exit: describeExit(log),
+    deadEnd: quoteDeadEnds(log).at(0)?.text,
     unsent: unresolved === undefined ? undefined : log.why(unresolved),
   };
 }

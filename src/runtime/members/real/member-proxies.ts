@@ -3,6 +3,7 @@ import type { ReplyRule } from '../../network/streams/reply-loss.js';
 import type { StreamNetwork } from '../../network/streams/stream-network.js';
 import type { Member, MembersPlan } from '../api/members.js';
 import { planMembers } from '../cluster-layout.js';
+import { LOGIN_ADVICE } from './member-server.js';
 import { filterProxiedConnection, type WireObserver } from './proxied-connection.js';
 import { startTcpProxy, type TcpProxy } from './tcp-proxy.js';
 
@@ -14,7 +15,7 @@ export interface MemberProxies extends Pick<StreamNetwork, 'loseReplies'> {
   /** Returns the members with the ports on which `caller`, a member or the adapter, reaches them. */
   viewFrom(caller: string): Member[];
   /** Must be called before any member starts. */
-  observe(observer: WireObserver, onClosed: (connection: number) => void): void;
+  observe(observer: WireObserver, onClosed: (connection: number) => void, onRefusedLogin: (why: string) => void): void;
   /** Silences a member's connections for good. It gets no new ones until the returned function is called. */
   block(member: string): () => void;
   /** While this is on, new connections are only forwarded. A migration is no part of the run. */
@@ -25,6 +26,9 @@ export interface MemberProxies extends Pick<StreamNetwork, 'loseReplies'> {
 
 /** `required` means that the run's faults or its verdict depend on the traffic. Otherwise it only serves the report. */
 export type ProxyUse = 'required' | 'optional';
+
+/** The error codes of Redis and NATS. They only choose a hint. */
+const REFUSED_LOGIN = /^-(?:NOAUTH |ERR 'Authorization Violation')/;
 
 export async function startMemberProxies(
   plan: MembersPlan,
@@ -43,6 +47,7 @@ export async function startMemberProxies(
   const proxies: TcpProxy[] = [];
   let observer: WireObserver;
   let onClosed: (connection: number) => void;
+  let onRefusedLogin: (why: string) => void;
   let connectionCount = 0;
   let isHidden = false;
 
@@ -67,7 +72,15 @@ export async function startMemberProxies(
           client.hasConnected = true;
           if (isBlocked()) reset();
           const connection = { number, client, server, address, reset, onClosed: () => onClosed(number) };
-          return filterProxiedConnection(connection, observer);
+          const filter = filterProxiedConnection(connection, observer);
+          return {
+            ...filter,
+            onData(isClient, chunk, pass) {
+              if (!isClient && REFUSED_LOGIN.test(chunk.toString('latin1', 0, 32)))
+                onRefusedLogin(`${target.name} refused ${caller}, which did not log in. ${LOGIN_ADVICE}`);
+              filter.onData(isClient, chunk, pass);
+            },
+          };
         },
       );
       proxies.push(proxy);
@@ -83,7 +96,7 @@ export async function startMemberProxies(
   return {
     viewFrom: (caller) => views.get(caller)!,
     observe(...given) {
-      [observer, onClosed] = given;
+      [observer, onClosed, onRefusedLogin] = given;
     },
     block(member) {
       const machine = machines.get(member)!;

@@ -343,6 +343,9 @@ export function createMemberServer(options: MemberServerOptions): MemberServer {
   };
 }
 
+export const LOGIN_ADVICE =
+  'In real time, Redis and NATS have a generated password. It is in REDIS_URL and NATS_URL, and also in REDIS_PASSWORD and NATS_TOKEN. The npm package nats needs "token: process.env.NATS_TOKEN". If the program cannot log in, give the group password: "".';
+
 /** Returns advice for a member that exits before the run has begun. `why` is the argument of `onExit`. */
 export function adviseOnEarlyExit(why: string): string {
   if (/^code 0\b/.test(why))
@@ -351,9 +354,13 @@ export function adviseOnEarlyExit(why: string): string {
     return '\nEach port must come from members.ports. If it does, another program has just taken it, so run again.';
   if (/password authentication failed|Access denied for user|database ".*" does not exist/.test(why))
     return '\nIf the program has a login of its own, give the group that "user", "password" and "database".';
-  if (/NOAUTH|Authentication required|Authorization.Violation/i.test(why))
-    return '\nIn real time, Redis and NATS have a generated password. It is in REDIS_URL and NATS_URL, and also in REDIS_PASSWORD and NATS_TOKEN, because some clients ignore it in a URL. In Node.js, pass "token: process.env.NATS_TOKEN" to connect().';
-  return why.startsWith(`code ${NOT_FOUND}`) ? '\nInstall the program, or list its folder under members.path.' : '';
+  return why.startsWith(`code ${NOT_FOUND}`)
+    ? '\nInstall the program, or list its folder under members.path.'
+    : adviseOnLogin(why);
+}
+
+export function adviseOnLogin(output: string): string {
+  return /NOAUTH|Authentication required|Authorization.Violation/i.test(output) ? `\n${LOGIN_ADVICE}` : '';
 }
 
 const QUOTED_LINES = 5;

@@ -17,7 +17,7 @@ import { findMissingServer, whyOnlySimulated } from '../requirements.js';
 import { adviseOnMemberAddress } from './foreign-servers.js';
 import type { LossyDisk } from './lossy-disk.js';
 import { createMemberMachines, type MachineOptions, type MemberMachines } from './machines.js';
-import { adviseOnEarlyExit, explainSilentServers } from './member-server.js';
+import { adviseOnEarlyExit, adviseOnLogin, explainSilentServers } from './member-server.js';
 import { runRealMigration } from './migration.js';
 import { listOpenFiles, readCpuWaits } from './process-tree.js';
 import type { WireObserver } from './proxied-connection.js';
@@ -65,6 +65,8 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
   let disks: Map<string, LossyDisk>;
   let onExit: MemberListener['exited'];
   let onLoss: MemberListener['wentDown'];
+  /** Only the first is reported, because a client keeps trying. */
+  let refusedLogin: string | undefined;
   let replyLosses: ReplyLosses | undefined;
   let connections: ConnectionWatch | undefined;
   let clock = () => 0;
@@ -138,7 +140,15 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       hasProxies: machines.proxies !== undefined,
       open(listener) {
         clock = observer.now;
-        machines.proxies?.observe(observer, (connection) => listener.connectionClosed?.(connection));
+        machines.proxies?.observe(
+          observer,
+          (connection) => listener.connectionClosed?.(connection),
+          (why) => {
+            if (refusedLogin !== undefined) return;
+            refusedLogin = why;
+            dispatch(() => listener.refusedLogin?.(why));
+          },
+        );
         replyLosses =
           machines.proxies && createReplyLosses(machines.proxies, listener.isAdapterCalled, listener.lostReply);
         connections = watchStrayConnections(plan, options, machines, closing.signal, (why) =>
@@ -168,7 +178,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
           machines.proxies?.setHidden(true);
           await runRealMigration(migration, serverOf, machines.storeGuard, closing.signal).catch(
             ({ message }: Error) => {
-              throw new Error(message + adviseOnAddresses(message));
+              throw new Error(message + adviseOnLogin(message) + adviseOnAddresses(message));
             },
           );
           machines.proxies?.setHidden(false);
@@ -245,9 +255,10 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       pollAdapters: machines.readAdapterNotices,
       explainNoService(member) {
         const text = explainSilentServers(machines.servers, member);
-        return text + adviseOnAddresses(text);
+        return [refusedLogin ?? [], text + adviseOnAddresses(text)].flat().join('\n');
       },
-      explainEarlyExit: (why) => adviseOnEarlyExit(why) + adviseOnAddresses(why),
+      explainEarlyExit: (why) =>
+        refusedLogin === undefined ? adviseOnEarlyExit(why) + adviseOnAddresses(why) : `\n${refusedLogin}`,
     }),
     forAdapters: () => machines.forAdapters,
     addresses: () =>
