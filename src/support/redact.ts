@@ -150,7 +150,7 @@ function listForms({ value, isCommon }: Secret): string[] {
   return [...all].flatMap((form) => form.match(/.{1000}(?=.{1000})|.+/gs)!);
 }
 
-const quote = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+export const quoteForRegExp = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
  * Returns patterns for what the name of a crash leaves of a passphrase, the longest first. A name has `*` for some words, also for
@@ -163,7 +163,7 @@ function listNameRemnants({ value }: Secret): string[] {
     .flatMap((words) => words.map((_, i) => words.slice(0, i + 1).join(' ')))
     .filter((text) => text.includes(' '))
     .sort((a, b) => b.length - a.length)
-    .map((text) => quote(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
+    .map((text) => quoteForRegExp(text) + (text.includes('*') ? '' : String.raw`(?= \(in |\\?"|$)`));
 }
 
 /** Whether `masked` can result from masking `text`, with whichever secrets. */
@@ -189,11 +189,11 @@ export function createMasker(list: readonly Secret[]) {
   const alone = (word: string) =>
     String.raw`${word}(?![\w/-]|\.\w)(?<=(?:^|[^\w/.-]|//|\\[nrt]|\[[\d;]*m| -[a-z])${word})(?<!seeds? ${word})`;
   const asPassword = ({ value, name = 'password' }: Secret) =>
-    String.raw`${quote(value)}(?:(?=@)(?<=[:/]${quote(value)})|(?!\w)(?<=${quote(`${name}=${value}`)}))`;
+    String.raw`${quoteForRegExp(value)}(?:(?=@)(?<=[:/]${quoteForRegExp(value)})|(?!\w)(?<=${quoteForRegExp(`${name}=${value}`)}))`;
   const afterLabel = ({ value }: Secret) =>
-    String.raw`${quote(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${quote(value)})`;
+    String.raw`${quoteForRegExp(value)}(?!\w)(?<=(?:[Pp]ass(?:word)?|PASS(?:WORD)?|PWD)["']?[=:] ?["']?${quoteForRegExp(value)})`;
   const sources = [
-    ...forms.map((form) => (WORD_OR_NUMBER.test(form) ? alone(form) : quote(form))),
+    ...forms.map((form) => (WORD_OR_NUMBER.test(form) ? alone(form) : quoteForRegExp(form))),
     ...list.flatMap(listNameRemnants),
     ...list.filter(({ value, isCommon }) => isCommon || COMMON_VALUE.test(value)).map(asPassword),
     ...list.filter(({ isCommon }) => isCommon).map(afterLabel),
@@ -219,7 +219,7 @@ export function createMasker(list: readonly Secret[]) {
     const isCut = /\d|.{12}/.test(token) && distinctive.some((form) => form.startsWith(token));
     return isCut ? MASK : token;
   }
-  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(quote) ?? []);
+  const starts = distinctive.flatMap((form) => /^[\w+-]{8}/.exec(form)?.map(quoteForRegExp) ?? []);
   const prefixes = new RegExp(`(?:${starts.join('|') || '(?!)'})[\\w+/=-]*`, 'g');
 
   const mask = (text: string): string =>

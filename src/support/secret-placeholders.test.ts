@@ -1,5 +1,10 @@
-import { addSecrets, addSecretVariables, resetSecrets } from './redact.js';
-import { createPlaceholderWriter, restorePlaceholders, withPlaceholders } from './secret-placeholders.js';
+import { addSecrets, addSecretVariables, listSecrets, resetSecrets } from './redact.js';
+import {
+  createPlaceholderWriter,
+  matchesPlaceholders,
+  restorePlaceholders,
+  withPlaceholders,
+} from './secret-placeholders.js';
 
 afterEach(resetSecrets);
 
@@ -56,5 +61,12 @@ test('lines without a secret are not copied', () => {
 test('a saved text is restored', () => {
   addSecretVariables({ A_TOKEN: FIRST });
   const text = `${FIRST} ${encodeURIComponent(FIRST)} <masked A_TOKEN>`;
-  expect(restorePlaceholders(withPlaceholders(text))).toBe(text);
+  expect(restorePlaceholders(withPlaceholders(text), listSecrets())).toBe(text);
+});
+
+test('a recorded text matches only the text that it was made from', () => {
+  addSecretVariables({ A_TOKEN: FIRST, B_TOKEN: SECOND });
+  const texts = [FIRST, SECOND, `a.${FIRST}`, `ab${FIRST}`, `c${FIRST.slice(0, 14)}`, '<masked A_TOKEN>'];
+  for (const text of texts)
+    expect(texts.filter((other) => matchesPlaceholders(withPlaceholders(text), other))).toEqual([text]);
 });

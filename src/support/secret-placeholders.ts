@@ -2,20 +2,22 @@
  * Keeps the known secrets out of the files that are checked or run again: histories, saved scenarios and a program's output.
  * A report shows `***` for all of them, which would merge two values. Here, each secret gets a placeholder of its own, such as
  * `<masked API_TOKEN>`, and text that already looks like one is escaped. Two strings are then equal if and only if they were before,
- * and numbers never change, so a checker cannot tell the difference. Loading a scenario puts the secrets back.
+ * and numbers never change, so a checker cannot tell the difference. A scenario gets back the secrets that its files name.
  *
  * A secret such as `postgres`, `1234` or `lock taken` may also be a word of a protocol or a rule, which must stay as it is.
  * It is replaced only where it stands as a password.
  */
 
 import { getOrCreate } from './collections.js';
-import { currentMasker, listSecrets, type Secret, WORD_OR_NUMBER } from './redact.js';
+import { currentMasker, listSecrets, quoteForRegExp, type Secret, WORD_OR_NUMBER } from './redact.js';
 
 export const PLACEHOLDER_START = '<masked ';
 const ESCAPED_START = `${PLACEHOLDER_START}!`;
 const MIN_LENGTH = 6;
 /** A text may have been shortened within a secret. A beginning of this length is still replaced. */
 const MIN_CUT_LENGTH = 12;
+const CUT_LABEL = 'start of ';
+const isCut = (label: string) => label.startsWith(CUT_LABEL);
 const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
 /** One way to write a secret, with the context that it needs. */
@@ -72,7 +74,8 @@ export function createPlaceholderWriter(vocabulary = ''): PlaceholderWriter {
     spellings = listSecrets()
       .flatMap((secret) => listSpellings(secret, vocabulary))
       .sort((a, b) => b.text.length - a.text.length);
-    needles = spellings.length === 0 ? [] : [...new Set(['masked ', ...spellings.map(({ needle }) => needle)])];
+    // Text that looks like a placeholder is escaped even without secrets, because the reader of the file may have some.
+    needles = [...new Set(['masked ', ...spellings.map(({ needle }) => needle)])];
   }
 
   function formatPlaceholder(label: string, value: string): string {
@@ -89,7 +92,7 @@ export function createPlaceholderWriter(vocabulary = ''): PlaceholderWriter {
     const matches = candidates
       .flatMap((spelling) => findSpelling(whole, spelling))
       .filter(({ start, end }) => start >= prefix.length && end <= prefix.length + text.length)
-      .sort((a, b) => a.start - b.start || b.end - a.end);
+      .sort((a, b) => a.start - b.start || b.end - a.end || Number(isCut(a.label)) - Number(isCut(b.label)));
     let masked = '';
     let copied = prefix.length;
     for (const { start, end, label } of matches) {
@@ -143,7 +146,7 @@ function findSpelling(whole: string, { text, label, before, after }: Spelling) {
     while (end - start < text.length && whole[end] === text[end - start]) end++;
     const rest = whole.slice(end, end + 3);
     if (end - start < text.length) {
-      if (/^(?:"?$|\n|…|\.{3})/.test(rest)) matches.push({ start, end, label: `start of ${label}` });
+      if (/^(?:"?$|\n|…|\.{3})/.test(rest)) matches.push({ start, end, label: CUT_LABEL + label });
     } else if (before === '' || (after === '' ? !/^\w/.test(rest) : rest.startsWith(after)))
       matches.push({ start, end, label });
   }
@@ -157,11 +160,52 @@ export function withPlaceholders<Value>(document: Value): Value {
   return masked.equals(lines) ? document : JSON.parse(masked.toString());
 }
 
-/** Replaces the placeholders of the secrets that this process knows. Others stay. */
-export function restorePlaceholders(text: string): string {
-  if (!text.includes(PLACEHOLDER_START)) return text;
-  const spellings = listSecrets().flatMap((secret) => listSpellings({ ...secret, isWithheld: false }, ''));
-  return text.replace(new RegExp(`${ESCAPED_START}|${PLACEHOLDER_START}([\\w ]+)>`, 'g'), (all, label?: string) =>
-    label === undefined ? PLACEHOLDER_START : (spellings.find((one) => one.label === label)?.text ?? all),
-  );
+const PLACEHOLDER = new RegExp(`${ESCAPED_START}|${PLACEHOLDER_START}([\\w ]+)>`, 'g');
+
+/** Returns the labels of the placeholders in a text. */
+export function listPlaceholders(text: string): string[] {
+  return [...text.matchAll(PLACEHOLDER)].flatMap(([, label]) => label ?? []);
+}
+
+/** Returns the texts for which a label stands. The first is that of a secret which a file of the user's names, if there is one. */
+function listLabeledTexts(secrets: readonly Secret[], label: string): string[] {
+  return secrets
+    .toSorted((a, b) => Number(a.isWithheld ?? false) - Number(b.isWithheld ?? false))
+    .flatMap((secret) => listSpellings({ ...secret, isWithheld: false }, ''))
+    .flatMap((spelling) => (spelling.label === label ? spelling.text : []));
+}
+
+/** Replaces the placeholders of `secrets`. Others stay, and `onUnknown` gets their labels. */
+export function restorePlaceholders(
+  text: string,
+  secrets: readonly Secret[],
+  onUnknown?: (label: string) => void,
+): string {
+  return text.replace(PLACEHOLDER, (all, label?: string) => {
+    const restored = label === undefined ? PLACEHOLDER_START : listLabeledTexts(secrets, label).at(0);
+    if (restored === undefined) onUnknown?.(label!);
+    return restored ?? all;
+  });
+}
+
+function listBeginnings(text: string): string[] {
+  return Array.from({ length: text.length - MIN_CUT_LENGTH }, (_, i) => text.slice(0, MIN_CUT_LENGTH + i));
+}
+
+/** Whether `recorded` is `text` with placeholders for the secrets that this process knows. */
+export function matchesPlaceholders(recorded: string, text: string): boolean {
+  if (!recorded.includes(PLACEHOLDER_START)) return false;
+  // The odd parts are the labels, or undefined for an escape.
+  const sources = recorded.split(PLACEHOLDER).map((part: string | undefined, i) => {
+    if (i % 2 === 0 || part === undefined) return quoteForRegExp(part ?? PLACEHOLDER_START);
+    // The number of a label depends on the order within one file.
+    const labels = [part, part.replace(/ \d+$/, '')];
+    const texts = labels.flatMap((label) =>
+      isCut(label)
+        ? listLabeledTexts(listSecrets(), label.slice(CUT_LABEL.length)).flatMap(listBeginnings)
+        : listLabeledTexts(listSecrets(), label),
+    );
+    return `(?:${texts.map(quoteForRegExp).join('|') || '(?!)'})`;
+  });
+  return new RegExp(`^${sources.join('')}$`).test(text);
 }

@@ -1,6 +1,6 @@
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
-import { SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
+import { OWN_SCENARIO_CONTEXT } from '../../engine/run/open-scenario.js';
 import { systemReference } from '../../engine/run/open-system.js';
 import { parseScenario } from '../../engine/scenario/parse.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -85,7 +85,7 @@ function hasConfigKey({ configSchema }: System, key: string): boolean {
 function parseBuiltScenario(document: Record<string, unknown>, flags: BenchFlags, system: System): Scenario {
   const text = formatScenarioYaml(document, []);
   try {
-    return parseScenario(text, 'the benchmark', SCENARIO_CONTEXT, system);
+    return parseScenario(text, 'the benchmark', OWN_SCENARIO_CONTEXT, system);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const [problem] = error.problems as [ScenarioProblem];

@@ -10,13 +10,14 @@ import { mayDifferOnlyInGroups } from '../../engine/run/native-inputs.js';
 import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
 import { needsRecordedCommands } from '../../engine/run/unsupported-faults.js';
-import { withClientCommand, withNodeCommand } from '../../engine/scenario/overrides.js';
+import { listInheritedNames, withClientCommand, withNodeCommand } from '../../engine/scenario/overrides.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
 import { hasOldRevision } from '../../history/revisions.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import type { System } from '../../systems/api/system.js';
 import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
@@ -79,7 +80,8 @@ export async function replayWithPrograms(
   const wasSimulated = recorded.history.header.host === 'sim';
   const { out, pcap, nats, simulator, sim = wasSimulated && nats === undefined } = request;
   // The programs replace only the recorded ones, so the plan gets no overrides.
-  const [planned] = planRuns([withNamedPrograms(recorded, request)], { out, pcap, nats, sim, simulator }, context);
+  const { scenario, withheld } = withoutRecordedInheritance(withNamedPrograms(recorded, request));
+  const [planned] = planRuns([scenario], { out, pcap, nats, sim, simulator }, context);
   const { hostChoice } = planned;
   const hostFlags = wasSimulated && hostChoice.kind === 'sim' ? [] : hostChoiceFlags(hostChoice);
   const again = [
@@ -105,7 +107,7 @@ export async function replayWithPrograms(
   const isSame = isSameProgram(was, is) || (hasSameConfig && mayDifferOnlyInGroups(planned.scenario, was?.sources));
   const hasDiverged = comparison?.difference !== undefined;
   // In real time, or with another schedule of the same program, a bug that does not show may just have been lucky.
-  const mayBeLuck = !areBothSimulated || ((hasDiverged || comparesVerdicts) && isSame);
+  const mayBeLuck = !areBothSimulated || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
   const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
   // A changed program diverges too, so only another replay shows whether this one is deterministic.
   const divergence =
@@ -128,6 +130,7 @@ export async function replayWithPrograms(
     : [
         ...describeSchedule(comparison),
         ...changes,
+        ...(hasDiverged || !areBothSimulated ? describeWithheld(withheld) : []),
         ...(hasDiverged ? describeChangedVariables(was?.variables, is?.variables) : []),
         ...describeViolations(before, own, comparison, mayBeLuck),
       ];
@@ -191,6 +194,23 @@ function hasClientProcesses(history: History): boolean {
   const { kind, process, processes } = history;
   const start = history.kindOf('run', 'start');
   return kind.some((eventKind, row) => eventKind === start && processes[process[row]!]?.role === 'client');
+}
+
+/** A history may come from anyone, so the programs inherit only what the system file lists. `withheld` has the other names that are set. */
+function withoutRecordedInheritance(scenario: Scenario): { scenario: Scenario; withheld: string[] } {
+  const inheritEnv = listInheritedNames(scenario, []);
+  const withheld = listInheritedNames(scenario).filter((name) => !inheritEnv.includes(name) && name in process.env);
+  if (withheld.length === 0) return { scenario, withheld };
+  const nodes = scenario.nodes.map(({ id, run }) => ({ id, run: 'command' in run ? { ...run, inheritEnv } : run }));
+  const client = scenario.client && { ...scenario.client, inheritEnv };
+  return { scenario: { ...scenario, nodes, ...(client && { client }) }, withheld };
+}
+
+function describeWithheld(names: readonly string[]): string[] {
+  if (names.length === 0) return [];
+  return [
+    `The recorded nodes inherited ${joinWithAnd(names)}, but a history cannot choose among your secrets. If your node needs that, replay the scenario file with --seed.`,
+  ];
 }
 
 function withNamedPrograms(recorded: RecordedRun, request: ReplayOverrides): Scenario {

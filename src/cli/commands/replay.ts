@@ -24,6 +24,7 @@ import { escapeTerminal } from '../../report/escape.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { withActivity } from '../../support/activity.js';
+import { listPlaceholders } from '../../support/secret-placeholders.js';
 import type { System } from '../../systems/api/system.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
@@ -181,6 +182,12 @@ function openRecordedRun(file: string, system: System | undefined): Pick<Recorde
   if (history.header.custom !== undefined && system === undefined)
     throw new UsageError(
       `${file} is a history of the user-defined system ${history.header.system}, and replay never loads a file that a history names. Pass --system with the path of the system's file.`,
+    );
+  const source = parseRecordedScenario(history, file, system).source as object;
+  const [secret] = listPlaceholders(JSON.stringify({ ...source, nodes: undefined }));
+  if (secret !== undefined)
+    throw new UsageError(
+      `the scenario in ${file} needs the secret ${secret}. A history cannot choose among your secrets, so set it and list it under inheritEnv in the system file, or run the scenario file.`,
     );
   return { bytes, history };
 }

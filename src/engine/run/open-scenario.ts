@@ -18,6 +18,9 @@ export const SCENARIO_CONTEXT: ScenarioRegistries = { checkers: CHECKER_REGISTRY
 /** For scenarios from a history or an assignment input, whose operations may name unknown nodes and accounts. */
 export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, allowUnknownNames: true };
 
+/** For a scenario that this command has just written. */
+export const OWN_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, isOwnText: true };
+
 /**
  * Reads a scenario file, and the system file that it names unless `system` replaces it. The keys of `config` replace the file's.
  * Throws ScenarioError.

@@ -1,3 +1,4 @@
+import { matchesPlaceholders } from '../../support/secret-placeholders.js';
 import type { ValueRule } from '../scenario/scenario.js';
 
 export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
@@ -6,9 +7,12 @@ export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
   return typeof value === 'number' && value >= rule.between[0] && value <= rule.between[1];
 }
 
-/** A number also matches its string form. */
+/** A number also matches its string form, and a history's placeholder matches its secret. */
 function isSame(value: unknown, expected: unknown): boolean {
-  return value === expected || (typeof value === 'number' && String(value) === expected);
+  if (value === expected || typeof expected !== 'string') return value === expected;
+  return typeof value === 'string'
+    ? matchesPlaceholders(value, expected)
+    : typeof value === 'number' && String(value) === expected;
 }
 
 /** Formats a rule as `14`, `one of 10, 14` or `10 to 14`. */

@@ -1,5 +1,4 @@
 import { firstAbove } from '../../support/numbers.js';
-import { restorePlaceholders } from '../../support/secret-placeholders.js';
 import { mergeRepeatedProblems, type ScenarioProblem } from './scenario-error.js';
 import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
@@ -124,7 +123,7 @@ function findLineStarts(text: string): number[] {
 
 /** Aliased nodes become one shared value. The recursion is bounded by the YAML reader's depth limit. */
 function toPlainValue(node: YamlNode, known = new Map<YamlNode, unknown>()): unknown {
-  if (node.kind === 'scalar') return typeof node.value === 'string' ? restorePlaceholders(node.value) : node.value;
+  if (node.kind === 'scalar') return node.value;
   const before = known.get(node);
   if (before !== undefined) return before;
   const value =

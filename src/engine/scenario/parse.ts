@@ -1,9 +1,11 @@
 import { basename } from 'node:path';
 import { FAULTS } from '../../runtime/faults/registry.js';
+import { PLACEHOLDER_START } from '../../support/secret-placeholders.js';
 import type { System } from '../../systems/api/system.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
 import { createScenarioDocument, type ScenarioDocument } from './document.js';
+import { fillPlaceholders } from './fill-placeholders.js';
 import { reportSchemaErrors } from './find-errors.js';
 import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';
@@ -61,7 +63,10 @@ export function parseScenario(
   if (isKnown) reportMissingNode(document, complete);
   const named = isKnown ? tree : assumeSystem(document, tree, complete);
   const name = String(scalarValueOf(childOf(named, 'system')));
-  const expanded = withConfig(expandShortForms(named, complete, complete.systems[name]), config);
+  const filled = text.includes(PLACEHOLDER_START)
+    ? fillPlaceholders(document, named, { system: complete.systems[name], isFile, isOwnText: registries.isOwnText })
+    : named;
+  const expanded = withConfig(expandShortForms(filled, complete, complete.systems[name]), config);
   reportSchemaErrors(document, expanded, complete, validatorOf(registries, complete, name));
   const scenario = resolveScenario(document, complete);
   if (document.problems(1).length > 0) return reject(document);

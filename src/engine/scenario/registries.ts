@@ -14,6 +14,8 @@ export interface ScenarioRegistries {
    * Lets operations name nonexistent nodes and accounts. Off by default, because in a handwritten file it is a typo.
    */
   allowUnknownNames?: boolean;
+  /** True if this command has just written the text, so that its placeholders may stand for any secret. */
+  isOwnText?: boolean;
   /** True if no flag supplies the nodes, so that the system or the scenario must have a program for them. */
   lacksNodeCommand?: boolean;
 }

@@ -63,6 +63,15 @@ test('a node that does not start is reported with the withheld variable that it 
   expect(text).toMatch(/withheld DEPLOY_TOKEN of your environment.*inheritEnv: \[DEPLOY_TOKEN\]/);
 });
 
+test('a history does not choose the secrets of its replay', async () => {
+  const { path, history } = await run(echoWith({ command: ['node', NODE], inheritEnv: ['DEPLOY_TOKEN'] }), ['--sim']);
+  const cwd = mkdtempSync(join(parent, 'replay-'));
+  const { out } = await startCliProcess(['replay', path, '--node', `node ${NODE}`], { cwd, env }).ended;
+  const replayed = readFileSync(globSync('runs/*/history.jsonl', { cwd, absolute: true })[0]!, 'utf8');
+  expect([history, replayed].map((text) => text.includes('<masked DEPLOY_TOKEN>'))).toEqual([true, false]);
+  expect(out).toContain('The recorded nodes inherited DEPLOY_TOKEN');
+});
+
 test('an outside command gets the secrets that it names, or that are listed for the nodes', async () => {
   const outside = { setup: 'test -n "$CACHE_URL" && printenv DEPLOY_TOKEN && ! printenv DATABASE_URL' };
   const scenario = echoWith({ command: ['node', NODE], inheritEnv: ['DEPLOY_TOKEN'] });
@@ -94,8 +103,10 @@ const serviceWith = (members: object) => ({
   },
 });
 
-test('a member gets no address that its file does not name', async () => {
-  const { history, saved } = await run(LOOK, [], serviceWith({ inheritEnv: ['DEPLOY_TOKEN'] }));
+test('a member gets no address that its file does not name, and a step can expect its secret', async () => {
+  const steps = [{ client: 'c1', do: 'look', expect: { 'body.env.DEPLOY_TOKEN': env.DEPLOY_TOKEN } }];
+  const { code, history, saved } = await run({ ...LOOK, steps }, [], serviceWith({ inheritEnv: ['DEPLOY_TOKEN'] }));
+  expect(code).toBe(0);
   expect(history).toContain('"DEPLOY_TOKEN":"<masked DEPLOY_TOKEN>"');
   expect(saved).not.toMatch(/made-up|\.invalid|staging/);
 });
@@ -115,4 +126,29 @@ testUnlessMissing(
   expect(history).toContain('"pings":["NOAUTH","PONG","Violation","PONG"]');
   expect(history).toContain('"REDIS_URL":"redis://default:<masked password>@');
   expect(saved).not.toMatch(/[:/"][\da-f]{32}[@"]/);
+});
+
+describe('the comparison in real time', () => {
+  const testRedis = testUnlessMissing(probeProgram('Redis', parent, 'redis-server', '--version'));
+
+  async function conform(argument: string, flags: string[]) {
+    const cwd = mkdtempSync(join(parent, 'project-'));
+    const command = `node ${TESTDATA}/counter.cjs ${argument}`;
+    const system = serviceWith({ command, inheritEnv: ['DEPLOY_TOKEN'], groups: { cache: { use: 'redis' } } });
+    writeFileSync(join(cwd, 'system.yaml'), JSON.stringify(system));
+    const { out } = await startCliProcess(['conform', 'system.yaml', '--jobs', '1', ...flags], { cwd, env }).ended;
+    const files = globSync('runs/**', { cwd, absolute: true });
+    return { text: out.replace(/\s+/g, ' '), saved: files.map((file) => readFileSync(file, 'utf8')).join('\n') };
+  }
+
+  testRedis('names a missing login, although the service hides the error', async () => {
+    const { text } = await conform('anonymous', ['--dry-run']);
+    expect(text).toMatch(/cache1 refused n1, which did not log in.*REDIS_PASSWORD/);
+  });
+
+  testRedis('does not try the digits of a stored secret as a counter', async () => {
+    const { saved } = await conform('', ['--only', 'look + look']);
+    expect(saved).toContain(`{"token":"${'*'.repeat(env.DEPLOY_TOKEN.length)}"}`);
+    expect(saved).not.toContain('made-up');
+  });
 });

@@ -7,6 +7,7 @@ import type { Scenario } from '../../../engine/scenario/scenario.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import { closedRecord } from '../../../support/closed-record.js';
 import { isCertainlyValid } from '../../../support/schema-fast-path.js';
+import { withPlaceholders } from '../../../support/secret-placeholders.js';
 import { MAX_OBJECT_BYTES } from '../queue/job-objects.js';
 import { decodeQueueJson } from '../queue/messages.js';
 import { PASSED_RUN_SCHEMA, type PassedRun } from './passed-run.js';
@@ -42,10 +43,10 @@ export function decodeRunRecording(stored: Uint8Array, scenario: Scenario): RunR
   if (isCertainlyValid(summary, FAILURE_SCHEMA)) return summary as RunRecording;
   if (!isCertainlyValid(summary, summarySchema(scenario))) return { problem: 'its outcome is malformed' };
   const header = splitJsonLine(history)[0] as { seed?: unknown; scenario?: unknown } | undefined;
-  if (
-    header?.seed !== scenario.seed ||
-    !isDeepStrictEqual(header.scenario, JSON.parse(JSON.stringify(recordedScenarioSource(scenario))))
-  )
+  const source = JSON.parse(JSON.stringify(recordedScenarioSource(scenario)));
+  // The worker's history has placeholders for the secrets of the system file, and the worker may lack those of this shell.
+  const isSameScenario = [source, withPlaceholders(source)].some((one) => isDeepStrictEqual(header?.scenario, one));
+  if (header?.seed !== scenario.seed || !isSameScenario)
     return { problem: 'its history is of another scenario or seed' };
   const { passed, ...rest } = summary as Pick<RecordedSimulation, 'outcome' | 'seconds'> & { passed?: PassedRun };
   return { ...rest, history, ...(isCertainlyValid(passed, PASSED_RUN_SCHEMA) && { passed }) };

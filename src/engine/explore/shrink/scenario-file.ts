@@ -5,7 +5,7 @@ import { pluralize } from '../../../support/pluralize.js';
 import { slugify } from '../../../support/slug.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { hasNativeNodes } from '../../run/native-nodes.js';
-import { openScenario } from '../../run/open-scenario.js';
+import { OWN_SCENARIO_CONTEXT, openScenario } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import { runInSimulation } from '../../run/simulate.js';
 import { withClientCommand } from '../../scenario/overrides.js';
@@ -84,7 +84,7 @@ export async function isReproducible(
 
 /** Runs a scenario file in this process. */
 export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFileResult {
-  const scenario = openScenario(path);
+  const scenario = openScenario(path, undefined, undefined, OWN_SCENARIO_CONTEXT);
   const { checks, bytes } = runInSimulation(client ? withClientCommand(scenario, client.command) : scenario);
   return { violated: listFindingIds(checks), digest: createHash('sha256').update(bytes!).digest('hex') };
 }
