@@ -9,6 +9,7 @@ import { openScenario, SCENARIO_CONTEXT } from '../engine/run/open-scenario.js';
 import { checkInSimulation, runInSimulation } from '../engine/run/simulate.js';
 import { parseScenario } from '../engine/scenario/parse.js';
 import type { System } from '../systems/api/system.js';
+import { buildHistoryReport, runSelectedChecks } from './history-report.js';
 import { recoverScenario } from './recorded-scenario.js';
 
 const CLIENTS_STOP = `
@@ -41,6 +42,15 @@ test("a workload that only the user's system can parse is checked without that s
   expectCheckAgrees(
     runInSimulation(parseScenario(text, 'reads.yaml', SCENARIO_CONTEXT, { ...SYSTEMS.bank!, name: 'own' })),
   );
+});
+
+test('a history whose scenario cannot be parsed does not pass, because its expectations were not checked', () => {
+  const text = 'system: mutex-ledger\nworkload: {operations: 20}';
+  const log = runInSimulation(parseScenario(text, 'load.yaml', SCENARIO_CONTEXT)).log!;
+  const check = () => buildHistoryReport(log, 'history', runSelectedChecks(log), {}, []).verdict;
+  expect(check()).toBe('pass');
+  Object.assign(log.header.scenario!, { finally: { keyOfLaterRelease: 1 } });
+  expect(check()).toBe('unknown');
 });
 
 // `testSystem` compares the scenarios of the systems that have a reference implementation.

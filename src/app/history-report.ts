@@ -62,8 +62,8 @@ export function buildHistoryReport(
   const { header } = history;
   const isSelection = selectsChecks(selection);
   const { scenario, warning } = recoverScenario(history, file, selection.system);
-  // For a built-in system, only the scenario of another version can be unreadable, and old histories keep their verdict.
-  const stopped = earlyStopReason(history) ?? (header.custom === undefined ? undefined : warning);
+  // An unreadable scenario may expect results that the run did not have.
+  const stopped = earlyStopReason(history) ?? warning;
   const requests = selectChecks(history, selection);
   const { verdict: decided, unmet } = decideVerdict(
     { history, requests, checks, scenario, stopped, isSelection },
