@@ -32,12 +32,12 @@ export interface FailureNeed {
 /** A kept file in the folder of `--known`. */
 export interface KeptFailureState {
   file: string;
-  /** Whether the file still fails, now passes, or could not be decided. */
+  /** Whether the file still shows its finding, now passes, or does neither. */
   state: 'open' | 'resolved' | 'unknown';
   /** The findings that count as known because of it. */
   signatures: string[];
   /** The number of seeds that had them. */
   runs: number;
-  /** Why it is unknown, or how it now fails if that has changed. */
+  /** Why it is unknown, such as that it now fails in another way. */
   because?: string;
 }

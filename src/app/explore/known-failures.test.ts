@@ -73,6 +73,20 @@ test('a file that passes is listed, and hides nothing', async () => {
   expect(await explore(...KNOWN)).toMatchObject({ code: 1, out: expect.stringMatching(/^resolved .*protocol-died/m) });
 });
 
+test('a file that now fails in another way hides nothing', async () => {
+  edit(node, 'size <= 3', 'size === 40');
+  edit(node, '  split({ size }) {', "$&\n    if (size <= 3) throw new TypeError('page is locked');");
+  const { violated, known } = JSON.parse((await explore(...KNOWN, '--json')).out);
+  expect(known).toMatchObject([{ state: 'unknown', because: expect.stringContaining('page is locked') }]);
+  expect(violated).toContainEqual(expect.objectContaining({ name: expect.stringContaining('too small to split') }));
+});
+
+test('a known crash does not excuse an unmet expectation of its run', async () => {
+  const steps = '[{client: c1, do: {merge: {size: 9}}, expect: fail}, {client: c1, do: {split: {size: 1}}}]';
+  edit(join(root, 'load.yaml'), /^workload:.*/m, `steps: ${steps}`);
+  expect(await explore(...KNOWN, '--seeds', '2')).toMatchObject({ code: 1 });
+});
+
 test('a fixed crash passes, although its steps give the safety check nothing to examine', async () => {
   edit(node, /^.*(kind: 'assert'|size <= 3).*\n/gm, '');
   edit(join(root, 'system.yaml'), 'checks: [invariants]', '  generate: {}\nchecks: [unique-ids]');

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { listFindingIds, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { findingIdOf, ruleOfFinding } from '../../../checkers/core/finding-id.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { openKeptFailures } from '../../engine/explore/kept/kept-file.js';
-import { digestFinding, isKeptFinding } from '../../engine/explore/kept/known-findings.js';
+import { chooseSignatures, digestKeptFailure, isKeptFinding } from '../../engine/explore/kept/known-findings.js';
 import type { ScenarioSource } from '../../engine/explore/scenario-source.js';
 import type { SeedTally } from '../../engine/explore/tally.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
@@ -22,7 +23,8 @@ import type { KeptFailureState } from './exploration-progress.js';
  */
 
 export interface KeptReview {
-  files: Omit<KeptFailureState, 'runs'>[];
+  /** `found` are all findings in the run of an open file, causes first. */
+  files: (Omit<KeptFailureState, 'runs'> & { found?: string[] })[];
   interrupted: boolean;
 }
 
@@ -44,6 +46,8 @@ export function reviewKeptFailures(
       else if (findings?.map(ruleOfFinding).includes(ruleOfFinding(one.kept!.rule)) ?? true)
         files.push(await runKeptFailure(one, request, withSignal(withMinorProgress(context), signal)));
     }
+    const all = files.flatMap(({ signatures }) => signatures);
+    for (const file of files) file.signatures = chooseSignatures(file.signatures, file.found ?? [], all);
     return { files, interrupted: signal.aborted };
   });
 }
@@ -59,16 +63,18 @@ async function runKeptFailure(
     const [planned] = planRuns([scenario], { out, sim: true }, context);
     const own = { ...request, out, jobs: undefined, minOk: undefined };
     const { report, result } = await runAndReport(planned, [], own, context, { isConfirmed: true });
-    const found = listFindingIds(report.checks);
+    const violations = violationsInReportOrder(report.checks);
+    const found = [...new Set(violations.map(({ checker, violation }) => findingIdOf(checker, violation)))];
     if (found.length === 0)
       return report.asExpected
         ? { file, state: 'resolved', signatures: [] }
         : { file, state: 'unknown', signatures: [], because: report.broken ?? report.because };
     const hasSameOperations = scenario.steps !== undefined || result.scenario.seed === scenario.seed;
     const same = found.filter((id) => isKeptFinding(kept!.rule, id, hasSameOperations));
-    if (same.length > 0) return { file, state: 'open', signatures: same.includes(kept!.rule) ? [kept!.rule] : same };
-    // Another bug may end the run before this one shows.
-    return { file, state: 'open', signatures: [kept!.rule], because: `it now fails with ${found.join(', ')}` };
+    // Its bug may be fixed, or another one may end the run before it shows.
+    if (same.length === 0)
+      return { file, state: 'unknown', signatures: [], because: `it now fails with ${found.join(', ')}` };
+    return { file, state: 'open', signatures: same.includes(kept!.rule) ? [kept!.rule] : same, found };
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
@@ -94,10 +100,10 @@ export async function withKnownFailures(
   const { scenario } = planned;
   const review = await reviewKeptFailures(scenario, folder, request, context);
   const expected: readonly string[] = 'fail' in scenario.expect ? scenario.expect.fail : [];
-  const known = review.files
-    .flatMap(({ signatures }) => signatures)
-    .filter((id) => !expected.includes(ruleOfFinding(id)))
-    .map(digestFinding);
+  const isUnexpected = (id: string) => !expected.includes(ruleOfFinding(id));
+  const known = review.files.flatMap(({ signatures, found = [] }) =>
+    digestKeptFailure(signatures.filter(isUnexpected), found.filter(isUnexpected)),
+  );
   return { ...planned, scenario: { ...scenario, known }, review };
 }
 
@@ -111,7 +117,7 @@ export function findKeptFile(review: KeptReview | undefined, finding: string): s
 }
 
 export function countKnownRuns({ files }: KeptReview, { known }: SeedTally): KeptFailureState[] {
-  return files.map((one) => {
+  return files.map(({ found: _, ...one }) => {
     const own = Object.entries(known).filter(([id]) => hasSignature(one.signatures, id));
     return { ...one, runs: Math.max(0, ...own.map(([, { runs }]) => runs)) };
   });
@@ -125,15 +131,10 @@ export function formatKnownFailures(review: KeptReview | undefined, tally: SeedT
     if (state !== 'open') return state === 'resolved' ? [] : [['ignored', `${file}: ${because}`]];
     const isVague = runs > 0 && signatures.some((id) => id === ruleOfFinding(id));
     const caveat = isVague ? '. This signature is only a rule, so other bugs may hide behind it' : '';
-    return [
-      [
-        'known',
-        `${signatures.join(', ')} on ${pluralize(runs, 'seed')} (${[file, because ?? []].flat().join('; ')})${caveat}`,
-      ],
-    ];
+    return [['known', `${signatures.join(', ')} on ${pluralize(runs, 'seed')} (${file})${caveat}`]];
   });
   const effects = Object.keys(tally.known).filter((id) => findKeptFile(review, id) === undefined);
-  if (effects.length > 0) lines.push(['known', `taken for effects of those, in the same runs: ${effects.join(', ')}`]);
+  if (effects.length > 0) lines.push(['known', `effects of those, in the same runs: ${effects.join(', ')}`]);
   const resolved = files.filter(({ state }) => state === 'resolved').map(({ file }) => file);
   if (resolved.length > 0) lines.push(['resolved', `these kept failures now pass: ${resolved.join(', ')}`]);
   return lines;

@@ -41,7 +41,7 @@ export interface SeedTally {
   asExpected: number;
   /** Violated rules, keyed by finding ID: checker/rule, and the name of an invariant or a crash. */
   rules: Record<string, SeedFinding>;
-  /** The findings of `--known` and their possible effects, which are not in `rules`. */
+  /** The findings of `--known` and the effects that their kept failures show, which are not in `rules`. */
   known: Record<string, SeedFinding>;
   /** Runs that have no other finding. They neither pass nor fail. */
   knownRuns: number;

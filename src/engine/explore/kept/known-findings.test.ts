@@ -2,14 +2,51 @@ import fc from 'fast-check';
 import { formatFindingId } from '../../../../checkers/core/finding-id.js';
 import { nameCrash } from '../../../../checkers/protocol/crash-name.js';
 import { addSecretVariables, maskSecrets, resetSecrets } from '../../../support/redact.js';
-import { createSeedTally } from '../tally.js';
-import { digestFinding, isKeptFinding, setAsideKnown } from './known-findings.js';
+import { createSeedTally, type SeedTally } from '../tally.js';
+import { chooseSignatures, digestFinding, digestKeptFailure, isKeptFinding, setAsideKnown } from './known-findings.js';
+
+const CRASH = 'protocol/died "KeyError: *"';
+
+function failWith(ids: readonly string[]): SeedTally {
+  const findings = ids.map((id, i) => [id, { runs: 1, seeds: [1], summary: id, followsOthers: i > 0 }]);
+  return { ...createSeedTally(), runs: 1, rules: Object.fromEntries(findings) };
+}
 
 test('a known crash explains a timeout in its run, but no stale read', () => {
-  const ids = ['protocol/died "KeyError: *"', 'linearizability/no-order', 'progress/silent'];
-  const rules = Object.fromEntries(ids.map((id) => [id, { runs: 1, seeds: [1], summary: id }]));
-  const tally = setAsideKnown({ ...createSeedTally(), runs: 1, rules }, [digestFinding(ids[0])]);
+  const ids = [CRASH, 'linearizability/no-order', 'progress/silent'];
+  const tally = setAsideKnown(failWith(ids), digestKeptFailure([CRASH], ids.slice(0, 2)));
   expect([Object.keys(tally.rules), tally.knownRuns]).toEqual([['linearizability/no-order'], 0]);
+});
+
+test('a kept failure excuses only what it shows, and only beside its own finding', () => {
+  const ids = [CRASH, 'consensus/agreement', 'exactly-once/lost', 'money-conservation/total'];
+  const findings = fc.shuffledSubarray(ids, { minLength: 1 });
+  const property = fc.property(findings, findings, (kept, found) => {
+    const { rules, knownRuns } = setAsideKnown(failWith(found), digestKeptFailure([kept[0]], kept));
+    const fresh = found.filter((id) => !kept.includes(id) || !found.includes(kept[0]));
+    expect(Object.keys(rules)).toEqual(expect.arrayContaining(fresh));
+    expect(knownRuns).toBe(Number(Object.keys(rules).length === 0));
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+test('a new finding that follows only a known one is kept in a file of its own', () => {
+  const run = failWith([CRASH, 'exactly-once/lost', 'money-conservation/total']);
+  const { rules } = setAsideKnown(run, digestKeptFailure([CRASH], [CRASH]));
+  expect(Object.values(rules).map(({ followsOthers }) => followsOthers)).toEqual([undefined, true]);
+});
+
+test('a file that shows its finding only behind a known one does not make it known by itself', () => {
+  const [cause, effect] = ['consensus/agreement', 'exactly-once/lost'];
+  expect(chooseSignatures([effect], [cause, effect], [cause, effect])).toEqual([cause]);
+  expect(chooseSignatures([cause], [cause, effect], [cause, effect])).toEqual([cause]);
+  expect(chooseSignatures([effect], [cause, effect], [effect])).toEqual([effect]);
+});
+
+test('a known finding excuses no unmet expectation', () => {
+  const unmet = { 'load.yaml:7': { runs: 1, seeds: [1], summary: 'expected 5, but got 3' } };
+  const tally = setAsideKnown({ ...failWith([CRASH]), unmet }, digestKeptFailure([CRASH], [CRASH]));
+  expect(tally).toMatchObject({ unmet, knownRuns: 0 });
 });
 
 test('a crash in another function is a rename only after the same operations', () => {

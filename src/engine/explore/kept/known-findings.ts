@@ -19,18 +19,51 @@ export function digestFinding(id: string): string {
   return createHash('sha256').update(id).digest('hex').slice(0, 8);
 }
 
-/** Moves the known findings of one run, and their possible effects, from `rules` to `known`. */
+function digestEffect(id: string, cause: string): string {
+  return digestFinding(`${cause}\n${id}`);
+}
+
+/**
+ * Returns what a kept failure excuses: its signatures in any run, and those of its other findings that may be their effects only in
+ * a run that has the signature too. `found` are all findings of the kept failure's own run.
+ */
+export function digestKeptFailure(signatures: readonly string[], found: readonly string[]): string[] {
+  return signatures.flatMap((cause) => [
+    digestFinding(cause),
+    ...found.filter((id) => id !== cause && mayFollowFrom(id, cause)).map((id) => digestEffect(id, cause)),
+  ]);
+}
+
+/**
+ * Returns the signatures of a kept failure, given those of all open files. A finding that its file shows only behind another known one
+ * is not known by itself, or the file would hide every other bug that violates this rule.
+ */
+export function chooseSignatures(own: string[], found: readonly string[], all: readonly string[]): string[] {
+  const earlier = found.slice(0, found.indexOf(own[0]));
+  const cause = earlier.find((id) => all.includes(id) && mayFollowFrom(own[0], id));
+  return cause === undefined ? own : [cause];
+}
+
+/** Moves what the kept failures excuse in one run from `rules` to `known`. `digests` are those of `digestKeptFailure`. */
 export function setAsideKnown(run: SeedTally, digests: readonly string[] = []): SeedTally {
+  const causes = Object.keys(run.rules).filter((id) => digests.includes(digestFinding(id)));
+  if (causes.length === 0) return run;
+  function isExcused(id: string, cause: string): boolean {
+    // A dead node cannot answer, although a shrunk failure ends before anyone waits for it.
+    return id === cause || digests.includes(digestEffect(id, cause)) || (isDeath(cause) && id.startsWith('progress/'));
+  }
   const rules: SeedTally['rules'] = {};
   const known: SeedTally['rules'] = {};
-  const causes: string[] = [];
-  for (const [id, finding] of Object.entries(run.rules)) {
-    if (digests.includes(digestFinding(id))) causes.push(id);
-    (causes.some((cause) => id === cause || mayFollowFrom(id, cause)) ? known : rules)[id] = finding;
+  for (const [id, { followsOthers: _, ...finding }] of Object.entries(run.rules)) {
+    if (causes.some((cause) => isExcused(id, cause))) known[id] = finding;
+    else {
+      // A finding that follows only known ones needs a kept file of its own, or no later search could get past it.
+      const followsOthers = Object.keys(rules).some((earlier) => mayFollowFrom(id, earlier));
+      rules[id] = { ...finding, ...(followsOthers && { followsOthers }) };
+    }
   }
-  if (causes.length === 0) return run;
   const isBroken = Object.keys(run.broken).length > 0 && !causes.some(isDeath);
-  if (Object.keys(rules).length > 0) return { ...run, rules, known };
+  if (Object.keys({ ...rules, ...run.unmet }).length > 0) return { ...run, rules, known };
   // The run has failed, so it is no evidence for any obligation.
   const { covered, reached, fired, talkingRuns, broken } = run;
   const seen = { covered, reached, fired, talkingRuns, ...(isBroken && { broken }) };
