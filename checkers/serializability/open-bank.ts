@@ -4,6 +4,7 @@
  * real time. A violation must hold whatever the order. Only the final reads always come last.
  */
 
+import { bankLevelOf } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
 import { accountSumsOf, findUnreachableBalance } from '../analysis/open-bank/account-sums.js';
 import { type BankCall, limitsOf, listReadsOfTransfers, openBankOf, surplusOf } from '../analysis/open-bank/calls.js';
@@ -15,7 +16,8 @@ import { createFindings, type Diagnosis } from '../core/findings.js';
 import { explainBankAnomaly } from '../diagnosis/bank-anomaly.js';
 import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../linearizability/bank/open-bank.js';
 import { createBankPartition } from '../linearizability/bank/partitions.js';
-import { DEFAULT_SEARCH_LIMITS, searchInTurns } from '../linearizability/take-turns.js';
+import { DEFAULT_SEARCH_LIMITS, type SearchLimits, searchInTurns } from '../linearizability/take-turns.js';
+import { findSessionOrder } from './bank-sessions.js';
 import { describeMissedConflict, hasConcurrentBankConflict } from './conflicts.js';
 import { levelImplies, type SelectableLevel } from './levels.js';
 
@@ -49,7 +51,14 @@ export function checkOpenBankIsolation(
   }
   const refutation = findImpossibleResult(history);
   if (refutation === undefined && isLinearizableBank(history, timeLimit)) return findings.done(counts);
-  const result = refutation ?? findSerialOrder(history, timeLimit);
+  const limits = {
+    ...DEFAULT_SEARCH_LIMITS,
+    steps: timeLimit === undefined ? RELAXED_SEARCH_STEPS : Infinity,
+    isTimeUp: timeLimit?.isOver,
+  };
+  let result = refutation ?? findSerialOrder(history, limits);
+  if (result === 'found' && bankLevelOf(history.header.config) === 'sequential')
+    result = findSessionOrder(history, limits);
   if (result === 'undecided')
     findings.unjudged(RULE, 'budget', 'the search neither found a serial order of the results nor ruled one out');
   // A transfer writes every account that it reads, so snapshot isolation is serializable in a bank.
@@ -88,14 +97,14 @@ function findImpossibleResult(history: History): Diagnosis | undefined {
   return call && [`${formatCallResult(call)}. No serial order of the transfers gives that result.`, callStep(call)];
 }
 
-function findSerialOrder(history: History, timeLimit?: TimeBudget): Diagnosis | 'found' | 'undecided' {
+function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'found' | 'undecided' {
   const { reads, isUndecided } = finalBankStateOf(history);
   if (areStampsConfirmed(history) && !isUndecided) return 'found';
   const { calls } = bankEvidenceOf(history);
   const finalReads = new Set<BankCall>(reads);
 
   /** Searches as if some calls had been invoked before all others. */
-  function search(mayComeEarly: (call: BankCall) => boolean, steps: number) {
+  function search(mayComeEarly: (call: BankCall) => boolean) {
     const retimed = calls.map((call, index) => ({
       ...call,
       invoke: mayComeEarly(call) && !finalReads.has(call) ? index : call.invoke + calls.length,
@@ -103,13 +112,12 @@ function findSerialOrder(history: History, timeLimit?: TimeBudget): Diagnosis | 
     }));
     retimed.sort((a, b) => a.invoke - b.invoke);
     const partition = createBankPartition(history, toAccountGroup(history, retimed));
-    const [[, outcome]] = searchInTurns([partition], { ...DEFAULT_SEARCH_LIMITS, steps, isTimeUp: timeLimit?.isOver });
+    const [[, outcome]] = searchInTurns([partition], limits);
     return outcome.is;
   }
 
-  const steps = timeLimit === undefined ? RELAXED_SEARCH_STEPS : Infinity;
-  if (search(({ is }) => is === 'read' || is === 'refused', steps) === 'linearizable') return 'found';
-  const outcome = search(() => true, steps);
+  if (search(({ is }) => is === 'read' || is === 'refused') === 'linearizable') return 'found';
+  const outcome = search(() => true);
   if (outcome !== 'violation') return outcome === 'linearizable' ? 'found' : 'undecided';
   const [, ...suspects] = (calls.length > MAX_CALLS_SHOWN && explainBankAnomaly(history)) || [''];
   return [

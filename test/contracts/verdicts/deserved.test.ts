@@ -131,6 +131,19 @@ describe('the levels of bank', () => {
     const result = await runProject({ scenario: { system: 'bank', consistency, nodes, steps } });
     expect([result.violated, result.code]).toEqual([violated, violated.length]);
   });
+
+  test.each([
+    ['serializable', []],
+    ['sequential', ['serializability/no-order']],
+  ])("at %s, two clients that miss each other's transfer violate %j", async (consistency, violated) => {
+    const nodes = { count: 2, run: stdioNode('long-fork.mjs') };
+    const reads = [
+      { client: 'c1', at: 'n1', balance: { account: 'a3' } },
+      { client: 'c2', at: 'n2', balance: { account: 'a1' } },
+    ];
+    const scenario = { system: 'bank', consistency, nodes, steps: [...steps.slice(0, 2), ...reads] };
+    expect((await runProject({ scenario })).violated).toEqual(violated);
+  });
 });
 
 describe('a bank with stale reads', () => {
