@@ -92,7 +92,7 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   interrupted: 'not run because of the interrupt',
   'fail-fast': 'not run because of --fail-fast',
   'not-started': 'not run because the members do not start',
-  flood: 'not run because the traffic exceeded limits.traffic',
+  flood: 'not run because the traffic exceeded a limit',
   hang: 'not run because a program hung',
   'not-simulable': 'not run because a program cannot be simulated',
   nondeterministic: 'not run because a program is not deterministic',

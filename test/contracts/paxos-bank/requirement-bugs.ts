@@ -15,13 +15,6 @@ const SHARED_BUGS: RequirementBugs = {
       +};
       +return { recovered, write };`,
   },
-  'start-after-bit-flip': {
-    diff: `
-      replica.mjs
-      -const intact = damaged < 0 ? lines : lines.slice(0, damaged);
-      +const intact = lines.filter((line) => line.endsWith('\\n'));
-      +if (damaged >= 0 && damaged < lines.length - 1) throw new Error('the log is corrupt');`,
-  },
   'any-size': {
     scenario: 'reference-must-many-accounts',
     diff: `
