@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { getBOMEncoding, legacyHookDecode, TextDecoder } from '@exodus/bytes/encoding-lite.js';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { stripLinePrefix } from './line-prefix.js';
 
 /** Thrown if the input is not text, or is in an encoding that would have to be guessed. */
@@ -21,7 +21,7 @@ export class NotTextError extends Error {
  */
 export function decodeText(bytes: Uint8Array): string {
   try {
-    return new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
+    return decode(bytes, { fatal: true });
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const lines = decodeLossily(bytes).split('\n');
@@ -34,7 +34,12 @@ export const SAVE_AS_TEXT_HINT = 'save it as plain text in UTF-8';
 
 /** Like `decodeText`, but replaces invalid bytes with U+FFFD. It is not for text in which values are compared. */
 export function decodeLossily(bytes: Uint8Array): string {
-  return legacyHookDecode(bytes, 'utf-8');
+  return decode(bytes, { fatal: false });
+}
+
+/** The library's own decoder would add 20 ms to the start of every command. */
+function decode(bytes: Uint8Array, options: { fatal: boolean }): string {
+  return new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', options).decode(bytes);
 }
 
 /** Like `decodeText`, but returns UTF-8 bytes. Returns `bytes` itself if they are UTF-8 without a byte order mark. */
