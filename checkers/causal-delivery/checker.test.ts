@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { loadCheckerFixtures } from '../../src/api/test-checker.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runChecker } from '../core/run-checker.js';
 import { causalDelivery, causalOrder } from './checker.js';
@@ -140,4 +142,13 @@ test('causal-order decides only for a system that declares causal order', () => 
     (wanted) => runChecker(causalOrder, fixtures.find(({ name }) => name === `${wanted}.jsonl`)!.history).verdict,
   );
   expect(verdicts).toEqual(['pass', 'fail', 'unknown']);
+});
+
+test('a delivery without its ID leaves the order undecided, because it may be the late one', () => {
+  const text = readFileSync(
+    join(PACKAGE_ROOT, 'checkers/causal-delivery/testdata/pass-of-unknown-messages.jsonl'),
+    'utf8',
+  );
+  const history = parseHistory(Buffer.from(text.replace('"kind":"given","tx":"t9"', '"kind":"given"')), 'no-id');
+  expect(runChecker(causalDelivery, history)).toMatchObject({ verdict: 'unknown', reason: 'bad-evidence' });
 });

@@ -33,7 +33,7 @@ export function readApplicationDeliveries(history: History, spec: DeliverySpec, 
     last[message] = count++;
   }
 
-  if (deliver !== undefined) addReported(rowsOfKind(history, 'node', deliver), sends, add, findings);
+  if (deliver !== undefined) addReported(rowsOfKind(history, 'node', deliver), spec, sends, add, findings);
   else addConsumed(spec, sends.messageOf, add, findings);
   return {
     count,
@@ -60,6 +60,7 @@ type Add = (message: number, row: number) => void;
 
 function addReported(
   rows: Int32Array,
+  { id = [], order }: DeliverySpec,
   { byId, identify }: ReturnType<typeof readMessages>,
   add: Add,
   findings: FindingsBuilder,
@@ -69,6 +70,13 @@ function addReported(
   for (const row of rows) {
     const message = byId.get(identify(row));
     if (message !== undefined && message < row) add(message, row);
+    // It may be the delivery of any message, including one that came too early.
+    else if (message === undefined && id.some((field) => history.body(row)[field] === undefined))
+      findings.unjudged(
+        order,
+        'bad-evidence',
+        `the delivery in event ${row} lacks a field of its ID (${id.join(', ')})`,
+      );
     // A node may deliver its own message before sending it. That is not a delivery of an unknown message.
     else if (message === undefined || history.process[message] !== history.process[row]) unknown++;
   }
