@@ -18,3 +18,12 @@ test('pauses become waits of at most two seconds, and an interrupted step expect
     '  - {client: c1, do: balance}',
   ]);
 });
+
+test.each([
+  [{ ok: false }, '{ok: false}'],
+  [{ status: 409 }, '{status: 409}'],
+  [{ status: 200, ok: true }, 'ok'],
+])('the result %j is expected as %s', (result, expected) => {
+  const text = formatSavedScenario({}, [{ do: 'book' }], [{ idleMs: 0, completions: [{ kind: 'ok', result }] }]);
+  expect(text).toContain(`expect: ${expected}}`);
+});

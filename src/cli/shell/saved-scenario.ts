@@ -1,3 +1,4 @@
+import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
 import { formatScenarioYaml } from '../../engine/explore/shrink/yaml-writer.js';
 
 type Fields = Record<string, unknown>;
@@ -10,6 +11,8 @@ export interface ObservedStep {
 
 /** The fields of a result that a saved scenario expects. Others, such as clocks and versions, depend on timing. */
 const EXPECTED_FIELDS = ['result', 'balance', 'amount'];
+/** A result that these mark as declined would not meet `expect: ok`. */
+const REFUSAL_FIELDS = ['ok', 'status'];
 /** A shorter pause is the time between two piped lines, and is not saved. */
 const MIN_PAUSE_MS = 100;
 /** A longer pause is shortened to this, which is enough for an election. */
@@ -43,7 +46,9 @@ function withExpectation(step: Fields, completion: ObservedStep['completions'][n
   if (completion === undefined) return step;
   const { kind, result = {} } = completion;
   const fields = Object.entries(kind === 'ok' ? result : {}).filter(
-    ([name, value]) => EXPECTED_FIELDS.includes(name) && (typeof value === 'string' || Number.isSafeInteger(value)),
+    ([name, value]) =>
+      (EXPECTED_FIELDS.includes(name) && (typeof value === 'string' || Number.isSafeInteger(value))) ||
+      (REFUSAL_FIELDS.includes(name) && isRefusedResult({ [name]: value })),
   );
   return { ...step, expect: fields.length === 0 ? kind : Object.fromEntries(fields) };
 }

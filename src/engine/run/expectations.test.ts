@@ -47,6 +47,8 @@ test.each([
   ['ok', applied, []],
   ['ok', refused, ['t1 returned refused with result refused, balance 2; expected ok']],
   ['refused', refused, []],
+  ['ok', { k: 'ok', result: { ok: false } }, ['t1 returned refused with ok false; expected ok']],
+  ['ok', { k: 'ok', result: { status: 409 } }, []],
   ['{anyOf: [ok, refused]}', refused, []],
   ['{balance: {between: [5, 7]}}', applied, []],
   ['{balance: 7}', applied, ['t1 returned ok with result applied, balance 6; expected balance: 7']],
@@ -55,6 +57,18 @@ test.each([
   ['ok', undefined, ['t1 never completed; expected ok']],
 ])('compares a step that expects %s with its completion', (expectation, end, expected) => {
   expect(unmet(transferScenario(expectation), history(end))).toEqual(expected);
+});
+
+test.each([
+  [201, 'ok'],
+  [302, 'ok'],
+  [409, 'refused'],
+  [500, 'info'],
+])("a member's result with the status %d meets only expect: %s", (status, outcome) => {
+  const recorded = history({ k: 'ok', result: { status } });
+  Object.assign(recorded.header.spec, { members: {} });
+  const met = ['ok', 'refused', 'fail', 'info'].filter((one) => unmet(transferScenario(one), recorded).length === 0);
+  expect(met).toEqual([outcome]);
 });
 
 test('rejects a step that expects an impossible result', () => {

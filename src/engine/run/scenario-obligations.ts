@@ -1,9 +1,7 @@
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { runMilestonesOf } from '../../../checkers/analysis/incarnations.js';
-import { operationStepsOf } from '../../../checkers/analysis/operation-steps.js';
 import {
   clientOperationsOf,
-  ENDED_OK,
   findExceededLimit,
   findFlood,
   findGivenFailure,
@@ -60,7 +58,6 @@ export function listPlanObligations(scenario: Scenario, history: History, author
           ...noteUnusedShares(scenario, history),
         ]
       : []),
-    ...noteDeclinedSteps(history),
     ...noteBroadDelays(scenario),
     ...requireReferences(history, author),
     ...requireReachedSteps(scenario, history),
@@ -173,15 +170,6 @@ function noteUnusedPeriods({ workload, definition }: Scenario, history: History)
     return readers > 0 && !hasReads
       ? obligation.note(`${name} has "readers", but the mix has no read for them to send`)
       : obligation.met();
-  });
-}
-
-function noteDeclinedSteps(history: History): Obligation[] {
-  const { args, ending, result } = clientOperationsOf(history);
-  return [...operationStepsOf(history)].flatMap(([i, { index, expect }]) => {
-    if (String(expect) !== 'ok' || ending[i] !== ENDED_OK || result(i).ok !== false) return [];
-    const why = `"${args(i).do}" in step ${index + 1} returned {ok: false}, which meets "expect: ok" although it had no effect`;
-    return obligate('workload', `step ${index + 1} takes effect`, `steps[${index}]`).note(why);
   });
 }
 

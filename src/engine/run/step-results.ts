@@ -1,6 +1,8 @@
 /** Compares what the operation of a step has returned with the step's `expect`. */
 
+import { isRefusedResult } from '../../../checkers/analysis/classify-reply.js';
 import { lastRepliesOf } from '../../../checkers/analysis/replies.js';
+import { statusOfReply } from '../../history/error-table.js';
 import type { History } from '../../history/history.js';
 import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import type { AllowedOutcome, OperationStep } from '../scenario/scenario.js';
@@ -24,8 +26,10 @@ export function observeStep(step: OperationStep, end: number, history: History):
     return { ...recorded, fields: { code: reply.code, ...(step.raw && reply), ...recorded.fields } };
   const isRawReply = lastReply !== undefined && step.raw !== undefined;
   const observed = isRawReply ? { outcome: 'ok', fields: { type, ...reply }, why: '' } : recorded;
-  // A refusal is recorded as an `ok` whose result is `refused`.
-  return observed.fields.result === 'refused' ? { ...observed, outcome: 'refused' } : observed;
+  // A history has every result as an `ok`, also one that says by its `result`, `ok` or status that the request did not succeed.
+  const status = statusOfReply(history.header.spec, { status: observed.fields.status }) ?? 0;
+  if (observed.outcome !== 'ok' || !isRefusedResult({ ...observed.fields, status })) return observed;
+  return { ...observed, outcome: status >= 500 ? 'info' : 'refused' };
 }
 
 export function meets(allowed: AllowedOutcome, { outcome, fields }: StepObservation): boolean {

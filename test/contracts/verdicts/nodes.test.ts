@@ -201,9 +201,9 @@ const CASES: Record<string, VerdictCase> = {
     has: ['open', 'effect', 'scenario.steps[1]', '"cas"'],
     healthy: putThenCas(1),
   },
-  'a declined operation meets "expect: ok" with a note': {
+  'a declined operation does not meet "expect: ok"': {
     project: putThenCas(5, 'ok'),
-    has: ['note', 'workload', 'scenario.steps[1]', 'ok: false'],
+    has: ['violated', 'expectation', 'scenario.steps[1]', 'returned refused'],
     healthy: putThenCas(1, 'ok'),
   },
   'a false assertion of a misspelled kind is open': {

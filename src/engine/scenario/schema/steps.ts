@@ -17,7 +17,7 @@ const values: GrammarSchema = {
 
 const outcome: GrammarSchema = {
   description:
-    'ok: the operation succeeded. refused: it was refused for insufficient funds. fail: it definitely had no effect. ' +
+    'ok: the operation succeeded. refused: its result declines it, as for insufficient funds, with ok: false or with a 4xx status. fail: it definitely had no effect. ' +
     'info: its effect is unknown.',
   anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, values],
   examples: [...STEP_OUTCOMES, '{balance: 10}'],
