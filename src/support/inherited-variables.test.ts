@@ -15,6 +15,12 @@ test.each([
   ['UPSTREAM', 'host=db password=made-up'],
   ['UPSTREAM', `ghp_${'x'.repeat(20)}`],
   ['UPSTREAM', 'redis://127.0.0.1:1'],
+  ['UPSTREAM', '{"password":"made-up"}'],
+  ['UPSTREAM', 'AccountName=a;AccountKey=made-up'],
+  ['JWT_SECRETS', 'a'],
+  ['DBPASS', 'a'],
+  ['CHAT_WEBHOOK_URL', 'https://example.invalid/made-up'],
+  ['ELASTICSEARCH_URL', 'http://example.invalid'],
   ['REDIS_HOST', 'cache'],
   ['NATS_CREDS', 'user.creds'],
   ['GOPROXY', 'https://ann:made-up@example.invalid'],
@@ -26,7 +32,14 @@ test.each([
 
 test('a node gets ordinary variables, and a member only those of a toolchain', () => {
   const toolchains = { JAVA_HOME: '/a', PYTHONPATH: '/b', GEM_HOME: '/c', PHP_INI_SCAN_DIR: '/d', NODE_PATH: '/e' };
-  const ordinary = { NODE_ENV: 'production', API_URL: 'https://example.invalid', TOKEN_FILE: '/f', PWD: '/g' };
+  const ordinary = {
+    NODE_ENV: 'production',
+    MAX_TOKENS: '9',
+    BYPASS: '1',
+    API_URL: 'https://example.invalid',
+    TOKEN_FILE: '/f',
+    PWD: '/g',
+  };
   process.env = { ...toolchains, ...ordinary, TOUCHSTONE_NATS_URL: 'a' };
   expect(inheritForNode()).toEqual({ ...toolchains, ...ordinary });
   expect(inheritForMember()).toEqual({ ...toolchains, LANG: expect.stringContaining('UTF-8') });

@@ -29,7 +29,9 @@ const BASIC_VARIABLES = new Set(
 );
 const UTF8_LOCALE = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';
 
-const STORES = 'postgres(?:ql)?|mysql|mariadb|rediss?|valkey|memcached?|mongo(?:db)?|nats|amqps?|rabbitmq|kafka|etcd';
+const STORES =
+  'postgres(?:ql)?|mysql|mariadb|rediss?|valkey|memcached?|mongo(?:db)?|nats|amqps?|rabbitmq|kafka|etcd|' +
+  'elasticsearch|opensearch|cassandra|clickhouse|couchdb|influxdb|neo4j|zookeeper|minio';
 /** A database or a broker often needs no login, so its address gives as much access as a password. */
 const STORE_URL = new RegExp(String.raw`\b(?:(?:${STORES})(?:\+\w+)?://|jdbc:\w+:)`, 'i');
 const STORE_VARIABLE = new RegExp(

@@ -20,17 +20,18 @@ export function redactUrls(text: string): string {
     .replace(new RegExp(`${TICKET_PREFIX}[\\w-]+`, 'g'), TICKET_PREFIX + MASK);
 }
 
-const SECRET_NAME = '(?:password|passwd|secret|token|_pass|_pwd|_key)';
+const SECRET_NAME = '(?:password|passwd|secret|token|_pass|_pwd|(?:_|account|access|api)key)';
 const SECRET_VARIABLE = new RegExp(
-  `(?:${SECRET_NAME}|passphrase|apikey|credentials?|_pat|_pw|_auth|_dsn|^pass)$|(?:^|_)(?:password|secret|token|(?:api|access|private)_key)_`,
+  `(?:${SECRET_NAME}|passphrase|passwords|secrets|api_keys|credentials?|_pat|_pw|_auth|_dsn|(?<!by|com)pass|webhook(?:_url)?)$|(?:^|_)(?:password|secret|token|(?:api|access|private)_key)_`,
   'i',
 );
-/** The end of a name such as PASSWORD_FILE, which only describes a secret. */
-const SETTING_VARIABLE = /_(?:file|path|dir|ur[il]|endpoint|name|type|header|length|limit|ttl|timeout|seconds|ms)$/i;
+/** The end of a name such as PASSWORD_FILE, which only describes a secret. The URL of a webhook is its password. */
+const SETTING_VARIABLE =
+  /(?<!webhook)_(?:file|path|dir|ur[il]|endpoint|name|type|header|length|limit|ttl|timeout|seconds|ms)$/i;
 
 /** The password of a URL, a bearer token, or the value after a name such as `PGPASSWORD=`, `token: ` or `--password `. */
 const PASSWORDS = new RegExp(
-  `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=(?!>)|"?: +)|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
+  `(://[^\\s:/@]*:)([^\\s]{1,512})(?=@)|(${SECRET_NAME}(?:=(?!>)|"?: +|":(?="))|--(?:password|token) +|Bearer +)("[^"]*"|'[^']*'|[^\\s"'&;]+)`,
   'gi',
 );
 
