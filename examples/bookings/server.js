@@ -9,6 +9,8 @@ pool.on('error', () => {}).on('connect', (db) => db.on('error', () => {}));
 const query = async (text, ...values) => (await pool.query(text, values)).rows;
 const queryOne = async (...args) => (await query(...args))[0];
 const findSession = (header = '') => queryOne('SELECT name FROM sessions WHERE token = $1', header.split(' ')[1]);
+const UNIQUE_VIOLATION = '23505';
+const statusOf = ({ code }) => (code === UNIQUE_VIOLATION ? 409 : 503);
 
 async function serve(request) {
   const { method, url, headers } = request;
@@ -42,7 +44,7 @@ connect({
     },
   });
   createServer(async (request, response) => {
-    const [status, body] = await serve(request).catch((error) => [503, { error: error.message }]);
+    const [status, body] = await serve(request).catch((error) => [statusOf(error), { error: error.message }]);
     response.writeHead(status).end(JSON.stringify(body));
   }).listen(3000, process.env.HOST ?? '127.0.0.1');
 });
