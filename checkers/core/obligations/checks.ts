@@ -63,7 +63,12 @@ function requireVerdict(facts: RunFacts, check: CheckResult): Obligation {
   // An unread line of an assignment output stops every check, so the checker's name would only distract.
   const why = hasCode('unread-line') ? check.why! : [group, check.why ?? []].flat().join(': ');
   const cause = reason === 'vacuous' ? 'starvation' : DEFECTS.includes(reason) ? 'defect' : undefined;
-  if (isWaived(history, check)) return obligation.note(why, { group, isQuiet: keptRuleOf(history).length > 0 });
+  if (isWaived(history, check))
+    return obligation.note(why, {
+      group,
+      isQuiet: keptRuleOf(history).length > 0,
+      ...(isListed && !request.optional && { isRequiredInSuite: true }),
+    });
   const lacksEvents = isNamed
     ? reason === 'unsupported' || reason === 'bad-evidence'
     : coverage.unjudged.some((one) => one.reason !== 'vacuous' && REMEDY_BY_REASON[one.reason] === undefined);

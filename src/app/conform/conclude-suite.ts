@@ -60,17 +60,18 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
   const command = { program, again: formatConformArguments(tested) };
   const whyStepsUnknown = escapeTerminal(suite.plan.derived?.whyUnknown ?? '');
   const stepsUnknown = whyStepsUnknown !== '' && doUnknownStepsCount(tested) ? [STEPS_KNOWN.open(whyStepsUnknown)] : [];
+  const ofSuite = [...stepsUnknown, ...listUndecidedChecks(tested)];
   const evidence = {
     runs,
     search: completedSearchOf(tested.results.search),
-    obligations: [...tested.obligations, ...stepsUnknown, ...listUndecidedChecks(tested)],
+    obligations: [...tested.obligations, ...ofSuite],
   };
 
   const baseline = applyBaseline(tested, evidence);
   const { isExcused, notes: baselineNotes = '', obligations = evidence.obligations } = baseline ?? {};
   const search = baseline?.isSearchExcused ? undefined : evidence.search;
   const searchFailure = search?.failures.find((report) => !isExcused?.(report));
-  const lacksSteps = stepsUnknown.some((one) => obligations.includes(one));
+  const lacking = ofSuite.find((one) => obligations.includes(one));
   const searchOutcome = searchFailure ? undefined : search?.report.outcome;
   let suiteReport = reportOnSuite({ system: summary.system, obligations, search: searchOutcome, interrupted }, command);
 
@@ -88,7 +89,7 @@ export function concludeSuite(tested: TestedSuite, program: Report['program']): 
 
   const searchAdvice =
     formatSearchConclusion(search) ??
-    (lacksSteps && !interrupted ? `Fix next: no scenario failed, but ${whyStepsUnknown}` : undefined);
+    (lacking && !interrupted ? `Fix next: no scenario failed, but ${lacking.why}` : undefined);
   const searchFix = searchAdvice === undefined || interrupted ? undefined : (searchFailure ?? searchAdvice);
   return {
     code,
@@ -118,7 +119,8 @@ function listUndecidedChecks(tested: TestedSuite): Obligation[] {
   const { runs, summary, search, interrupted } = tested.results;
   if (isSelection(summary) || interrupted || exitCodeOfRuns(tested) !== EXIT.asExpected) return [];
   const ofSearch = completedSearchOf(search)?.report.outcome.obligations ?? [];
-  return listOpenInSuite([...runs.flatMap(({ report }) => report.obligations ?? []), ...ofSearch]);
+  const open = listOpenInSuite([...runs.flatMap(({ report }) => report.obligations ?? []), ...ofSearch]);
+  return open.map((one) => ({ ...one, why: escapeTerminal(one.why!) }));
 }
 
 /** Unknown steps are reported only if the user has asked for the whole suite, and no run shows a more specific problem. */

@@ -1,11 +1,17 @@
 /** With default settings, a run passes only on evidence, and fails only on evidence. */
 
 import { join } from 'node:path';
-import { listOpenInSuite } from '../../../checkers/core/obligations/many-runs.js';
-import { obligate } from '../../../checkers/core/obligations/obligation.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
-import { inProject, type ProjectDocument, runProject } from '../../support/verdicts/project.js';
+import {
+  inProject,
+  type Project,
+  type ProjectDocument,
+  runProject,
+  withScenario,
+  withSystem,
+} from '../../support/verdicts/project.js';
+import { REGISTER } from '../../support/verdicts/projects.js';
 
 const TESTDATA = join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata');
 const stdioNode = (file: string, ...args: string[]) => ({
@@ -75,12 +81,20 @@ describe('a check that was not exercised', () => {
       expect([code, (await runCli(['check', history, '--checker', 'causal-order'])).code]).toEqual([3, 3]);
     }));
 
-  test('must decide in some run of a suite if the system file lists it', () => {
-    const check = obligate('check', 'the check mutual-exclusion passes', 'system');
-    const idle = check.note('it was not exercised', { isRequiredInSuite: true });
-    expect(listOpenInSuite([idle, idle])).toMatchObject([{ state: 'open', required: true }]);
-    expect(listOpenInSuite([idle, check.met()])).toEqual([]);
-  });
+  const listing = (check: unknown) => withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check] });
+  // In real time, no generated search follows the scenarios.
+  test.each<[string, Project, number]>([
+    ['is left out', withScenario(listing('read-your-writes'), { checks: REGISTER.system!.checks! }), 3],
+    ['is optional', listing({ 'read-your-writes': { optional: true } }), 0],
+  ])('in any run of a suite, because it %s, gives its exit code', (_, project, code) =>
+    inProject(project, async ({ paths }) => {
+      const result = await runCli(['conform', paths.system, '--out', paths.out, '--jobs', '1']);
+      expect([
+        result.code,
+        (result.out + result.err).replace(/\s+/g, ' ').includes('no run of the suite shows'),
+      ]).toEqual([code, code === 3]);
+    }),
+  );
 });
 
 test.each<[unknown, number]>([
