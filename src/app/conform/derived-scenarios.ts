@@ -30,6 +30,7 @@ import type { AppContext } from '../context.js';
 import { isSingleMachine, restrictSetups } from '../explore/explore-system.js';
 import { calibrateProfile, readDeclaredProfile } from '../explore/pilots.js';
 import type { RunRequest } from '../options/run-request.js';
+import { ensureOutputFile } from '../reports/output-kinds.js';
 import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { saveInterruptedRun } from '../run/interrupted-run.js';
 import { planRuns } from '../run/plan-runs.js';
@@ -229,6 +230,7 @@ function writeScenarioFiles(suite: DerivedSuite, folder: string): DerivedSuite {
   const scenarios = suite.scenarios.map((derived) => {
     const name = chooseFileName(derived.name);
     const scenario = { ...derived.scenario, file: join(folder, `${name}.yaml`) };
+    ensureOutputFile('--out', scenario.file, 'scenario');
     writeOutputFile('--out', scenario.file, formatScenarioFor(scenario, folder));
     return { ...derived, name, scenario };
   });

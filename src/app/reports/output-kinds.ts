@@ -25,6 +25,7 @@ const OUTPUT_KINDS = {
   history: { noun: 'a history', start: /^\{"touchstone":"history"/ },
   // Ours are big-endian, unlike those that Wireshark writes on a PC.
   pcap: { noun: 'a packet capture', start: /^\n\r\r\n.{5}\+<M/s },
+  scenario: { noun: 'a derived scenario', start: /^(scenario|system): /m },
   session: { noun: 'a saved session', start: /^# Saved by touchstone shell\./ },
   benchmark: { noun: 'a saved benchmark', start: /^# Saved by touchstone bench\./ },
 } as const;

@@ -27,8 +27,8 @@ export function readSourceFile(
     return normalizeNewlines(decodeText(bytes));
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
-    const { problem: message, hint: expected, line = 0 } = error;
-    throw new ScenarioError([{ file: path, line, column: Math.min(line, 1), message, expected }]);
+    const { message, line = 0 } = error;
+    throw new ScenarioError([{ file: path, line, column: Math.min(line, 1), message }]);
   }
 }
 

@@ -88,6 +88,11 @@ test('a code block in a description is part of the scenario', async () => {
   expect(code).toBe(EXIT.asExpected);
 });
 
+test('a quoted key keeps its no-break space', async () => {
+  const { err } = await run(`${SCENARIO}config: {"a\u00a0b": 1}\n`);
+  expect(err).toContain('"a\\u00a0b"');
+});
+
 test.each([
   ['found a Markdown code fence', `\`\`\`yaml\n${SCENARIO}\`\`\`\n`],
   ['found a no-break space', SCENARIO.replace(' ', '\u00a0')],

@@ -128,8 +128,8 @@ function eventsOf(text: string, report: ReportYamlError): Event[] | undefined {
 function addChild(parent: OpenContainer, child: YamlNode, text: string, report: ReportYamlError): boolean {
   const { node } = parent;
   if (node.kind === 'map' && parent.key === undefined) {
-    if (child.kind === 'scalar' && reportUnicodeSpace(text, child.start, child.start + child.text.length, report))
-      return false;
+    const isUnquoted = child.kind === 'scalar' && !`"'`.includes(text[child.start]!);
+    if (isUnquoted && reportUnicodeSpace(text, child.start, child.start + child.text.length, report)) return false;
     parent.key = keyOf(child, text, report);
     return true;
   }
