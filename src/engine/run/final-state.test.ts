@@ -140,9 +140,9 @@ describe('a run that does not settle', () => {
   });
 
   test('does not pass without final balances, whichever checks run', () => {
-    expect(run({ isChatty: true, unavailable: ['dump'] }, { checks: 'serializability' }).summary).toMatch(
-      /^unknown: .* no node returned the final balance of account 1/,
-    );
+    expect(
+      run({ isChatty: true, unavailable: ['dump'] }, { checks: '{serializability: {optional: true}}' }).summary,
+    ).toMatch(/^unknown: .* no node returned the final balance of account 1/);
   });
 
   test.each([
@@ -163,8 +163,11 @@ describe('a run that does not settle', () => {
   });
 
   test('does not take a lagging dump for a stale read', () => {
+    // The check holds, but one transfer cannot exercise it.
     const checks = '{serializability: {level: strict-serializable}}';
-    expect(run({ isChatty: true, dump: lagging }, { checks }).summary).toMatch(/^pass/);
+    expect(run({ isChatty: true, dump: lagging }, { checks }).summary).toMatch(
+      /^unknown: serializability was not exercised/,
+    );
   });
 
   test.each(['paxos-bank', 'shard-bank'])('accuses a slow %s only of not settling', (system) => {
