@@ -9,6 +9,7 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
+import type { FaultInstance } from '../core/exercise/fault-touch.js';
 import { faultInstancesOf } from '../core/exercise/faults.js';
 import { rowsOfKind } from './event-index.js';
 import { faultLookupOf, hasFaultOrLoss } from './fault-lookup.js';
@@ -35,22 +36,34 @@ export function findRecurringLosses(history: History, isExpected: (operation: nu
       const firsts = occasions.flatMap(([servedBefore, [first]]) => (servedBefore > 0 ? first : []));
       const separate = listConsecutive(history, firsts);
       const isLong = separate.some((i) => waitOf(i) >= LONG_SILENCE && !hasFaultOrLoss(history, -1, end[i]));
-      if (separate.length >= MIN_LOSS_OCCASIONS || isLong) return losses;
+      const isFrequent =
+        separate.length >= MIN_LOSS_OCCASIONS && !separate.every((i) => mayBeAftermath(history, node, i));
+      if (isFrequent || isLong) return losses;
     }
   }
   return [];
 }
 
-/** Returns the requests that a member left unanswered before any fault, although it had served another. It may only be slow. */
+/**
+ * Returns the requests that a member left unanswered although it had served another, and that no fault can have affected. It may
+ * only be slow. A fault may have lasting effects, except for a pause or a delay where no member has a peer to hold an election with.
+ */
 export function listIgnoredByMembers(history: History): number[] {
   if (!traitsOf(history.header.spec).hasAdapterErrors) return [];
   const { invoke, end, ending, isHarness, isGiven } = clientOperationsOf(history);
   const isLost = createLossTest(history);
+  const { nodes, spec } = history.header;
+  const faults = faultInstancesOf(history);
+  const hasNoPeers = nodes.length === 1 && (spec.members?.others.length ?? 0) <= 1;
+  const areFaultsPassing = hasNoPeers && faults.length > 0 && faults.every(onlyDelays);
   return [...requestsByNodeOf(history)].flatMap(([node, sent]) => {
-    const served = sent.find((i) => ending[i] === ENDED_OK);
-    const isInService = (i: number) => served !== undefined && end[served] < invoke[i];
-    const isUndisturbed = (i: number) => !faultLookupOf(history)(-1, end[i]) && !isExplained(history, node, i);
-    return sent.filter((i) => !isHarness(i) && !isGiven(i) && isLost(i) && isInService(i) && isUndisturbed(i));
+    const served = sent.filter((i) => ending[i] === ENDED_OK);
+    function isUndisturbed(i: number): boolean {
+      const last = served.findLast((one) => end[one] < invoke[i]);
+      if (last === undefined || isExplained(history, node, i)) return false;
+      return !faultLookupOf(history)(areFaultsPassing ? invoke[last] : -1, end[i]) && !mayBeAftermath(history, node, i);
+    }
+    return sent.filter((i) => !isHarness(i) && !isGiven(i) && isLost(i) && isUndisturbed(i));
   });
 }
 
@@ -72,8 +85,26 @@ function isExplained(history: History, node: string, operation: number): boolean
   const to = end[operation];
   if (!traitsOf(spec).hasAdapterErrors) return hasFaultOrLoss(history, from, to) && !isOnlyDelayed(history, node, to);
   // The history does not show the packets that a lossy network drops.
-  if (Object(Object(scenario).network).loss > 0) return true;
-  return hasFaultOrLoss(history, firstAbove(history.time, history.time[from] - BRIEF_RECOVERY) - 1, to);
+  return Object(Object(scenario).network).loss > 0 || hasFaultOrLoss(history, from, to);
+}
+
+/**
+ * Shortly after a fault, a member may lose a request on each connection that has silently died. A pause or a delay kills none, and
+ * the member's own crash takes its connections with it.
+ */
+function mayBeAftermath(history: History, node: string, operation: number): boolean {
+  if (!traitsOf(history.header.spec).hasAdapterErrors) return false;
+  const { invoke, end } = clientOperationsOf(history);
+  const faults = faultInstancesOf(history);
+  const leavesNone = (fault: FaultInstance) =>
+    onlyDelays(fault) || (fault.kind === 'crash' && [fault.options.nodes].flat().every((one) => one === node));
+  if (faults.length > 0 && faults.every(leavesNone)) return false;
+  const since = firstAbove(history.time, history.time[invoke[operation]] - BRIEF_RECOVERY) - 1;
+  return hasFaultOrLoss(history, since, end[operation]);
+}
+
+function onlyDelays({ kind }: FaultInstance): boolean {
+  return kind === 'pause' || kind === 'delay';
 }
 
 /** A pause of another node loses nothing. It delays a reply, which is due once the pause has ended and the run has settled. */

@@ -9,12 +9,13 @@ const testNatively = testUnlessMissing(probeNativeLink());
 
 const SERVER = join(PACKAGE_ROOT, 'test/contracts/verdicts/testdata/silent-counter.cjs');
 
-for (const [name, delay, limits, code] of [
-  ['never answers two requests', 0, undefined, 1],
-  ['answers them after 20 s', 20, undefined, 0],
-  ['answers them after the timeout', 20, { timeout: '2s' }, 3],
+for (const [name, delay, keys, code] of [
+  ['never answers three requests', 0, {}, 1],
+  ['answers them after 20 s', 20, {}, 0],
+  ['answers them after the timeout', 20, { limits: { timeout: '2s' } }, 3],
+  ['never answers them, after a pause', 0, { faults: [{ at: '0ms', for: '1ms', pause: 'n1' }] }, 3],
 ] as const)
-  testNatively(`without a fault, a member that ${name} gives exit code ${code}`, async () => {
+  testNatively(`a member that ${name} gives exit code ${code}`, async () => {
     const result = await runProject({
       system: {
         name: 'counter',
@@ -27,7 +28,7 @@ for (const [name, delay, limits, code] of [
         'rules.mjs':
           "export default { always: { 'not negative': ({ result }) => result && assert(result.body.value >= 0) } };",
       },
-      scenario: { workload: { clients: 1, operations: 80 }, limits },
+      scenario: { workload: { clients: 1, operations: 80 }, ...Object(keys) },
     });
     expect([result.code, result.violated]).toEqual([code, code === 1 ? ['progress/unanswered'] : []]);
   });
