@@ -90,7 +90,7 @@ test('bench returns figures, and a missed gate fails', async () => {
   const options = { sim: true, transactions: 20, warmup: 0, config: ['items=90'], out };
   const result = await bench('paxos-bank', options);
   expect([result.verdict, result.figures?.transactions]).toEqual(['pass', 20]);
-  expect(check(result, 'money-conservation').verdict).toBe('pass');
+  expect(check(result, 'exactly-once').verdict).toBe('pass');
   expect((await bench('paxos-bank', { ...options, maxP99: 0.001 })).verdict).toBe('fail');
 });
 

@@ -198,7 +198,7 @@ test.each([
   ['paxos-bank --mutant written-over --node x', '--mutant cannot be combined with --node'],
   ['paxos-bank --nats server', '--sim cannot be combined with --nats'],
   ['paxos-bank --preset stres', 'stress'],
-  ['paxos-bank --csv same.out --html ./same.out', '--csv and --html both name ./same.out'],
+  ['paxos-bank --csv same.out --html ./same.out', '--html and --csv both name same.out'],
   ['paxos-bank --clients 0', '--clients must be an integer from 1 to 1000'],
   ['paxos-bank --max-p99 soon', '--max-p99 must be a duration'],
   ['paxos-bank --mutant nope', '--mutant: '],

@@ -54,7 +54,7 @@ async function run(
 }
 
 const MATRIX: [Bank, behavior: string, expected: RegExp][] = [
-  ['mutex-ledger', 'is correct', /^PASS 9 checks passed\. (?!.*not checked)/],
+  ['mutex-ledger', 'is correct', /^PASS 10 checks passed\. (?!.*not checked)/],
   [
     'mutex-ledger',
     'reports nothing',
