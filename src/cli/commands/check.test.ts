@@ -102,8 +102,8 @@ describe('check', () => {
       copyUnsealedWithReplacement(history, 'unknown-operation.jsonl', '"do":"balance"', '"do":"audit"'),
     ]);
     expect(unknownOperation).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('Note: the planned operations and the expected results were not checked'),
+      code: 3,
+      out: expect.stringMatching(/^UNKNOWN .*the planned operations and the expected results were not checked/m),
     });
   });
 

@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isBlocking } from '../../../checkers/core/obligations/obligation.js';
 import { type CheckSelection, selectChecks } from '../../app/check-selection.js';
 import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
@@ -151,11 +152,14 @@ function testHistory(
  * Rejects a history that does not pass, because a detected mutation could not be distinguished from an existing violation.
  */
 function requirePassing(
-  { asExpected, verdict, because, unmet, program }: Report,
+  { asExpected, verdict, because, unmet, program, obligations = [] }: Report,
   file: string,
   options: Options,
 ): void {
-  if (asExpected) return;
+  // A mutation can break a check that the run happened not to exercise.
+  const open = obligations.filter(isBlocking);
+  const isUnexercised = verdict === 'unknown' && open.length > 0 && open.every(({ cause }) => cause === 'chance');
+  if (asExpected || isUnexercised) return;
   const why = verdict === 'pass' ? unmet[0]!.summary : because;
   const check = ['check', file, ...formatCheckFlags(options), ...formatOptions(options, VERDICT_OPTIONS)]
     .map(quoteShellWord)

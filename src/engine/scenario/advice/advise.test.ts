@@ -82,7 +82,7 @@ test.each([
   ['system: chandy-lamport', 'snapshot-bank'],
   ['system: distributed-lock', 'mutex-ledger'],
   ['system: causal-broadcast', 'branch-bank'],
-  ['system: database\nchecks: [serializability]', 'paxos-bank'],
+  ['system: database\nchecks: [serializability]', 'bank'],
   ['system: lin-kb', 'lin-kv'],
 ])('for %j, recommends %s', (text, nearest) => {
   expect(problemsOf(`${text}\nworkload: {}`)).toMatchObject([{ nearest }]);
@@ -92,7 +92,7 @@ test('a missing node is reported with the other errors, and with a system that h
   const registries = { ...SCENARIO_CONTEXT, lacksNodeCommand: true };
   const text = 'system: txn-rw-register\nworkload: {}\n';
   expect(problemsOf(`${text}seed: x`, registries)).toMatchObject([
-    { line: 1, help: expect.arrayContaining(['a complete scenario for paxos-bank:']) },
+    { line: 1, help: expect.arrayContaining(['a complete scenario for bank:']) },
     { line: 3 },
   ]);
   expect(problemsOf(`${text}nodes: {run: {command: [a]}}`, registries)).toEqual([]);
