@@ -111,7 +111,8 @@ describe('a kept failure', () => {
 
 describe('secrets', () => {
   const SEARCH = 'explore ./load.yaml --first-seed 1 --jobs 1';
-  const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'connection is closed'];
+  // A longer phrase may be a passphrase. The history has a placeholder for it, which changes the name of a crash that quotes it.
+  const WORDS = ['postgres', 'redis', 'connection', 'closed', 'Error', 'handle', 'died', 'is closed'];
 
   const CASES: [stage: string, known: string, code: number][] = [
     ['two-bugs', 'failures-from-ci', 1],
