@@ -4,6 +4,7 @@ operations:
   product: {http: GET /products/1}
 tolerates: {crashes: true, loss: true}
 members:
+  inheritEnv: [SHOP_BUG]
   command: cd {folder} && venv/bin/gunicorn config.wsgi --bind {listen.http} --workers 2
   ports: [http]
   migrate: cd {folder} && venv/bin/python manage.py migrate

@@ -4,6 +4,7 @@ operations:
   product: {http: GET /products/1}
 tolerates: {crashes: true, loss: true}
 members:
+  inheritEnv: [SHOP_BUG]
   command: node {folder}/server.js
   ports: [http]
   env: {PORT: "{port.http}"}

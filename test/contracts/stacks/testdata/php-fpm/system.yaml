@@ -4,6 +4,7 @@ operations:
   product: {http: GET /products/1}
 tolerates: {crashes: true, loss: true}
 members:
+  inheritEnv: [SHOP_BUG]
   command: nginx -p {dir} -c nginx.conf -e stderr
   ports: [http]
   files:

@@ -4,6 +4,7 @@ operations:
   product: {http: GET /products/1}
 tolerates: {crashes: true, loss: true}
 members:
+  inheritEnv: [SHOP_BUG]
   command: cd {folder} && puma --environment production --bind tcp://{listen.http}
   ports: [http]
   migrate: cd {folder} && rake db:migrate db:seed RAILS_ENV=production

@@ -4,6 +4,7 @@ operations:
   product: {http: GET /products/1}
 tolerates: {crashes: true, loss: true}
 members:
+  inheritEnv: [SHOP_BUG]
   # Flyway migrates the database at each start.
   command: java -jar {folder}/target/shop-1.0.jar
   ports: [http]
