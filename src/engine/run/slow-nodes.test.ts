@@ -76,10 +76,11 @@ test('a system that has finished is read once', () => {
 });
 
 describe.each([
-  ['start', 1e3],
-  ['work on a request', 1050e6],
-  ['finish after the reply', 1290e6],
-])('nodes that freeze for a minute while they %s', (_when, from) => {
+  // In real time, a late start aborts the run and accuses nobody.
+  ['start', 1e3, 'unknown'],
+  ['work on a request', 1050e6, 'fail'],
+  ['finish after the reply', 1290e6, 'fail'],
+])('nodes that freeze for a minute while they %s', (_when, from, verdict) => {
   const text = `system: mutex-ledger\nnetwork: {delay: 50ms}\nsteps: [{wait: 900ms}, ${transfer}]`;
   const freeze = { from, to: from + 60e9 };
 
@@ -93,7 +94,7 @@ describe.each([
     });
   });
 
-  test('fail if it did not', () => {
-    expect(run(text, { freeze: { ...freeze, isReported: false } }).verdict).toBe('fail');
+  test('do not pass if it did not', () => {
+    expect(run(text, { freeze: { ...freeze, isReported: false } }).verdict).toBe(verdict);
   });
 });
