@@ -92,6 +92,26 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
     change([NETWORK, ...machines.servers.map(({ name }) => name)], work);
   }
 
+  function observeProxies(
+    observer: WireObserver,
+    listener: MemberListener,
+    dispatch: (work: () => void) => void,
+  ): void {
+    machines.proxies?.observe(
+      observer,
+      (connection) => listener.connectionClosed?.(connection),
+      (why) => {
+        if (refusedLogin !== undefined) return;
+        refusedLogin = why;
+        dispatch(() => listener.refusedLogin?.(why));
+      },
+    );
+  }
+
+  function explainEarlyExit(why: string): string {
+    return refusedLogin === undefined ? adviseOnEarlyExit(why) + adviseOnAddresses(why) : `\n${refusedLogin}`;
+  }
+
   async function noteExecutables(member: string): Promise<void> {
     const current = await serverOf(member).listExecutables();
     executables[member] = [...new Set([...(executables[member] ?? []), ...current])];
@@ -140,15 +160,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       hasProxies: machines.proxies !== undefined,
       open(listener) {
         clock = observer.now;
-        machines.proxies?.observe(
-          observer,
-          (connection) => listener.connectionClosed?.(connection),
-          (why) => {
-            if (refusedLogin !== undefined) return;
-            refusedLogin = why;
-            dispatch(() => listener.refusedLogin?.(why));
-          },
-        );
+        observeProxies(observer, listener, dispatch);
         replyLosses =
           machines.proxies && createReplyLosses(machines.proxies, listener.isAdapterCalled, listener.lostReply);
         connections = watchStrayConnections(plan, options, machines, closing.signal, (why) =>
@@ -257,8 +269,7 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
         const text = explainSilentServers(machines.servers, member);
         return [refusedLogin ?? [], text + adviseOnAddresses(text)].flat().join('\n');
       },
-      explainEarlyExit: (why) =>
-        refusedLogin === undefined ? adviseOnEarlyExit(why) + adviseOnAddresses(why) : `\n${refusedLogin}`,
+      explainEarlyExit,
     }),
     forAdapters: () => machines.forAdapters,
     addresses: () =>
