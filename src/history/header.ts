@@ -1,4 +1,5 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
+import type { Meanings } from './meaning.js';
 import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
 import type { CompareSettings } from './trials.js';
@@ -158,7 +159,9 @@ export interface SystemSpec {
   checkOptions?: Record<string, Record<string, unknown>>;
   /** For a system file: the `FILE:LINE` of each section, `operations.NAME`, `checks.NAME`, `replyType.TYPE`, and of some other keys. */
   definedAt?: Record<string, string>;
-  /** For a system file: the `rename` of each operation that has one. */
+  /** For a system file: what its operations, messages and events mean to the checks. */
+  meanings?: Meanings;
+  /** In histories from before `meanings`: the `rename` of each operation. Their events already have the checks' names. */
   renames?: Record<string, Record<string, string>>;
   /** For a system file: the rows of `errors` that give a result, by operation. */
   errorResults?: Record<string, Record<string, Record<string, unknown>>>;

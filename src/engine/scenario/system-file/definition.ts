@@ -2,6 +2,7 @@ import type { CustomChecker } from '../../../../checkers/core/custom-checker.js'
 import type { AnyRules } from '../../../../checkers/core/rules/types.js';
 import type { ErrorRow } from '../../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
+import type { OutcomeWord, Rename } from '../../../history/meaning.js';
 import type { CompareSettings } from '../../../history/trials.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';
@@ -37,6 +38,8 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   vary?: Record<string, unknown[]>;
   accounts?: Record<string, number>;
   operations?: Record<string, OperationDefinition | null>;
+  /** The field that each client copies from its latest reply into its next request. */
+  session?: string;
   errors?: Record<string, ErrorRow>;
   errorsIn?: string[];
   finalRead?: string | string[];
@@ -45,7 +48,7 @@ export interface SystemDocument extends Pick<SystemSpec, (typeof SPEC_SECTIONS)[
   requests?: RequestSettings;
   compare?: boolean | CompareSettings;
   messages?: 'open' | Record<string, MessageDefinition | null>;
-  events?: string[] | Record<string, { description?: string; fields?: object } | null>;
+  events?: string[] | Record<string, MessageDefinition | null>;
   tolerates?: Partial<FaultModel>;
   limits?: System['limits'];
   checks?: (string | Record<string, Fields> | CustomChecker | AnyRules)[];
@@ -67,6 +70,8 @@ export interface RequestSettings {
 
 export interface OperationDefinition extends RequestSettings {
   description?: string;
+  /** The operation of the checks' vocabulary that this one is. The default is its own name. */
+  means?: string;
   /** A method and a path, such as `DELETE /bookings/{id}`. */
   http?: string;
   /** A subject, or a message pattern of NestJS. */
@@ -85,7 +90,8 @@ export interface OperationDefinition extends RequestSettings {
   request?: string | ((args: Fields, context: { tx: string; memory: SessionMemory }) => Body);
   replyType?: string;
   reply?: object;
-  rename?: Record<string, string>;
+  rename?: Rename;
+  results?: Record<string, OutcomeWord>;
   errors?: Record<string, ErrorRow>;
   errorsIn?: string[];
   /** Converts the fields of a reply to the result that is recorded. */
@@ -93,9 +99,11 @@ export interface OperationDefinition extends RequestSettings {
   program?: ClientProgram['program'];
 }
 
+/** A message between nodes, or a local event. */
 export interface MessageDefinition {
   description?: string;
   fields?: object;
+  rename?: Rename;
 }
 
 /** What a function that generates arguments receives. It must take all its randomness from here. */

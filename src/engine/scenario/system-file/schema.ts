@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DECLARED_CLASSES } from '../../../history/error-table.js';
+import { OUTCOME_WORDS, VOCABULARY } from '../../../history/meaning.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checkOptionsSchema } from '../schema/checks.js';
@@ -54,13 +55,34 @@ const errorFieldsSchema = (description: string): GrammarSchema => ({
   },
   examples: ['[errorCode, userErrors]'],
 });
+const fieldPath = (description: string): GrammarSchema => ({
+  title: 'field',
+  description,
+  type: 'string',
+  pattern: '^[^.]+(\\.[^.]+)*$',
+  examples: ['cents', 'money.cents'],
+});
+const renameSchema = (fields: string): GrammarSchema =>
+  mapOf(
+    fieldPath('Your name of the field, or the path to it.'),
+    `Maps the checks' name of ${fields} to yours, as in \`{amount: money.cents}\`.`,
+  );
 /** A YAML key without a value is null. */
 const orEmpty = (record: GrammarSchema): GrammarSchema => ({ ...record, type: ['object', 'null'] });
 
 function operationSchema(generator: GrammarSchema): GrammarSchema {
   const properties = {
     description: text('A one-line description of the operation.'),
-    args: mapOf(generator, 'A generator for each argument. The arguments are the fields of the request.'),
+    means: {
+      title: 'meaning',
+      description:
+        "The operation of the checks' vocabulary that this one is. It supplies `args`, `readOnly` and `reply`. The default is the operation's name.",
+      enum: Object.keys(VOCABULARY),
+    },
+    args: mapOf(
+      generator,
+      'A generator for each argument, in addition to those of `means`. The arguments are the fields of the request.',
+    ),
     weight: {
       description:
         'The relative frequency in a workload without `mix`. Use 0 for operations of `setup`, of `given` and of steps.',
@@ -76,9 +98,10 @@ function operationSchema(generator: GrammarSchema): GrammarSchema {
     request: text("The message type of the request. The default is the operation's name."),
     replyType: text('The message type of the reply. The default is the type of the request, followed by `_ok`.'),
     reply: jsonSchema("The JSON Schema of the reply's fields, under the names that the node uses."),
-    rename: mapOf(
-      { type: 'string' },
-      "Maps the name of an argument or result to the name of its field in the node's messages.",
+    rename: renameSchema('an argument or result'),
+    results: mapOf(
+      { title: 'outcome', enum: [...OUTCOME_WORDS] },
+      'What your values of `result` mean, as in `{booked: applied}`. Any other value leaves the outcome unknown.',
     ),
     errors: errorsSchema('Rows of `errors` for this operation, as in `{20: {value: null}}`.'),
     errorsIn: errorFieldsSchema('Further fields of `errorsIn` for this operation. With `[]`, it has none.'),
@@ -138,6 +161,7 @@ const MESSAGE_SCHEMA = orEmpty(
     {
       description: text('A one-line description of the message.'),
       fields: jsonSchema("The JSON Schema of the message's fields."),
+      rename: renameSchema('a field'),
     },
     [],
   ),
@@ -148,6 +172,7 @@ const EVENT_SCHEMA = orEmpty(
     {
       description: text('A one-line description of the event.'),
       fields: jsonSchema("The JSON Schema of the event's fields. The fields that a checker needs are added to it."),
+      rename: renameSchema('a field'),
     },
     [],
   ),
@@ -217,6 +242,7 @@ export function systemFileSchema(registries: Registries, generator: GrammarSchem
       'The initial balance of each account, or `{perNode: BALANCE}` for one account per node, named after it. Nodes receive them as `config.balances`.',
     ),
     operations: { ...mapOf(operationSchema(generator), 'The operations of clients, by name.'), minProperties: 1 },
+    session: fieldPath('The field that each client copies from its latest reply into its next request.'),
     setup: {
       description: 'The requests that a node gets after each `init`, each as OPERATION or {OPERATION: ARGUMENTS}.',
       ...REQUEST_LIST_SCHEMA,

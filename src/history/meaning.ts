@@ -1,0 +1,165 @@
+import type { SystemSpec } from './header.js';
+import type { History } from './history.js';
+
+/**
+ * What the operations, messages and events of a user's system mean to the checks.
+ *
+ * A history records everything in the user's own words, and its header says how they map to the checks' vocabulary.
+ * meaning-view.ts applies that mapping, so no checker reads it. A report goes the other way, with `ownNameAt` and
+ * `ownFieldAt`.
+ */
+
+/** Maps the checks' name of a field to the user's, which may be a path. `legs.account` is a field of each leg. */
+export type Rename = Record<string, string>;
+
+export const OUTCOME_WORDS = ['applied', 'refused'] as const;
+export type OutcomeWord = (typeof OUTCOME_WORDS)[number];
+
+export interface OperationMeaning {
+  /** The operation of the vocabulary that this one is. The default is its own name. */
+  means?: string;
+  /** The type of its request, if that is not its name. */
+  request?: string;
+  rename?: Rename;
+  /** Maps the user's values of `result`, written as text. Every operation that moves money has this, if only empty. */
+  results?: Record<string, OutcomeWord>;
+  /** If true, the operation is an HTTP or NATS request to a service, so a result may be `{status, body}`. */
+  isService?: boolean;
+}
+
+/** Lists only what needs a translation. */
+export interface Meanings {
+  operations?: Record<string, OperationMeaning>;
+  /** By type of message between nodes. */
+  messages?: Record<string, Rename>;
+  /** By kind of local event. */
+  events?: Record<string, Rename>;
+}
+
+/** The state that an operation acts on. A `store` is a register, map, set, counter, queue or mutex. */
+export type StateKind = 'money' | 'store' | 'none';
+
+export interface VocabularyEntry {
+  state: StateKind;
+  /** The arguments that it may have. */
+  args: readonly string[];
+  /** The fields of its result that checks read. */
+  returns: readonly string[];
+  /** For `txn`, the arguments decide. */
+  readOnly?: boolean;
+}
+
+const MONEY_EVIDENCE = ['position', 'versions', 'version'];
+
+const moneyUpdate = (...args: string[]): VocabularyEntry => ({
+  state: 'money',
+  args: ['tx', ...args],
+  returns: ['result', ...MONEY_EVIDENCE],
+  readOnly: false,
+});
+const storeUpdate = (...args: string[]): VocabularyEntry => ({
+  state: 'store',
+  args: ['key', ...args],
+  returns: ['result', 'ok'],
+  readOnly: false,
+});
+const STORE_READ: VocabularyEntry = { state: 'store', args: ['key'], returns: ['value', 'ok'], readOnly: true };
+
+/** The operations that built-in checks know. */
+export const VOCABULARY: Readonly<Record<string, VocabularyEntry>> = {
+  transfer: moneyUpdate('from', 'to', 'amount'),
+  post: moneyUpdate('legs'),
+  send: moneyUpdate('to', 'amount'),
+  deposit: moneyUpdate('account', 'amount'),
+  withdraw: moneyUpdate('account', 'amount'),
+  balance: { state: 'money', args: ['account'], returns: ['balance', ...MONEY_EVIDENCE], readOnly: true },
+  balances: { state: 'money', args: [], returns: ['balances', ...MONEY_EVIDENCE], readOnly: true },
+  snapshot: { state: 'money', args: ['snapshot'], returns: [], readOnly: true },
+  read: STORE_READ,
+  get: STORE_READ,
+  write: storeUpdate('value'),
+  put: storeUpdate('value'),
+  append: storeUpdate('value'),
+  cas: storeUpdate('from', 'to'),
+  delete: storeUpdate(),
+  add: storeUpdate('element', 'delta'),
+  broadcast: storeUpdate('message'),
+  enqueue: storeUpdate('value'),
+  dequeue: { ...storeUpdate(), returns: ['value', 'result', 'ok'] },
+  acquire: storeUpdate(),
+  release: storeUpdate(),
+  txn: { state: 'store', args: ['ops'], returns: ['ops', 'result'] },
+  generate: { state: 'none', args: [], returns: ['id'], readOnly: false },
+};
+
+export function vocabularyEntryOf(name: string): VocabularyEntry | undefined {
+  return Object.hasOwn(VOCABULARY, name) ? VOCABULARY[name] : undefined;
+}
+
+type WithMeanings = Pick<SystemSpec, 'meanings'>;
+
+export function operationMeaningOf({ meanings }: WithMeanings, operation: string): OperationMeaning | undefined {
+  const { operations = {} } = meanings ?? {};
+  return Object.hasOwn(operations, operation) ? operations[operation] : undefined;
+}
+
+/** Returns the name under which checkers see an operation. It need not be in the vocabulary. */
+export function meaningOf(spec: WithMeanings, operation: string): string {
+  return operationMeaningOf(spec, operation)?.means ?? operation;
+}
+
+/**
+ * Returns the names of a system's operations that have one of these meanings.
+ *
+ * @example
+ * listOperationsMeaning(system, 'transfer', 'post'); // ['pay', 'split']
+ */
+export function listOperationsMeaning(
+  { spec, operations }: { spec: WithMeanings; operations: object },
+  ...meanings: readonly string[]
+): string[] {
+  return Object.keys(operations).filter((name) => meanings.includes(meaningOf(spec, name)));
+}
+
+/** Returns the user's name of the first operation with this meaning, for a sentence about no particular invocation. */
+export function ownNameFor({ meanings }: WithMeanings, meaning: string): string {
+  return Object.entries(meanings?.operations ?? {}).find(([, { means }]) => means === meaning)?.[0] ?? meaning;
+}
+
+/** A history in the checks' words. */
+export interface TranslatedHistory extends History {
+  readonly translation: {
+    /** The same events in the user's words. */
+    recorded: History;
+    /** Whether invocations have the vocabulary's names too. Otherwise only fields are translated. */
+    hasMeanings: boolean;
+  };
+}
+
+/** Returns the history in the user's words, given that history or any view of it. */
+export function inOwnWords(history: History): History {
+  return (history as Partial<TranslatedHistory>).translation?.recorded ?? history;
+}
+
+/** Returns the user's name of the operation that begins or ends at this event, such as `pay`. */
+export function ownNameAt(history: History, row: number): string {
+  const recorded = inOwnWords(history);
+  const invoke = recorded.ref[row]! >= 0 ? recorded.ref[row]! : row;
+  const { do: name, f } = recorded.body(invoke);
+  return String(name ?? f);
+}
+
+/** Returns the user's name of a field of the operation, message or local event at this event, such as `money.cents`. */
+export function ownFieldAt(history: History, row: number, field: string): string {
+  const { spec } = inOwnWords(history).header;
+  if (spec.meanings === undefined) return field;
+  const { v, k } = history.kinds[history.kind[row]!]!;
+  const { messages, events } = spec.meanings;
+  const rename =
+    v === 'client'
+      ? operationMeaningOf(spec, ownNameAt(history, row))?.rename
+      : v === 'node'
+        ? events?.[k]
+        : messages?.[history.types[history.type[row]!]!];
+  return rename?.[field] ?? field;
+}
