@@ -5,7 +5,7 @@ test('lists likely root causes first and timeouts last', () => {
   const found = ['progress/silent', 'recency/latest', 'consensus/promise', 'protocol/reply', 'durability/unsafe'];
   const checks = found.map((name) => {
     const [checker, rule] = name.split('/');
-    return { checker, violations: [{ rule }] } as unknown as Verdict;
+    return { checker, violations: [{ rule, events: [] }] } as unknown as Verdict;
   });
   expect(rulesInReportOrder(checks)).toEqual([4, 3, 2, 1, 0].map((index) => found[index]));
 });
@@ -20,7 +20,7 @@ test('lists a faulty migration before its consequences, and after a faulty log',
   ];
   const checks = found.map((name) => {
     const [checker, rule] = name.split('/');
-    return { checker, violations: [{ rule }] } as unknown as Verdict;
+    return { checker, violations: [{ rule, events: [] }] } as unknown as Verdict;
   });
   expect(rulesInReportOrder(checks)).toEqual([0, 3, 1, 2, 4].map((index) => found[index]));
 });
@@ -30,8 +30,27 @@ test.each([
   ['misprint', false],
 ])('lists an overdraft before protocol/%s that cannot have caused it', (rule, isConsequence) => {
   const checks = [
-    { checker: 'protocol', violations: [{ rule, isConsequence }] },
-    { checker: 'money-conservation', violations: [{ rule: 'overdraft' }] },
+    { checker: 'protocol', violations: [{ rule, isConsequence, events: [] }] },
+    { checker: 'money-conservation', violations: [{ rule: 'overdraft', events: [] }] },
   ] as unknown as Verdict[];
   expect(rulesInReportOrder(checks)).toEqual(['money-conservation/overdraft', `protocol/${rule}`]);
+});
+
+test.each([
+  [
+    [3, 40],
+    ['mutual-exclusion/overlap', 'money-conservation/balance'],
+  ],
+  [
+    [3, 90],
+    ['money-conservation/balance', 'mutual-exclusion/overlap'],
+  ],
+  [[], ['money-conservation/balance', 'mutual-exclusion/overlap']],
+])('leads with the violation that happened first (events %j)', (events, expected) => {
+  const checks = [
+    { checker: 'money-conservation', violations: [{ rule: 'balance', events: [1, 90] }] },
+    { checker: 'mutual-exclusion', violations: [{ rule: 'overlap', events }] },
+    { checker: 'progress', violations: [{ rule: 'unanswered', events: [2] }] },
+  ] as unknown as Verdict[];
+  expect(rulesInReportOrder(checks)).toEqual([...expected, 'progress/unanswered']);
 });

@@ -38,7 +38,7 @@ export function rankOfRule(rule: string, { isConsequence }: Pick<Violation, 'isC
 
 /**
  * Returns the violations of all checks by rank. Ties keep the order of the checks, which systems list from causes to
- * effects: the lock comes before the ledger that it protects. `name` is the rule as `checker/rule`.
+ * effects, but the one that happened first leads. `name` is the rule as `checker/rule`.
  */
 export function violationsInReportOrder(
   checks: readonly Verdict[],
@@ -46,7 +46,31 @@ export function violationsInReportOrder(
   const all = checks.flatMap(({ checker, violations }) =>
     violations.map((violation) => ({ checker, name: `${checker}/${violation.rule}`, violation })),
   );
-  return withBankCausesFirst(all).sort((a, b) => rankOfRule(a.name, a.violation) - rankOfRule(b.name, b.violation));
+  const ranked = withBankCausesFirst(all).sort((a, b) => rankOf(a) - rankOf(b));
+  return withEarliestFirst(ranked);
+}
+
+interface Found {
+  checker: string;
+  violation: Violation;
+}
+
+function rankOf({ checker, violation }: Found): number {
+  return rankOfRule(`${checker}/${violation.rule}`, violation);
+}
+
+/** Returns the event at which a violation became certain. */
+function occurrenceOf({ violation }: Found): number {
+  return violation.events.at(-1) ?? Number.MAX_SAFE_INTEGER;
+}
+
+/** The order of a user's checks says nothing about causes. But a violation cannot follow from one that happened later. */
+function withEarliestFirst<Entry extends Found>(ranked: Entry[]): Entry[] {
+  const [leader] = ranked;
+  if (leader === undefined || rankOf(leader) !== RANKS.other) return ranked;
+  const [earliest] = sortByOccurrence(ranked);
+  if (earliest.checker === leader.checker) return ranked;
+  return [earliest, ...ranked.filter((entry) => entry !== earliest)];
 }
 
 /** One wrong read of a bank violates several of these. The first that it violates says most about the bug. */
@@ -63,13 +87,9 @@ function withBankCausesFirst<Entry extends { name: string }>(all: Entry[]): Entr
 }
 
 /** Sorts violations by the event at which each became certain. Cosmetic ones and timeouts still come last. */
-export function sortByOccurrence<Entry extends { checker: string; violation: Violation }>(
-  entries: readonly Entry[],
-): Entry[] {
-  const rankOf = ({ checker, violation }: Entry) =>
-    Math.max(RANKS.other, rankOfRule(`${checker}/${violation.rule}`, violation));
-  const eventOf = ({ violation }: Entry) => violation.events.at(-1) ?? Number.MAX_SAFE_INTEGER;
-  return entries.toSorted((a, b) => rankOf(a) - rankOf(b) || eventOf(a) - eventOf(b));
+export function sortByOccurrence<Entry extends Found>(entries: readonly Entry[]): Entry[] {
+  const placeOf = (entry: Entry) => Math.max(RANKS.other, rankOf(entry));
+  return entries.toSorted((a, b) => placeOf(a) - placeOf(b) || occurrenceOf(a) - occurrenceOf(b));
 }
 
 /** Returns the violated rules as `checker/rule`, in the order of their first violations. */
