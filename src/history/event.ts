@@ -124,8 +124,12 @@ export function userOfArguments(args: Readonly<Record<string, unknown>>): string
   return typeof user === 'string' ? user : undefined;
 }
 
-/** Valid names for nodes, clients and kinds of local events. */
+/** Valid names for nodes and clients. */
 export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
+
+/** Valid kinds of events. None of these characters needs an escape in JSON. */
+export const KIND_PATTERN = /^[A-Za-z][\w.:-]{0,63}$/;
+export const KIND_SYNTAX = 'a letter, and then up to 63 letters, digits, "_", "-", "." or ":"';
 
 /** The `handling` of an event that a timer caused. Deliveries count from 1. */
 export const HANDLING_TIMER = 0;

@@ -91,8 +91,8 @@ test.each([
   [['{"v":"run"}'], 'h:2: "k" is missing; it is required for this kind of event'],
   [['{"v":"ruin","k":"done"}'], 'h:2: "v" is "ruin"; expected one of client, relay, fault, disk, run, node'],
   [
-    ['{"v":"run","k":"Done"}'],
-    'h:2: "k" is "Done"; expected a kind such as "send" (at most 32 characters from a-z, 0-9 and -)',
+    ['{"v":"run","k":"all done"}'],
+    'h:2: "k" is "all done"; expected a kind such as "send": a letter, and then up to 63 letters, digits, "_", "-", "." or ":"',
   ],
   [
     ['{"i":0,"v":"run","k":"done"}', '{"i":2,"v":"run","k":"done"}'],

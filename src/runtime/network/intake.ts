@@ -1,4 +1,4 @@
-import { ID_PATTERN, type NewEvent } from '../../history/event.js';
+import { KIND_PATTERN, KIND_SYNTAX, type NewEvent } from '../../history/event.js';
 import type { LazyJson } from '../../history/json/lazy-json.js';
 import type { SystemTraits } from '../../history/traits.js';
 import { type Envelope, payloadBytes } from '../node-api/envelope.js';
@@ -129,8 +129,8 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
       if (traits.allowsAnyNumber) info.problem = undefined;
       if (order.malformed !== undefined) info.malformed = order.malformed;
       else if (info.isOversized) return void options.onOversized(node, info.malformed!);
-      if (info.malformed === undefined && !ID_PATTERN.test(info.kind!)) {
-        info.malformed = `the event kind ${JSON.stringify(info.kind!.slice(0, 40))} is not a valid identifier`;
+      if (info.malformed === undefined && !KIND_PATTERN.test(info.kind!)) {
+        info.malformed = `the event kind ${JSON.stringify(info.kind!.slice(0, 40))} is not ${KIND_SYNTAX}`;
       }
       if (info.malformed !== undefined) {
         record({ ...malformedPayloadEvent(info, payloadBytes(payload)), node, life: incarnation, seq });

@@ -270,7 +270,7 @@ describe('payloads', () => {
         k: 'garbled',
         node: 'n1',
         seq: 2,
-        why: expect.stringMatching(/^the event kind ".+" is not a valid identifier$/),
+        why: expect.stringMatching(/^the event kind ".+" is not a letter, and then/),
       },
       { v: 'node', k: 'enter', node: 'n1', seq: 3 },
     ]);

@@ -1,4 +1,4 @@
-import { type EventSourceName, ID_PATTERN } from '../../event.js';
+import { type EventSourceName, KIND_PATTERN, KIND_SYNTAX } from '../../event.js';
 import type { History } from '../../history.js';
 import { LineError } from '../errors.js';
 import * as K from '../parser/keys.js';
@@ -111,10 +111,8 @@ function addKind(builder: ColumnBuilder, v: number, k: number, pair: number): nu
     throw new LineError(`"v" is ${given}`, `expected one of ${EVENT_SOURCES.join(', ')}`);
   }
   const name = builder.kindNames.list[k]!;
-  if (!ID_PATTERN.test(name)) {
-    const hint = 'expected a kind such as "send" (at most 32 characters from a-z, 0-9 and -)';
-    throw new LineError(`"k" is ${JSON.stringify(name)}`, hint);
-  }
+  if (!KIND_PATTERN.test(name))
+    throw new LineError(`"k" is ${JSON.stringify(name)}`, `expected a kind such as "send": ${KIND_SYNTAX}`);
   while (kindIds.length <= pair) kindIds.push(-1);
   eventClasses.push(classifyEvent(source, name));
   kindIds[pair] = kinds.length;
