@@ -1,7 +1,9 @@
+import { listUntolerated } from '../../../checkers/core/preconditions.js';
 import { BASIC_CHECKS } from '../../../checkers/registry.js';
 import { SYSTEMS } from '../../engine/catalog/registry.js';
 import { openScenario } from '../../engine/run/open-scenario.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
+import { conditionsOf } from '../../engine/scenario/conditions.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import { SKIP_REASONS } from '../../report/conformance/render-summary.js';
@@ -103,7 +105,8 @@ function ensureMatches(
 ): void {
   const refuse = (problem: string) => new UsageError((nameOf) => `${nameOf('--only')} "${text}" ${problem}`);
   const reasons = scenarios.filter((scenario) => isSelectedBy(scenario, text)).map(whySkipped);
-  if (scenarios.length === 0 || reasons.includes(undefined)) return;
+  // The system file itself declines an untolerated fault, so that is no surprise.
+  if (scenarios.length === 0 || reasons.includes(undefined) || reasons.includes('untolerated-fault')) return;
   if (reasons.length > 0) throw refuse(`matches only scenarios ${SKIP_REASONS[reasons[0]!]}.`);
   if (unsharedTitles.some((name) => hasInTitle({ name }, text)))
     throw refuse('matches only pairs that are not compared, because they have no table or key in common.');
@@ -154,6 +157,7 @@ function estimateEffort(scenario: Scenario): number {
 
 /** Returns why the scenario cannot run on the host that the options select, or undefined if it can. */
 function whyUnsupported(scenario: Scenario, options: HostFlags, env: AppContext['env']): SkipReason | undefined {
+  if (inheritsUntoleratedFault(scenario)) return 'untolerated-fault';
   // Without its faults and its `host` key, a scenario can run anywhere.
   const host = chooseHost({ ...scenario, host: 'any', faults: [] }, options, env);
   if (host.kind === 'sim')
@@ -162,4 +166,13 @@ function whyUnsupported(scenario: Scenario, options: HostFlags, env: AppContext[
   return host.broker !== 'embedded' && findUnsupportedFault('server', scenario) !== undefined
     ? 'unsupported-fault'
     : undefined;
+}
+
+/** A bank's scenario expects recovery from the faults that the bank tolerates, which a system file may decline. */
+function inheritsUntoleratedFault(scenario: Scenario): boolean {
+  const { definition, file } = scenario;
+  const bank = SYSTEMS[definition.inheritsScenariosOf ?? ''];
+  if (bank === undefined) return false;
+  const untolerated = listUntolerated({ spec: definition.spec, conditions: conditionsOf(scenario) });
+  return untolerated.some((fault) => bank.spec.tolerates[fault]) && inheritedScenarioFiles(definition).includes(file);
 }

@@ -100,6 +100,7 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   first: 'not run because of --first',
   only: 'not run because of --only',
   for: 'not run because of --for',
+  'untolerated-fault': 'with a fault that the system does not tolerate',
   'unsupported-fault': 'with a fault that this broker does not support',
   'unsupported-feature': 'not supported by your program',
   'simulation-only': 'that can run only in simulation (--sim)',

@@ -24,6 +24,7 @@ export type SkipReason =
   | 'simulation-only'
   | 'broker-only'
   | 'unsupported-fault'
+  | 'untolerated-fault'
   | 'unsupported-feature'
   | 'not-started'
   | 'flood'
