@@ -46,5 +46,5 @@ function openNamesake(name: string): Scenario | undefined {
 
 function isSystemFile(path: string): boolean {
   if (!isSystemPath(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  return path.endsWith('js') || isSystemText(readSourceFile(path, 'scenario'));
+  return !/\.ya?ml$/i.test(path) || isSystemText(readSourceFile(path, 'scenario'));
 }

@@ -1,15 +1,22 @@
+import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ExpectedPublications } from '../scenario.js';
 import { type KnownNames, resolveTriggerPattern } from './triggers.js';
 import { resolveValueRule } from './value-rules.js';
 
-export function resolveEmits(document: ScenarioDocument, names: KnownNames): ExpectedPublications[] | undefined {
+export function resolveEmits(
+  document: ScenarioDocument,
+  names: KnownNames,
+  system: System | undefined,
+): ExpectedPublications[] | undefined {
   if (document.value.emits === undefined || !document.isValid(['emits'])) return undefined;
   if (names.traits?.recordsPeerMessages === false) {
     const message = 'the messages of members are not recorded';
     document.report({ path: ['emits'], key: true, message, expected: 'a system of nodes, or no "emits"' });
     return undefined;
   }
+  // An entry about an event that never occurs may hold, so a typo would pass. A system file can declare every event.
+  const declared = { ...names, allowsOtherEvents: names.allowsOtherEvents && system?.file === undefined };
   return (document.value.emits as Record<string, unknown>[]).map((entry, i) => {
     const path = ['emits', i];
     if (entry.message === undefined && entry.event === undefined)
@@ -22,7 +29,7 @@ export function resolveEmits(document: ScenarioDocument, names: KnownNames): Exp
         ]),
       );
     return {
-      pattern: resolveTriggerPattern(document, names, entry, path),
+      pattern: resolveTriggerPattern(document, declared, entry, path),
       having: resolveValues('having'),
       expect: resolveValues('expect'),
       ...(entry.count !== undefined && { count: resolveValueRule(document, [...path, 'count'], entry.count) }),

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { USER_ARGUMENT, userOfArguments } from '../../../history/event.js';
-import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
+import { listReferences, readReference, sourceOfReference, withReferenceSource } from '../../../history/references.js';
 import { revisionOf } from '../../../history/revisions.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
+import { didYouMean } from '../../../support/did-you-mean.js';
 import type { GivenList, RequestList, SetupRequest } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { GrammarSchema } from '../schema/definitions.js';
@@ -29,6 +30,17 @@ export function omitReferenceErrors(scenario: Fields, errors: readonly FieldErro
   return errors.filter((error) => !isInArgument(error) || listReferencesAt(scenario, error).length === 0);
 }
 
+/**
+ * Whether a value with an unknown source was meant as a reference, at whatever depth. It was if it leads to a field that the
+ * operation takes from a result, or if it leads to a field and its source is nearly one of `sources`.
+ */
+function isMistypedReference({ references = [] }: ClientOperation, reference: string, sources: string[]): boolean {
+  const source = sourceOfReference(reference);
+  const isNearly = didYouMean(source, sources) !== undefined;
+  const hasSameField = references.some((own) => withReferenceSource(own, source) === reference);
+  return source === reference ? hasSameField && isNearly : hasSameField || isNearly;
+}
+
 export interface ReferenceScope {
   document: ScenarioDocument;
   operations: Operations;
@@ -43,6 +55,7 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
   if (!revisionOf({ workloadRevision: document.value.revision as number | undefined }).references) return [];
   const operation = operations[name];
   if (operation === undefined) return [];
+  const sources = [...new Set([...Object.keys(operations), ...earlier])];
   return Object.entries(args).flatMap(([key, value]) => {
     const constant = operation.constants?.[key];
     const takesReference = operation.references?.includes(readReference(constant) ?? '');
@@ -56,11 +69,8 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
       if (isOperation) {
         const message = `${name} needs {from: ${reference}}, but no earlier step sends ${source}`;
         document.report({ path, message, expected: `such a step, or "given: [${source}]" in this scenario` });
-      } else if (takesReference || violatesSchema(reference))
-        document.report({
-          path,
-          ...unknownNameFields('operation or step', source, [...new Set([...Object.keys(operations), ...earlier])]),
-        });
+      } else if (takesReference || violatesSchema(reference) || isMistypedReference(operation, reference, sources))
+        document.report({ path, ...unknownNameFields('operation or step', source, sources) });
       return false;
     });
   });
@@ -91,7 +101,10 @@ export function validateGiven(report: (error: FieldError) => void, entries: Give
         });
     for (const reference of listReferences({ ...constants, ...args })) {
       const source = sourceOfReference(reference);
-      if (Object.hasOwn(operations, source) && !requests.slice(0, i).some(({ operation }) => operation === source))
+      if (!Object.hasOwn(operations, source)) {
+        if (isMistypedReference(operations[name]!, reference, Object.keys(operations)))
+          report({ path, ...unknownNameFields('operation', source, Object.keys(operations)) });
+      } else if (!requests.slice(0, i).some(({ operation }) => operation === source))
         report({ path, message: `${name} needs {from: ${reference}}`, expected: `${source} before it in "given"` });
     }
   }

@@ -66,7 +66,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       system === undefined
         ? []
         : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
-    allowsUndeclaredNames: traits.allowsUndeclaredNames,
+    allowsOtherMessages: traits.allowsUndeclaredNames && !system?.spec.listsAllMessages,
+    allowsOtherEvents: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
     groups: nameMembersByGroup(plans.members?.members),
@@ -110,7 +111,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowUnknownNames: registries.allowUnknownNames === true,
   });
   requireWorkloadOrSteps(document);
-  const emits = resolveEmits(document, names);
+  const emits = resolveEmits(document, names, system);
   const finalStates = resolveFinally(document, accounts);
   // Migration is optional, so a scenario without it does not list its check as not exercised.
   const isRelevant = (check: string) =>
