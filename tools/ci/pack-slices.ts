@@ -1,7 +1,7 @@
 import { FIXED_PARTS, type JobRow, listSlices } from './job-table.js';
 
 /** With the fixed part, this keeps .ci/run under 30 minutes on two cores. */
-export const MAX_SLICE_SECONDS = 1700;
+export const MAX_SLICE_SECONDS = 1100;
 /** One file runs on one core, so a longer one would still be running when the rest of its slice has ended. */
 export const MAX_JOB_SECONDS = 480;
 
