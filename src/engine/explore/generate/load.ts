@@ -20,6 +20,7 @@ const SESSION_CHECKS = [
   'monotonic-reads',
   'monotonic-writes',
   'writes-follow-reads',
+  'causal-order',
   'serializability',
   'message-log',
 ];

@@ -12,10 +12,11 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Most bugs need only three nodes, and such runs are cheaper. Some need a minority of two. */
 const DEFAULT_SETUPS: readonly SearchSetup[] = [{ nodes: 3, weight: 3 }, { nodes: 5 }];
+const MOVING_SETUPS = DEFAULT_SETUPS.map((setup) => ({ ...setup, anyNode: true }));
 
 /** Returns the cluster sizes and configurations from which a generated scenario draws one. The first is the pilot's. */
 export function searchSetupsOf(system: System): readonly SearchSetup[] {
-  return system.searchSetups ?? DEFAULT_SETUPS;
+  return system.searchSetups ?? (system.movesClients ? MOVING_SETUPS : DEFAULT_SETUPS);
 }
 
 export const CHECKS_FOR_SILENT_FOLLOWERS = ['default', { progress: { everyNode: false } }];

@@ -178,7 +178,7 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
       },
       route: {
         description:
-          'own: client i always uses node i. any: each operation goes to a random node. sticky: all clients use one node of each cluster until it stops replying. Default: sticky in a sharded system if the workload has duration, warmup, rate, reads, crossShard or keys, any in branch-bank unless that could make requests time out, and otherwise own.',
+          'own: client i always uses node i. any: each operation goes to a random node. sticky: all clients use one node of each cluster until it stops replying. Default: sticky in a sharded system if the workload has duration, warmup, rate, reads, crossShard or keys, any in branch-bank and in a system with session unless that could make requests time out, and otherwise own.',
         enum: ['own', 'any', 'sticky'],
       },
       redirect: {
