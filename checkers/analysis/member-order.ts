@@ -27,6 +27,11 @@ export function memberEvidenceOf(history: History): MemberEvidence | undefined {
   return (history as Partial<MemberView>).memberEvidence;
 }
 
+/** Whether a local event is one that the harness has derived, such as `lead`, beside those that the members report. */
+export function isAdapterEvent(history: History, row: number): boolean {
+  return memberEvidenceOf(history)?.events.has(row) === false;
+}
+
 export function isPrintedEvent(history: History, row: number): boolean {
   return memberEvidenceOf(history)?.events.get(row)?.isPrinted === true;
 }

@@ -11,29 +11,20 @@ import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
-import type { ViolationStep } from '../core/verdict.js';
 import { findMissedContention } from './contention.js';
-import {
-  formatPrintHint,
-  mayHaveEntered,
-  mayNeedNoLock,
-  showsAllCausality,
-  wasReleasedBy,
-  whyOverlapIsUncertain,
-  whySectionsAreUnordered,
-} from './members.js';
-import {
-  describeUnreadLeave,
-  findRepeatedLines,
-  isPrintedHandover,
-  mayHaveFinishedUnread,
-  noteInstantSections,
-  type SectionOverlap,
-  whyEnterMayBeEarly,
-  whyLeaveMayBeLate,
-} from './printed.js';
+import { checkLeases } from './leases.js';
+import { mayHaveEntered, mayNeedNoLock, showsAllCausality } from './members.js';
+import { checkPhysicalOverlaps, requestSteps } from './physical-overlap.js';
+import { describeUnreadLeave, findRepeatedLines, mayHaveFinishedUnread, type SectionOverlap } from './printed.js';
 import { createReplyTracker } from './replies.js';
-import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
+import {
+  type CriticalSection,
+  createSectionReader,
+  findUnreportedSectionEvents,
+  formatLock,
+  noteUnusedSettings,
+} from './sections.js';
+import { checkTokens, isFencedEvent } from './tokens.js';
 
 /**
  * Checks mutual exclusion: for any two critical sections, one's leave happens before the other's enter. Equivalently, no
@@ -43,6 +34,8 @@ import { type CriticalSection, createSectionReader, findUnreportedSectionEvents 
  * Each bad enter is reported once: as `physical-overlap` if the other node was still inside in history order, or as
  * `overlap` if the two were apart only by chance. `request-order` compares only sections that are causally ordered.
  * `stale-reply` identifies a cause, so it is reported in addition to the overlap that it leads to.
+ *
+ * A lease is ordered by time instead. See leases.ts.
  */
 export const mutualExclusion: Checker = {
   name: 'mutual-exclusion',
@@ -55,6 +48,7 @@ export const mutualExclusion: Checker = {
       'stale-reply': 'a node enters only after receiving a message newer than its request from every other node',
       'request-enter-leave': 'for each request, a node reports request, enter and leave once each, in that order',
       outside: 'guarded work happens only inside the critical section',
+      token: 'fencing tokens grow from holder to holder, and a resource accepts none that is lower than an earlier one',
     }),
     ...livenessRules({
       stuck: 'once the system settles, no live node is still waiting for or inside the critical section',
@@ -72,7 +66,26 @@ function check(history: History): Findings {
       `the spec of ${spec.name} does not say which events enter and leave the critical section`,
     );
   }
-  const state = createState(history, spec.mutualExclusion);
+  if (spec.mutualExclusion.lease !== undefined) return checkLeases(history, spec.mutualExclusion);
+  return suggestLease(history, spec.mutualExclusion, checkLocks(history, spec.mutualExclusion));
+}
+
+/** The rules that a correct lease violates if it is checked as a lock. */
+const RULES_OF_LOCKS = ['overlap', 'stuck'];
+
+/** Only the user knows whether the system relies on time, so the violations stand. */
+function suggestLease(history: History, spec: MutualExclusionSpec, findings: Findings): Findings {
+  const { violations } = findings;
+  const isOwn = history.header.spec.definedAt?.mutualExclusion !== undefined && spec.order === undefined;
+  if (!isOwn || violations.length === 0 || !violations.every(({ rule }) => RULES_OF_LOCKS.includes(rule)))
+    return findings;
+  if (checkLeases(history, { ...spec, lease: true }).violations.length > 0) return findings;
+  const advice = 'If this is a lease or a leadership, which ends by time, add "lease: true" to mutualExclusion.';
+  return { ...findings, violations: violations.map((one) => ({ ...one, summary: `${one.summary} ${advice}` })) };
+}
+
+function checkLocks(history: History, spec: MutualExclusionSpec): Findings {
+  const state = createState(history, spec);
   const { reader, must, may, replies, unreported, silent } = state;
   for (let row = 0; row < history.length; row++) {
     must.step(row);
@@ -86,12 +99,11 @@ function check(history: History): Findings {
     }
     if (history.position[row] >= 0) checkGuardedWork(state, row);
   }
-  checkPhysicalOverlaps(state);
-  const unordered = whySectionsAreUnordered(history, reader.sections);
-  if (unordered !== undefined) state.unjudged('physical-overlap', 'ambiguous', unordered);
-  const why = whySectionsAreHidden(history, spec.mutualExclusion, state.reporting, silent);
-  if (why !== undefined) state.lacksEvent(Object.keys(mutualExclusion.rules), spec.mutualExclusion.enter, why);
-  if (traitsOf(spec).allowsUndeclaredNames) noteUnusedSettings(state, spec.mutualExclusion);
+  checkPhysicalOverlaps(state, reader.sections, state.overlaps);
+  checkTokens(state, spec);
+  const why = whySectionsAreHidden(history, spec, state.reporting, silent);
+  if (why !== undefined) state.lacksEvent(Object.keys(mutualExclusion.rules), spec.enter, why);
+  noteUnusedSettings(state, spec, reader.sections);
   const outstanding = checkStuck(state);
   const { contended } = state;
   const entered = reader.sections.filter((section) => section.entered !== undefined).length;
@@ -194,60 +206,6 @@ function checkExclusion(state: State, second: CriticalSection, holders: Readonly
   ]);
 }
 
-/** Shows the timestamps that should have ordered two sections. Requests without one explain nothing. */
-function requestSteps(history: History, ...sections: [CriticalSection, CriticalSection]): ViolationStep[] {
-  if (sections.some(({ clock }) => Number.isNaN(clock))) return [];
-  const isTie = sections[0].clock === sections[1].clock;
-  return sections
-    .toSorted((a, b) => a.requested! - b.requested!)
-    .map(({ process, clock, requested }, i) => {
-      const tie = isTie && i > 0 ? ', the same timestamp' : '';
-      return step(
-        `${formatIncarnation(history, process)} requests the critical section at clock ${clock}${tie}`,
-        requested,
-      );
-    });
-}
-
-function formatLock({ lock }: CriticalSection): string {
-  return lock === '' ? '' : ` of lock ${lock}`;
-}
-
-function checkPhysicalOverlaps(state: State): void {
-  const { history, reader } = state;
-  const unreleased = state.overlaps.filter(({ first, second }) => !wasReleasedBy(history, first, second));
-  const overlaps = unreleased.filter((overlap) => !isPrintedHandover(history, overlap));
-  if (overlaps.length < unreleased.length)
-    state.qualify(
-      'a member printed that it left just after the next had entered, and is assumed to have released the lock first',
-    );
-  noteInstantSections(state, reader.sections);
-  if (overlaps.length === 0) return;
-  const misplaced =
-    whyEnterMayBeEarly(history, reader.sections, overlaps) ?? whyLeaveMayBeLate(history, reader.sections, overlaps);
-  for (const { first, second } of overlaps) {
-    const doubt = whyOverlapIsUncertain(history, first, second) ?? misplaced;
-    if (doubt === undefined) reportPhysicalOverlap(state, first, second);
-    else state.unjudged('physical-overlap', 'ambiguous', doubt);
-  }
-}
-
-function reportPhysicalOverlap(
-  { history, lazyViolation }: State,
-  first: CriticalSection,
-  second: CriticalSection,
-): void {
-  const a = formatIncarnation(history, first.process);
-  const b = formatIncarnation(history, second.process);
-  lazyViolation('physical-overlap', () => [
-    `${a} and ${b} were in the critical section${formatLock(second)} at the same time.${formatPrintHint(history, first)}`,
-    ...requestSteps(history, first, second),
-    step(`${a} enters`, first.entered),
-    step(`${b} enters while ${a} is still inside`, second.entered),
-    first.left === undefined ? step(`${a} never leaves`) : step(`${a} leaves`, first.left),
-  ]);
-}
-
 /**
  * Guarded work must happen inside the critical section. A node that replies to an operation that needs the section must
  * have entered it since the client's request.
@@ -260,7 +218,7 @@ function checkGuardedWork(state: State, row: number): void {
   if (role !== 'node') return void (tx >= 0 && getOrCreate(requestedAt, tx, () => row));
   const type = history.type[row] < 0 ? undefined : history.types[history.type[row]];
   const purpose = state.roles.get(type ?? history.kinds[history.kind[row]].k);
-  if (purpose === undefined) return;
+  if (purpose === undefined || isFencedEvent(history, row)) return;
   if (!state.reporting.has(participant)) return void state.silent.add(participant);
   const name = formatIncarnation(history, process);
   // A user's operations have no tx. In a built-in system, a request without one could repeat any earlier transfer.
@@ -364,15 +322,4 @@ function whySectionsAreHidden(
   return hidden.length === 0
     ? undefined
     : `${hidden.join(', ')} served clients but never reported the local event "${spec.enter}"`;
-}
-
-/** A misspelled guard, or a key that names the request instead of the lock, leaves its rule with nothing to find. */
-function noteUnusedSettings({ history, reader, qualify }: State, { guards, key }: MutualExclusionSpec): void {
-  for (const type of guards?.messages ?? [])
-    if (history.typeOf(type) < 0) qualify(`no node sent the guarded message "${type}"`);
-  for (const kind of guards?.events ?? [])
-    if (history.kindOf('node', kind) < 0) qualify(`no node reported the guarded event "${kind}"`);
-  const locks = reader.sections.map(({ lock }) => lock);
-  if (key !== undefined && locks.length > 1 && new Set(locks).size === locks.length)
-    qualify(`no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`);
 }

@@ -23,6 +23,8 @@ export function whyOverlapIsUncertain(history: History, first: CriticalSection, 
     return isPrintedEvent(history, holder.left!)
       ? `${holder.node} printed that it left (event ${holder.left}) after another member had entered, but may have released the lock earlier. Match a line that it prints before the release. If this one is, write both events to the file in TOUCHSTONE_EVENTS, whose times are exact`
       : `${first.node} and ${second.node} reported their critical sections too close together to be ordered in real time (event ${second.entered}). Run with --sim`;
+  // A lease need not end with a line.
+  if (history.header.spec.mutualExclusion!.lease !== undefined) return undefined;
   if (first.left !== undefined || !isPrintedEvent(history, first.entered!)) return undefined;
   // The holder may have released the lock, and crashed or reached the end of the run before it could say so.
   const end = runMilestonesOf(history).ended[first.process];

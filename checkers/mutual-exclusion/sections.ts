@@ -1,7 +1,9 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
-import { isPrintedEvent } from '../analysis/member-order.js';
+import { isAdapterEvent, isPrintedEvent } from '../analysis/member-order.js';
 import { nodesNeverReporting, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 
@@ -19,6 +21,15 @@ export interface CriticalSection {
   left?: number;
   /** The Lamport timestamp that the node reported for the request, or NaN. */
   clock: number;
+}
+
+/** Returns the `lock` of the section that an event belongs to. */
+export function lockAt(history: History, { key }: MutualExclusionSpec, row: number): string {
+  return key === undefined ? '' : JSON.stringify(history.body(row)[key] ?? null);
+}
+
+export function formatLock({ lock }: Pick<CriticalSection, 'lock'>): string {
+  return lock === '' ? '' : ` of lock ${lock}`;
 }
 
 /** The rules that cannot be checked without each kind of local event. */
@@ -72,7 +83,7 @@ export function createSectionReader(
   unreported: ReturnType<typeof findUnreportedSectionEvents>,
   skipped: ReadonlySet<number>,
 ) {
-  const [request, enter, leave] = [spec.request ?? '', spec.enter, spec.leave].map((k) => history.kindOf('node', k));
+  const [request, enter, leave] = [spec.request, spec.enter, spec.leave].map((k = '') => history.kindOf('node', k));
   const sections: CriticalSection[] = [];
   /** For each process, its use of each lock. */
   const users = history.processes.map(() => new Map<string, LockUser>());
@@ -153,9 +164,14 @@ export function createSectionReader(
       const kind = history.kind[row];
       if (kind !== request && kind !== enter && kind !== leave) return undefined;
       const process = history.process[row];
-      if (skipped.has(row) || unreported.enter.has(history.processes[process].participant)) return undefined;
+      if (
+        skipped.has(row) ||
+        isAdapterEvent(history, row) ||
+        unreported.enter.has(history.processes[process].participant)
+      )
+        return undefined;
       const body = history.body(row);
-      const lock = spec.key === undefined ? '' : JSON.stringify(body[spec.key] ?? null);
+      const lock = lockAt(history, spec, row);
       const user = getOrCreate(users[process], lock, () => ({
         process,
         lock,
@@ -181,4 +197,20 @@ interface LockUser {
   /** These number the events that have no `request` field. */
   requests: number;
   enters: number;
+}
+
+/** A misspelled guard, or a key that names the request instead of the lock, leaves its rule with nothing to find. */
+export function noteUnusedSettings(
+  { history, qualify }: FindingsBuilder,
+  { guards, key }: MutualExclusionSpec,
+  sections: readonly CriticalSection[],
+): void {
+  if (!traitsOf(history.header.spec).allowsUndeclaredNames) return;
+  for (const type of guards?.messages ?? [])
+    if (history.typeOf(type) < 0) qualify(`no node sent the guarded message "${type}"`);
+  for (const kind of guards?.events ?? [])
+    if (history.kindOf('node', kind) < 0) qualify(`no node reported the guarded event "${kind}"`);
+  const locks = sections.map(({ lock }) => lock);
+  if (key !== undefined && locks.length > 1 && new Set(locks).size === locks.length)
+    qualify(`no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`);
 }

@@ -270,7 +270,15 @@ export interface LamportClockSpec {
 export interface MutualExclusionSpec {
   request?: string;
   enter: string;
-  leave: string;
+  /** Only a lease with a duration may lack it. */
+  leave?: string;
+  /**
+   * If set, sections are ordered by time instead of messages. With a duration such as `2s`, a section also ends that long
+   * after its latest `enter`.
+   */
+  lease?: true | string;
+  /** The field of `enter` with a fencing token, which must grow from holder to holder. */
+  token?: string;
   /** If there are several independent locks, the field of the local events that names the lock. */
   key?: string;
   /** If present, requests must be granted in (clock, node) order, as in Lamport 1978. */

@@ -42,7 +42,8 @@ export function createEventTiming(
       if (exchanges === undefined) return previousPoll - (isPrinted ? REAL_PRINT_DELAY : 0);
       const holder = `${member} ${life}`;
       const locks = held.get(holder) ?? 0;
-      if (kind === lock?.enter && locks === 0) exchanges.restart(member);
+      // A lease is entered again for each renewal.
+      if (kind === lock?.enter && (locks === 0 || lock.lease !== undefined)) exchanges.restart(member);
       if (kind === lock?.enter || kind === lock?.leave)
         held.set(holder, Math.max(0, locks + (kind === lock.enter ? 1 : -1)));
       if (!isPrinted) return now();

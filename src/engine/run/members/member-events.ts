@@ -11,6 +11,8 @@ export interface MemberEventPorts {
   record(event: EventLine): void;
   /** The kinds of event that the system declares. */
   ownKinds?: readonly string[];
+  /** The kinds that enter and leave a critical section. They are recorded even if they are `lead` and `resign`. */
+  sectionKinds?: readonly (string | undefined)[];
   onRoleChange(member: string, isLeader: boolean): void;
   earliestOf?: EventTiming['earliestOf'];
   /** Takes the local events and messages of one poll, and returns those that can be recorded now. */
@@ -67,8 +69,10 @@ export function createMemberEventReader(ports: MemberEventPorts): (lines: Iterab
     for (const event of events) {
       const fields = JSON.parse(event);
       const { kind } = fields;
-      if (kind === 'lead' || kind === 'resign') ports.onRoleChange(member, kind === 'lead');
-      else if (kinds.has(kind)) recordEvent(line, event, fields);
+      if (kind === 'lead' || kind === 'resign') {
+        if (ports.sectionKinds?.includes(kind)) recordEvent(line, event, fields);
+        ports.onRoleChange(member, kind === 'lead');
+      } else if (kinds.has(kind)) recordEvent(line, event, fields);
       else
         recordProblem(
           line,

@@ -167,7 +167,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
 
   const floodLimit = limitPackets(run);
   const recordExecutables = createExecutableRecorder(run, host, operator.isUpgraded);
-  const timing = createEventTiming(now, host.exchanges, run.header.spec.mutualExclusion);
+  const lock = run.header.spec.mutualExclusion;
+  const timing = createEventTiming(now, host.exchanges, lock);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
   const revision = revisionOf(run.scenario);
   const readEvents = createMemberEventReader({
@@ -175,6 +176,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
     ...(isRealTime && { order: createEventOrder(run.header) }),
     record: run.record,
     ownKinds: Object.keys(run.header.spec.events),
+    sectionKinds: [lock?.enter, lock?.leave],
     onRoleChange(member, isLeader) {
       if (!hooks.leader) for (const leader of leaders) leader.claim(member, isLeader);
     },

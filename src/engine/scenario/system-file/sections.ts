@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec, SystemSpec } from '../../../history/header.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
+import { parseDuration } from '../../../support/parse-duration.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
 import { BANKS } from '../../catalog/registry.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -98,7 +99,7 @@ export function linkSections(
 
 function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionSpec, spec: SystemSpec): void {
   const { events } = spec;
-  const { order, messages, request, enter, leave, key, guards } = section;
+  const { order, messages, request, enter, leave, key, guards, lease, token } = section;
   const replyTypes = Object.keys(spec.messages).filter((type) => spec.messages[type]!.answers !== undefined);
   for (const [i, type] of (guards?.answers ?? []).entries())
     requireKnownName(source, 'reply type', type, replyTypes, ['mutualExclusion', 'guards', 'answers', i]);
@@ -106,6 +107,22 @@ function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionS
   const kinds = [request, enter, leave].filter((kind) => kind !== undefined);
   for (const kind of kinds.filter((one) => Object.hasOwn(events, one)))
     events[kind] = { ...events[kind]!, fields: mergeFieldSchemas(needed, events[kind]!.fields) };
+  if (token !== undefined && Object.hasOwn(events, enter))
+    events[enter] = { ...events[enter]!, fields: mergeFieldSchemas({ required: [token] }, events[enter]!.fields) };
+  if (leave === undefined && typeof lease !== 'string')
+    source.report({
+      path: ['mutualExclusion'],
+      message: '"leave" is missing',
+      expected: 'the event that ends a critical section, or a duration in "lease"',
+    });
+  if (typeof lease === 'string' && !parseDuration(lease))
+    source.report({
+      path: ['mutualExclusion', 'lease'],
+      message: 'a lease must last',
+      expected: 'a positive duration',
+    });
+  if (lease !== undefined && order !== undefined)
+    source.report({ path: ['mutualExclusion', 'order'], message: 'the order of requests is not checked for a lease' });
   if (new Set(kinds).size < kinds.length)
     source.report({ path: ['mutualExclusion'], message: 'request, enter and leave must be different events' });
   if (order !== undefined && (messages === undefined || request === undefined || key !== undefined))

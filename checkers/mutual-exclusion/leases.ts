@@ -1,0 +1,224 @@
+import type { MutualExclusionSpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { parseDuration } from '../../src/support/parse-duration.js';
+import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { isAdapterEvent, isPrintedEvent, mayBeReordered } from '../analysis/member-order.js';
+import { nodesNeverReporting } from '../analysis/omitted-events.js';
+import type { Findings } from '../core/checker.js';
+import { faultImpactOf } from '../core/exercise/faults.js';
+import { createFindings, type Diagnosis, extendFindings, step } from '../core/findings.js';
+import { whyNoFinalState } from '../core/preconditions.js';
+import {
+  durationAfter,
+  endOf,
+  type Lease,
+  type LeaseOverlap,
+  wasPausedPastLease,
+  whyTimesAreUncertain,
+} from './lease-terms.js';
+import { mayHaveEntered } from './members.js';
+import { checkPhysicalOverlaps, explainOverlap } from './physical-overlap.js';
+import { formatLock, lockAt, noteUnusedSettings } from './sections.js';
+import { checkTokens, isFencedEvent, tokenAt } from './tokens.js';
+
+/**
+ * Checks a lock that changes hands by time, such as a lease or a leadership. No message need lead from one holder to the next,
+ * so sections are compared in recorded time. A section ends with the first of: its `leave`, its node's crash, and the lease's
+ * duration after its latest `enter`.
+ *
+ * A holder cannot know at once that it has been replaced. That does no harm unless it acts, so a late `leave` is accepted,
+ * and late guarded work is not. O(events + enters x nodes).
+ */
+export function checkLeases(history: History, spec: MutualExclusionSpec): Findings {
+  const state = createState(history, spec);
+  const { leases, overlaps } = state;
+  const handlers = new Map(
+    (
+      [
+        [spec.request, onRequest],
+        [spec.enter, onEnter],
+        [spec.leave, onLeave],
+      ] as const
+    ).map(([kind = '', handler]) => [history.kindOf('node', kind), handler]),
+  );
+  for (let row = 0; row < history.length; row++) {
+    if (history.position[row] < 0 || history.processes[history.process[row]].role !== 'node') continue;
+    if (!isAdapterEvent(history, row)) handlers.get(history.kind[row])?.(state, row);
+    if (spec.guards !== undefined) checkGuardedWork(state, row);
+  }
+  const certain = overlaps.filter((overlap) => {
+    if (wasPausedPastLease(history, overlap)) return false;
+    const doubt = whyTimesAreUncertain(history, overlap);
+    if (doubt !== undefined) state.unjudged('physical-overlap', 'ambiguous', doubt);
+    return doubt === undefined;
+  });
+  checkPhysicalOverlaps(state, leases, certain, explainLeaseOverlap);
+  checkTokens(state, spec);
+  checkWaiting(state);
+  noteUnusedSettings(state, spec, leases);
+  // Nodes compete for a lease on their own, so no clients are needed.
+  if (history.header.nodes.length < 2)
+    state.miss({ why: 'no other node could want the lock', settings: { nodes: 2, workload: {} } });
+  return state.done({ entered: leases.length, renewed: state.renewals, handovers: state.handovers });
+}
+
+type State = ReturnType<typeof createState>;
+
+function createState(history: History, spec: MutualExclusionSpec) {
+  return extendFindings(createFindings(history, ['outside']), {
+    spec,
+    leases: [] as Lease[],
+    /** For each lock: the latest lease of each node. */
+    holders: new Map<string, Map<string, Lease>>(),
+    /** For each lock: the first request of each process since any node last entered. */
+    requests: new Map<string, Map<number, number>>(),
+    overlaps: [] as LeaseOverlap[],
+    /** The nodes whose program never reports entering. */
+    silent: nodesNeverReporting(history, spec.enter),
+    renewals: 0,
+    handovers: 0,
+  });
+}
+
+function onRequest({ history, spec, requests }: State, row: number): void {
+  const waiting = getOrCreate(requests, lockAt(history, spec, row), () => new Map<number, number>());
+  getOrCreate(waiting, history.process[row], () => row);
+}
+
+function expiryOf({ history, spec }: State, { renewed }: Lease): number {
+  return history.time[renewed] + durationAfter(history, spec, renewed);
+}
+
+function isInside(state: State, lease: Lease, row: number): boolean {
+  const { history } = state;
+  return lease.left === undefined && isAlive(history, lease.process, row) && history.time[row] < expiryOf(state, lease);
+}
+
+function onEnter(state: State, row: number): void {
+  const { history, spec } = state;
+  const [process, node, lock] = [history.process[row], nodeAt(history, row), lockAt(history, spec, row)];
+  const holders = getOrCreate(state.holders, lock, () => new Map<string, Lease>());
+  const own = holders.get(node);
+  state.requests.delete(lock);
+  if (own?.process === process && own.replaced === undefined && isInside(state, own, row)) {
+    own.renewed = row;
+    state.renewals++;
+    return;
+  }
+  if (own !== undefined && own.left === undefined) own.abandoned = row;
+  const second: Lease = { process, node, lock, request: 0, clock: Number.NaN, entered: row, renewed: row };
+  for (const first of holders.values()) {
+    if (first.node === node) continue;
+    if (first.replaced === undefined) state.handovers++;
+    first.replaced ??= row;
+    if (isInside(state, first, row))
+      state.overlaps.push({ first, second, renewed: first.renewed, expiry: expiryOf(state, first) });
+  }
+  holders.set(node, second);
+  state.leases.push(second);
+}
+
+/** A node may report that it leaves whenever it steps down, and also for a lease that it has replaced with a newer one. */
+function onLeave({ history, spec, holders }: State, row: number): void {
+  const lease = holders.get(lockAt(history, spec, row))?.get(nodeAt(history, row));
+  if (lease?.process !== history.process[row] || tokenAt(history, row)! < tokenAt(history, lease.entered)!) return;
+  lease.left ??= row;
+}
+
+const formatMs = (ns: number) => `${Number((ns / 1e6).toFixed(3))} ms`;
+
+function explainLeaseOverlap(history: History, overlap: LeaseOverlap): Diagnosis {
+  const { first, second, renewed, expiry } = overlap;
+  if (expiry === Infinity || history.time[first.left!] <= expiry) return explainOverlap(history, overlap);
+  const [a, b] = [first, second].map(({ process }) => formatIncarnation(history, process));
+  const { enter, lease } = history.header.spec.mutualExclusion!;
+  return [
+    `${b} entered the critical section${formatLock(second)} ${formatMs(expiry - history.time[second.entered])} before ${a}'s lease ended. A lease lasts ${lease} from its holder's latest "${enter}", unless the holder leaves earlier.`,
+    step(renewed === first.entered ? `${a} enters` : `${a} renews its lease`, renewed),
+    step(`${b} enters while ${a} is still inside`, second.entered),
+  ];
+}
+
+/** Rule `outside`. The work needs the lock that it names, or else any lock. */
+function checkGuardedWork(state: State, row: number): void {
+  const { history, spec } = state;
+  const { messages = [], events = [], answers = [] } = spec.guards!;
+  const type: string | undefined = history.types[history.type[row]];
+  const { v, k } = history.kinds[history.kind[row]];
+  const isAnswer = answers.includes(type) && history.ref[row] >= 0;
+  if (!(isAnswer || messages.includes(type) || (v === 'node' && events.includes(k))) || isFencedEvent(history, row))
+    return;
+  const node = nodeAt(history, row);
+  if (state.silent.has(node))
+    return state.lacksEvent('outside', spec.enter, `${node} used the critical section but did not report entering it`);
+  const named = spec.key !== undefined && spec.key in history.body(row) ? lockAt(history, spec, row) : undefined;
+  const own = (named === undefined ? [...state.holders.values()] : [state.holders.get(named)])
+    .flatMap((holders) => holders?.get(node) ?? [])
+    .filter((lease) => isAnswer || lease.process === history.process[row]);
+  // An answer needs the lock at some time since its request.
+  const since = isAnswer ? history.ref[row] : row;
+  const held = own.filter(({ left = Infinity, process }) => left > since && isAlive(history, process, since));
+  if (held.some(({ replaced = Infinity }) => replaced > since) || (isAnswer && mayHaveEntered(history, row))) return;
+  const stale = held.at(-1);
+  if (stale !== undefined && !isAnswer && type !== undefined && tokenAt(history, row) !== undefined)
+    return state.qualify(`a replaced holder sent ${type} with its token, which the receiver is assumed to reject`);
+  if (stale !== undefined && mayHavePreceded(history, row, stale.replaced!))
+    return state.unjudged('outside', 'ambiguous', `event ${row} of ${node} may have been recorded late`);
+  state.lazyViolation('outside', () => explainLateWork(history, row, stale ?? own.at(-1)));
+}
+
+/** A member that is paused, or slow to print, may report its work only after the next holder has entered. */
+function mayHavePreceded(history: History, work: number, enter: number): boolean {
+  return mayBeReordered(history, enter, work) || (isPrintedEvent(history, enter) && history.header.host !== 'sim');
+}
+
+function explainLateWork(history: History, row: number, lease: Lease | undefined): Diagnosis {
+  const name = formatIncarnation(history, history.process[row]);
+  const type: string | undefined = history.types[history.type[row]];
+  const kind = `"${history.kinds[history.kind[row]].k}"`;
+  const [did, does] = type === undefined ? [`reported ${kind}`, `reports ${kind}`] : [`sent ${type}`, `sends ${type}`];
+  if (lease?.replaced === undefined || lease.left !== undefined)
+    return [
+      `${name} ${did} outside the critical section.`,
+      step(`${name} leaves the critical section`, lease?.left),
+      step(`${name} ${does}`, row),
+    ];
+  const next = formatIncarnation(history, history.process[lease.replaced]);
+  return [
+    `${name} ${did} after ${next} had taken over the critical section${formatLock(lease)}.`,
+    step(`${name} ${lease.renewed === lease.entered ? 'enters' : 'renews its lease'}`, lease.renewed),
+    step(`${next} enters`, lease.replaced),
+    step(`${name} ${does}`, row),
+  ];
+}
+
+/** In ns. An election may take this long, in addition to the lease of the previous holder. */
+const MIN_STUCK_TIME = 2e9;
+
+/** Rule `stuck`. A candidate may lose, and a holder may stay, so only a lock that is wanted and stays free is stuck. */
+function checkWaiting(state: State): void {
+  const { history, spec, holders, requests } = state;
+  if (requests.size === 0) return;
+  const notFinal = whyNoFinalState(history);
+  if (notFinal !== undefined) return state.unjudged('stuck', ...notFinal);
+  const { time } = history;
+  const { settled } = runMilestonesOf(history);
+  for (const [lock, waiting] of requests) {
+    const [, row] = [...waiting].find(([process, row]) => row < settled && isAlive(history, process)) ?? [];
+    if (row === undefined) continue;
+    const ends = [...(holders.get(lock)?.values() ?? [])].map((one) => endOf(history, one, expiryOf(state, one)));
+    const free = time[settled] - Math.max(time[row], time[faultImpactOf(history).lastEnd] ?? 0, ...ends);
+    if (free <= 0) continue;
+    const name = formatIncarnation(history, history.process[row]);
+    if (free < MIN_STUCK_TIME + (parseDuration(spec.lease) ?? 0))
+      state.unjudged('stuck', 'incomplete-history', `the run ended soon after ${name}'s request (event ${row})`);
+    else
+      state.violation(
+        'stuck',
+        `${name} requested the critical section${formatLock({ lock })}, but no node entered, although it was free for ${formatMs(free)}.`,
+        step(`${name} requests the critical section`, row),
+        step('the system settles', settled),
+      );
+  }
+}
