@@ -5,7 +5,7 @@ import { formatDifference } from '../invariants/values.js';
 import { finalReadsOf } from './final-reads.js';
 import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
-import { isOpenBank } from './open-bank/calls.js';
+import { isOpenBank, isReadOfAll } from './open-bank/calls.js';
 import { operationsReadBy } from './operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 import { areReplicas } from './ownership.js';
@@ -61,7 +61,7 @@ const OTHER_READS: Readonly<Record<string, readonly string[]>> = {
 };
 
 function isInterpreted({ header }: History, operation: string): boolean {
-  if (isOpenBank(header) && (operation === 'read' || operation === 'balance')) return true;
+  if (isOpenBank(header) && (isReadOfAll(header.spec, operation) || operation === 'balance')) return true;
   // Each node has only its own account.
   if (header.spec.transit !== undefined) return true;
   return header.checks.some(

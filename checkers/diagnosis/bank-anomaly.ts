@@ -5,16 +5,10 @@ import { pluralize } from '../../src/support/pluralize.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
-import { accountSumsOf, acknowledgedBalance } from '../analysis/open-bank/account-sums.js';
-import {
-  type BankCall,
-  changeBy,
-  limitsOf,
-  openBankOf,
-  type ReadCall,
-  type TransferCall,
-} from '../analysis/open-bank/calls.js';
+import { accountSumsOf, acknowledgedBalance, surplusOf } from '../analysis/open-bank/account-sums.js';
+import { type BankCall, limitsOf, openBankOf, type ReadCall, type TransferCall } from '../analysis/open-bank/calls.js';
 import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../analysis/open-bank/format.js';
+import { changeBy } from '../analysis/open-bank/legs.js';
 import { createPrefixSearch } from '../analysis/open-bank/prefixes.js';
 import { findMovements, type Movement, type StepAllowance } from '../analysis/open-bank/subsets.js';
 import { clientRepliesOf, isDefiniteErrorReply } from '../analysis/replies.js';
@@ -63,7 +57,7 @@ export function explainBankAnomaly(history: History): Diagnosis | undefined {
   if (mistakes === undefined) return explainWithoutCause(history, first);
   const effects = mistakes.flatMap((mistake) => mistake.effects);
   const expected = read.balances.flatMap(([account, balance]): [string, number][] => {
-    const error = sum(effects.map(({ from = '', to = '', amount }) => changeBy({ from, to, amount }, account)));
+    const error = sum(effects.map((effect) => changeBy(effect, account)));
     return error === 0 ? [] : [[account, balance - error]];
   });
   const accounts = expected.map(([account]) => account);
@@ -104,7 +98,7 @@ function explainWithoutCause(history: History, call: BankCall): Explanation {
   );
   const accounts = wrong.map(({ account }) => account);
   const related = openBankOf(history).transfers.filter(
-    ({ invoke, from, to }) => invoke < call.end && (accounts.includes(from) || accounts.includes(to)),
+    ({ invoke, legs }) => invoke < call.end && legs.some(({ account }) => accounts.includes(account)),
   );
   const open = related.filter(({ end }) => end > call.invoke).length;
   const others = open === 0 ? '' : ` The ${pluralize(open, 'transfer')} in progress cannot account for this result.`;
@@ -142,8 +136,8 @@ function findMissingBefore({ history, read, allowance }: Anomaly, event: number)
   return undefined;
 }
 
-function reverse({ from, to, amount }: TransferCall): Movement {
-  return { from: to, to: from, amount };
+function reverse({ legs }: Movement): Movement {
+  return { legs: legs.map(({ account, change }) => ({ account, change: -change })) };
 }
 
 function formatMissing(missing: readonly TransferCall[]): string {
@@ -238,7 +232,7 @@ const MISTAKE_PRICE = 1e6;
 /** Looks for the fewest mistakes in single transfers since the last good read. */
 function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
   const { history, read, base, allowance } = anomaly;
-  const { calls, transfers, initial } = openBankOf(history);
+  const { calls, transfers, hasOpenTotal } = openBankOf(history);
   const concurrent = transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
   const suspects = calls
     .filter((call): call is TransferCall => call.is !== 'read' && call.is !== 'in-doubt')
@@ -246,10 +240,14 @@ function findWrongTransfers(anomaly: Anomaly): Mistake[] | undefined {
     .sort((a, b) => a.end - b.end)
     .slice(-MAX_SUSPECTS);
   const balanceOf = (account: string) => acknowledgedBalance(accountSumsOf(history), account, read.invoke);
-  const isTotalRight = sum(read.balances.map(([, balance]) => balance)) === sum([...initial.values()]);
-  const candidates = isTotalRight
-    ? suspects.flatMap((transfer) => wholeTransferMistakes(anomaly, transfer))
-    : [true, false].flatMap((isOverwritten) => suspects.flatMap((one) => legMistakes(one, transfers, isOverwritten)));
+  // Where deposits change the total, it does not show whether a whole transfer is wrong or only a leg.
+  const isTotalRight = !hasOpenTotal && surplusOf(history, read) === 0;
+  const candidates = [
+    ...(isTotalRight || hasOpenTotal ? suspects.flatMap((transfer) => wholeTransferMistakes(anomaly, transfer)) : []),
+    ...(isTotalRight ? [] : [true, false]).flatMap((isOverwritten) =>
+      suspects.flatMap((one) => legMistakes(one, transfers, isOverwritten)),
+    ),
+  ];
   const options = candidates.map((mistake) => ({ ...mistake.effects[0], price: MISTAKE_PRICE, mistake }));
   for (let count = 1; count <= (isTotalRight ? 1 : MAX_MISTAKES); count++) {
     const maxPrice = (count + 1) * MISTAKE_PRICE - 1;
@@ -293,22 +291,20 @@ function wholeTransferMistakes({ history, read }: Anomaly, transfer: TransferCal
   return transfer.end < read.invoke ? [mistake(reverse(transfer), 'was acknowledged but lost'), twice] : [twice];
 }
 
-/** The ways to miss one side of a transfer: with a concurrent transfer that overwrites it, or without one. */
+/** The ways to miss one leg of a transfer: with a concurrent transfer that overwrites it, or without one. */
 function legMistakes(transfer: TransferCall, all: readonly TransferCall[], isOverwritten: boolean): Mistake[] {
-  if (transfer.is !== 'applied') return [];
-  const { from, to, amount, invoke, end } = transfer;
-  const legs = [
-    { leg: 'debit', account: from, effect: { to: from, amount } },
-    { leg: 'credit', account: to, effect: { from: to, amount } },
-  ];
-  return legs.flatMap(({ leg, account, effect }) => {
+  if (transfer.is !== 'applied' || transfer.requested.length < 2) return [];
+  const { requested, invoke, end } = transfer;
+  return requested.flatMap(({ account, change }) => {
+    const leg = change < 0 ? 'debit' : 'credit';
+    const effect = reverse({ legs: [{ account, change }] });
     const rival = all.findLast(
       (one) => one !== transfer && one.invoke < end && one.end > invoke && changeBy(one, account) !== 0,
     );
     if ((rival !== undefined) !== isOverwritten) return [];
     const what = `the ${leg} of ${account} by ${formatTransferCall(transfer)}`;
     const description = rival
-      ? `${what} is missing, as in a lost update: the concurrent transfer ${rival.tx} also wrote ${account}`
+      ? `${what} is missing, as in a lost update: the concurrent ${rival.name} ${rival.tx} also wrote ${account}`
       : `${what} is missing`;
     return [
       { effects: [effect], description, steps: [transfer, ...(rival ? [rival] : [])].map((one) => callStep(one)) },

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { isLinearizableByBruteForce } from '../../test/support/linearizability/brute-force.js';
+import { mergeLegs, transferLegs } from '../analysis/open-bank/legs.js';
 import { createSearchBudget } from '../core/search-budget.js';
 import { type BankOp, createBankModel } from './bank/model.js';
 import { scheduleMoves } from './general/schedule.js';
@@ -21,9 +22,12 @@ const MODELS: Record<string, { model: SequentialModel<unknown, unknown>; op: fc.
     fc.oneof(
       fc.record({
         is: fc.constant('transfer' as const),
-        from: account,
-        to: account,
-        amount,
+        legs: fc.oneof(
+          fc.tuple(account, account, amount).map((terms) => transferLegs(...terms)),
+          fc
+            .array(fc.record({ account, change: fc.integer({ min: -3, max: 3 }) }), { minLength: 1, maxLength: 4 })
+            .map(mergeLegs),
+        ),
         result: fc.constantFrom('applied' as const, 'applied' as const, 'refused' as const, 'unknown' as const),
         mayFail: fc.boolean(),
       }),

@@ -19,10 +19,11 @@ export const moneyConservation: Checker = {
   name: 'money-conservation',
   says: 'no money is created or lost: every balance follows from the initial balances and the transfers',
   rules: safetyRules({
-    'read-total': 'every read of all accounts returns the same total',
+    'read-total': 'every read of all accounts returns the same total, apart from deposits and withdrawals',
     'negative-balance': 'no read returns a negative balance, unless the configuration allows it',
     'unknown-account': 'a read lists only existing accounts, and has a balance for each one that it lists',
-    'impossible-transfer': 'an applied transfer moves a positive integer amount between existing accounts',
+    'impossible-transfer':
+      'an applied transfer moves a positive integer amount between existing accounts, and the legs of a post add up to zero',
     overdraft: 'no transfer takes more than its source account holds',
     balance: 'every returned or reported balance follows from the known transfers',
     refusal: 'a transfer is refused only if its source account holds less than the amount',

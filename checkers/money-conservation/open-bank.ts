@@ -1,54 +1,48 @@
-import { BANK_LEVELS, bankLevelOf } from '../../src/history/bank-consistency.js';
+import { BANK_LEVELS, type BankLevel, declaredLevelOf, hasAccountPerNode } from '../../src/history/bank-consistency.js';
+import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { hasEndedUnsettled } from '../analysis/final-reads.js';
-import { accountSumsOf, findUnreachableBalance } from '../analysis/open-bank/account-sums.js';
-import { type BankCall, limitsOf, openBankOf, type ReadCall } from '../analysis/open-bank/calls.js';
+import {
+  type AccountSums,
+  accountSumsOf,
+  currentTotalRange,
+  findUnreachableBalance,
+  sagaSumsOf,
+  surplusOf,
+  totalRangeAt,
+} from '../analysis/open-bank/account-sums.js';
+import {
+  type BankCall,
+  isUnbalanced,
+  openBankOf,
+  type ReadCall,
+  refuteLimits,
+  type TransferCall,
+} from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
-import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
+import { describeFinalError, finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatBalanceList, formatCallResult } from '../analysis/open-bank/format.js';
-import { matchAnyPrefix, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
+import { debitsOf, totalChangeBy } from '../analysis/open-bank/legs.js';
+import { createPrefixSearch, matchAnyPrefix, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
-import type { MoneyContext } from './context.js';
-import { checkReadTotals } from './read-total.js';
+import { createMoneyContext, type MoneyContext } from './context.js';
+import { checkReadTotals, formatTotals } from './read-total.js';
 
 /**
- * Checks `system: bank` both ways: the totals of its reads, and each balance against the requested transfers. How new a
- * read must be is left to other checkers, except that the final reads must include every acknowledged transfer.
+ * Checks a bank both ways: the totals of its reads, and each balance against the requested transfers. How new a read must be is
+ * left to other checkers, except that the final reads must include every acknowledged transfer.
  */
 export function checkOpenBankMoney(bank: MoneyContext): void {
   const { history } = bank;
-  const { initial, calls, observations, impossible, finalReads } = openBankOf(history);
-  const level = bankLevelOf(history.header.config);
-  const { hasOneOrder } = BANK_LEVELS[level];
-  // Without one order, replicas may overdraw an account between them, and a credit may lag behind its debit.
-  const hasReplicas = history.header.spec.transit === undefined;
-  const mayOverdraw = (!hasOneOrder && hasReplicas) || history.header.config.negativeBalances === true;
-  const finalRows = new Set(hasEndedUnsettled(history) ? [] : finalReads.map(({ end }) => end));
-  checkReadTotals(bank, { initial, mayOverdraw, isAtomic: (row) => hasOneOrder || finalRows.has(row) });
-  for (const transfer of impossible) {
-    const summary = `${formatCallResult(transfer)}. A transfer must move a positive amount between existing accounts.`;
-    bank.violation('impossible-transfer', summary, callStep(transfer));
-  }
-  for (const call of calls) if (call.is === 'applied') checkFunds(bank, call);
-
-  // The search for a linearization covers the prefixes, and more.
-  const needsSearch = hasOneOrder && level !== 'linearizable' && !areStampsConfirmed(history);
-  const matchPrefix = needsSearch ? matchAnyPrefix(history) : undefined;
-  const total = sum([...initial.values()]);
-  for (const call of observations) {
-    if (!checkReachable(bank, call, mayOverdraw)) continue;
-    // A wrong total has been reported already.
-    if (call.is === 'read' && call.isFull && sum(call.balances.map(([, balance]) => balance)) !== total) continue;
-    const match = matchPrefix?.(call).is;
-    if (match === 'undecided') bank.unjudged('balance', 'budget', TOO_MANY_DOUBTS);
-    if (match !== 'none') continue;
-    bank.lazyViolation(ruleFor(call), () => [
-      `${formatCallResult(call)}, but the bank never had such a state. At the level ${level}, a result may be stale, but it must reflect a prefix of the transfers.`,
-      callStep(call),
-    ]);
-  }
-  checkFinalReads(bank, level === 'linearizable');
+  const { calls } = openBankOf(history);
+  const level = declaredLevelOf(history.header);
+  checkAtLevel(bank, level);
+  const mayBeSaga = level === undefined || (level !== 'saga' && !BANK_LEVELS[level].hasOneOrder);
+  if (mayBeSaga && listViolatedRules(bank).some((rule) => rule !== 'refusal') && fitsSaga(history))
+    bank.warn(
+      'the results fit the level saga. If a transfer takes effect in steps, which are undone if it fails, set "config: {consistency: saga}"',
+    );
   const countOf = (kind: BankCall['is']) => calls.filter(({ is }) => is === kind).length;
   Object.assign(bank.counts, {
     transfers: countOf('applied'),
@@ -58,39 +52,119 @@ export function checkOpenBankMoney(bank: MoneyContext): void {
   bank.counts['in doubt'] = countOf('in-doubt');
 }
 
+const listViolatedRules = (bank: MoneyContext) => bank.done({}).violations.map(({ rule }) => rule);
+
+function fitsSaga(history: History): boolean {
+  const trial = createMoneyContext(history, []);
+  checkAtLevel(trial, 'saga');
+  return listViolatedRules(trial).length === 0;
+}
+
+function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
+  const { history } = bank;
+  const { initial, calls, observations, impossible, finalReads } = openBankOf(history);
+  const hasOneOrder = level !== undefined && BANK_LEVELS[level].hasOneOrder;
+  const sums = level === 'saga' ? sagaSumsOf(history) : accountSumsOf(history);
+  const mayOverdraw = createOverdraftTest(history, level);
+  const finalRows = new Set(hasEndedUnsettled(history) ? [] : finalReads.map(({ end }) => end));
+  function totalsOf(read: Pick<ReadCall, 'invoke' | 'end'>) {
+    if (finalRows.has(read.end)) return currentTotalRange(history, read);
+    // At the weak levels, a credit may lag behind its debit.
+    return hasOneOrder || level === undefined ? totalRangeAt(history, read.end) : undefined;
+  }
+  checkReadTotals(bank, { initial, mayOverdraw, totalsOf });
+  for (const transfer of impossible) {
+    const why = isUnbalanced(transfer)
+      ? `Its legs add up to ${totalChangeBy(transfer)}, and must add up to 0`
+      : 'A transfer must move a positive amount between existing accounts';
+    bank.violation('impossible-transfer', `${formatCallResult(transfer)}. ${why}.`, callStep(transfer));
+  }
+  for (const call of calls) if (call.is === 'applied') checkFunds(bank, sums, call);
+
+  // The search for a linearization covers the prefixes, and more.
+  const needsSearch = hasOneOrder && level !== 'linearizable' && !areStampsConfirmed(history);
+  const matchPrefix = needsSearch ? matchAnyPrefix(history) : undefined;
+  for (const call of observations) {
+    // Any step of a saga may reject it, for reasons of its own.
+    if ((call.is === 'refused' && level === 'saga') || !checkReachable(bank, sums, call, mayOverdraw)) continue;
+    // A wrong total has been reported already.
+    if (matchPrefix === undefined || isIncomplete(call, initial.size) || surplusOf(history, call) !== 0) continue;
+    const match = matchPrefix(call).is;
+    if (match === 'undecided') bank.unjudged('balance', 'budget', TOO_MANY_DOUBTS);
+    if (match !== 'none') continue;
+    bank.lazyViolation(ruleFor(call), () => [
+      `${formatCallResult(call)}, but the bank never had such a state. At the level ${level}, a result may be stale, but it must reflect a prefix of the transfers.`,
+      callStep(call),
+    ]);
+  }
+  checkFinalReads(bank, level === 'linearizable');
+}
+
 const ruleFor = ({ is }: BankCall) => (is === 'read' ? 'balance' : 'refusal');
 
+const isIncomplete = (call: BankCall, accounts: number) =>
+  call.is === 'read' && call.isFull && call.balances.length < accounts;
+
+function createOverdraftTest(history: History, level: BankLevel | undefined): (account: string) => boolean {
+  const { header } = history;
+  if (header.config.negativeBalances === true) return () => true;
+  if (level === 'saga') {
+    // A post that fails may take back a credit that has been spent.
+    const undone = openBankOf(history).calls.flatMap((call) =>
+      call.is !== 'read' && call.is !== 'applied' && call.kind === 'post' ? call.requested : [],
+    );
+    const credited = new Set(undone.filter(({ change }) => change > 0).map(({ account }) => account));
+    return (account) => credited.has(account);
+  }
+  // Without one order, replicas may overdraw an account between them.
+  const hasReplicas = header.spec.transit === undefined && !hasAccountPerNode(header);
+  return () => level !== undefined && !BANK_LEVELS[level].hasOneOrder && hasReplicas;
+}
+
 /** Whatever the level, a transfer needs funds that at least some replica could have seen. */
-function checkFunds(bank: MoneyContext, transfer: Exclude<BankCall, ReadCall>): void {
-  const { history } = bank;
-  const { from, amount, end } = transfer;
-  const most = history.header.accounts[from] + accountSumsOf(history).requested.sum(from, end).credits;
-  if (most >= amount || history.header.config.negativeBalances === true) return;
-  const summary = `${formatCallResult(transfer)}, but ${from} held at most ${most}.`;
-  bank.violation('overdraft', summary, callStep(transfer));
+function checkFunds(bank: MoneyContext, { requested }: AccountSums, transfer: TransferCall): void {
+  const { accounts, config } = bank.history.header;
+  if (config.negativeBalances === true) return;
+  for (const { account, needs } of transfer.legs) {
+    const most = needs > 0 ? accounts[account] + requested.sum(account, transfer.end).credits : Infinity;
+    if (most >= needs) continue;
+    const summary = `${formatCallResult(transfer)}, but ${account} held at most ${most}.`;
+    return bank.violation('overdraft', summary, callStep(transfer));
+  }
 }
 
 /** Returns false if it has reported the observation. */
-function checkReachable(bank: MoneyContext, call: BankCall, mayOverdraw: boolean): boolean {
+function checkReachable(
+  bank: MoneyContext,
+  sums: AccountSums,
+  call: BankCall,
+  mayOverdraw: (account: string) => boolean,
+): boolean {
   const report = (rule: string, accounts: string[], problem: string) => {
     bank.lazyViolation(rule, () => [`${formatCallResult(call, accounts)}${problem}.`, callStep(call)]);
     return false;
   };
   if (call.is === 'refused' && bank.history.header.config.negativeBalances === true)
     return report('refusal', [], ', but the configuration allows negative balances');
-  for (const limit of limitsOf(call)) {
-    const { account, max } = limit;
-    if (call.is === 'read' && !call.isFull && max < 0 && !mayOverdraw)
+  if (call.is === 'refused' && debitsOf(call).length === 0) return report('refusal', [], ', but it needs no funds');
+  if (call.is === 'read' && !call.isFull) {
+    const [[account, balance]] = call.balances;
+    if (balance < 0 && !mayOverdraw(account))
       return report('negative-balance', [account], '. Negative balances are not allowed');
-    const expected = findUnreachableBalance(accountSumsOf(bank.history), limit, call.end);
-    if (expected !== undefined)
-      return report(
-        ruleFor(call),
-        [account],
-        `, but by the transfers so far, the balance of ${account} was ${expected}`,
-      );
   }
-  return true;
+  const reasons = refuteLimits(call, (limit) => {
+    const expected = findUnreachableBalance(sums, limit, call.end);
+    return expected === undefined
+      ? undefined
+      : { account: limit.account, clause: `the balance of ${limit.account} was ${expected}` };
+  });
+  if (reasons.length === 0) return true;
+  const accounts = reasons.map(({ account }) => account);
+  return report(
+    ruleFor(call),
+    accounts,
+    `, but by the transfers so far, ${reasons.map(({ clause }) => clause).join(', and ')}`,
+  );
 }
 
 function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
@@ -108,7 +182,8 @@ function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
 
 /** Without a read of all accounts, the harness reads each in several passes. If they agree, they show one state. */
 function checkFinalTotal(bank: MoneyContext): void {
-  const { finalReads, initial } = openBankOf(bank.history);
+  const { history } = bank;
+  const { finalReads, initial } = openBankOf(history);
   const byAccount = [...groupByKey(finalReads, ({ balances }) => balances[0][0]).values()];
   const isStable = (reads: ReadCall[]) =>
     reads.length > 1 && new Set(reads.map(({ balances }) => balances[0][1])).size === 1;
@@ -120,11 +195,15 @@ function checkFinalTotal(bank: MoneyContext): void {
     );
   const balances = byAccount.map(([read]) => read.balances[0]);
   const total = sum(balances.map(([, balance]) => balance));
-  const expected = sum([...initial.values()]);
-  if (total === expected) return;
-  bank.violation(
-    'read-total',
-    `the final balances ${formatBalanceList(balances)} add up to ${total}, but the total must be ${expected}.`,
-    callStep(finalReads.at(-1)!),
-  );
+  const joint = { ...finalReads[0], balances, end: finalReads.at(-1)!.end };
+  const [min, max] = currentTotalRange(history, joint);
+  if (total < min || total > max) {
+    const summary = `the final balances ${formatBalanceList(balances)} add up to ${total}, but the total must be ${formatTotals(min, max)}.`;
+    return bank.violation('read-total', summary, callStep(finalReads.at(-1)!));
+  }
+  // Each balance may fit on its own, although a transfer in doubt was applied only in part.
+  if (finalBankStateOf(history).errors.length > 0) return;
+  const search = createPrefixSearch(history);
+  if (search.find(joint, search.acknowledgedBefore(joint.invoke)).is === 'none')
+    bank.violation('balance', describeFinalError(history, joint, ''), callStep(finalReads.at(-1)!));
 }

@@ -1,4 +1,5 @@
 import { sum } from '../../src/support/numbers.js';
+import { isReadOfAll } from '../analysis/open-bank/calls.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type Explanation, nameLikelyCause, step } from '../core/findings.js';
 import type { MoneyContext } from './context.js';
@@ -6,9 +7,9 @@ import type { MoneyContext } from './context.js';
 /** What is known about a bank that Touchstone ran. An imported log has only its configuration and its reads. */
 interface KnownBank {
   initial: ReadonlyMap<string, number>;
-  mayOverdraw: boolean;
-  /** Whether the read that completed at this event must have the right total. */
-  isAtomic(row: number): boolean;
+  mayOverdraw(account: string): boolean;
+  /** Returns the totals that a read may have, or undefined if it may show parts of transfers. */
+  totalsOf(read: { invoke: number; end: number }): [min: number, max: number] | undefined;
 }
 
 /**
@@ -22,7 +23,7 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
   const reads: number[] = [];
   for (let i = 0; i < operations.count; i++) {
     const { do: what, from, to } = operations.args(i);
-    if (what === spec.totals!.read && operations.ending[i] === ENDED_OK) reads.push(i);
+    if (isReadOfAll(spec, what) && operations.ending[i] === ENDED_OK) reads.push(i);
     if (what !== spec.totals!.transfer) continue;
     bank.count('transfers');
     accounts.add(String(from)).add(String(to));
@@ -35,9 +36,12 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
   if (known !== undefined) accounts.clear();
   for (const [account] of known?.initial ?? first?.balances ?? []) accounts.add(account);
   for (const read of all) {
-    checkAccounts(bank, read, accounts, known?.mayOverdraw ?? config.negativeBalances === true);
+    checkAccounts(bank, read, accounts, known?.mayOverdraw ?? (() => config.negativeBalances === true));
     if (known !== undefined && !checkComplete(bank, read, accounts)) continue;
-    if (known?.isAtomic(read.row) ?? true) checkTotal(bank, read, total, isKnown ? undefined : first);
+    const range = known === undefined ? [total, total] : known.totalsOf({ invoke: read.invoke, end: read.row });
+    if (range === undefined) continue;
+    if (range[0] === total && range[1] === total) checkTotal(bank, read, total, isKnown ? undefined : first);
+    else checkOpenTotal(bank, read, range);
   }
   Object.assign(bank.counts, { balances: all.length, accounts: accounts.size });
 }
@@ -55,12 +59,16 @@ function checkAccounts(
   { violation }: MoneyContext,
   { row, client, balances }: Read,
   accounts: ReadonlySet<string>,
-  allowNegative: boolean,
+  mayOverdraw: KnownBank['mayOverdraw'],
 ) {
   const checks: [rule: string, why: string, isWrong: (account: string, balance: number | null) => boolean][] = [
     ['unknown-account', 'No such account exists.', (account) => !accounts.has(account)],
     ['unknown-account', 'Expected a number.', (_, balance) => balance === null],
-    ['negative-balance', 'Negative balances are not allowed.', (_, balance) => !allowNegative && Number(balance) < 0],
+    [
+      'negative-balance',
+      'Negative balances are not allowed.',
+      (account, balance) => Number(balance) < 0 && !mayOverdraw(account),
+    ],
   ];
   for (const [rule, why, isWrong] of checks) {
     const [account, balance] = balances.find((one) => isWrong(...one)) ?? [];
@@ -78,6 +86,19 @@ function checkComplete({ violation }: MoneyContext, { row, client, balances }: R
   const summary = `${client}'s read has no balance for account ${missing}. A read must list every account.`;
   violation('read-total', summary, step(`${client} reads ${listed.size} of ${accounts.size} accounts`, row));
   return false;
+}
+
+function checkOpenTotal(bank: MoneyContext, { client, total, row }: Read, [min, max]: readonly number[]): void {
+  if (total >= min && total <= max) return;
+  bank.violation(
+    'read-total',
+    `${client} read a total of ${total} across all accounts. With the deposits and withdrawals so far, it must be ${formatTotals(min, max)}.`,
+    step(`${client} reads a total of ${total}`, row),
+  );
+}
+
+export function formatTotals(min: number, max: number): string {
+  return min === max ? String(min) : `between ${min} and ${max}`;
 }
 
 function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read | undefined): void {
@@ -118,7 +139,9 @@ function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: num
   );
   if (suspects.length === 0 || suspects.length > MAX_SUSPECTS) return undefined;
   const lastEnd = Math.max(read.row, ...suspects.map((i) => end[i]));
-  const next = all.find((i) => invoke[i] > lastEnd && ending[i] === ENDED_OK && args(i).do === totals.read);
+  const next = all.find(
+    (i) => invoke[i] > lastEnd && ending[i] === ENDED_OK && isReadOfAll(history.header.spec, args(i).do),
+  );
   if (next === undefined || readOf(operations, next).total !== read.total - surplus) return undefined;
   const legOf = (i: number) => `account ${args(i).from} → ${args(i).to}`;
   const amount = Math.abs(surplus);

@@ -9,8 +9,9 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { type BankCall, changeBy, openBankOf, type TransferCall } from '../analysis/open-bank/calls.js';
+import { type BankCall, openBankOf, type TransferCall } from '../analysis/open-bank/calls.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
+import { isUncovered } from '../analysis/open-bank/legs.js';
 import type { Diagnosis } from '../core/findings.js';
 import { searchAnyModel } from '../linearizability/general/search.js';
 import type { PartitionSearch } from '../linearizability/partition.js';
@@ -52,9 +53,9 @@ export function findSessionOrder(history: History, limits: SearchLimits): Diagno
     step(state, op) {
       if (listOverdue(state, op).length > 0) return [];
       if (op === 'end') return [state];
-      if (!mayOverdraw && state.balances[op.from] < op.amount) return [];
+      if (!mayOverdraw && op.legs.some((leg) => isUncovered(leg, state.balances[leg.account]))) return [];
       const balances = { ...state.balances };
-      for (const account of [op.from, op.to]) balances[account] += changeBy(op, account);
+      for (const { account, change } of op.legs) balances[account] += change;
       return [advance({ ...state, balances }, op)];
     },
   };

@@ -30,9 +30,10 @@ export function hasConcurrentConflict({ count, first, key, micro, invoked, compl
 
 export function hasConcurrentBankConflict({ calls }: OpenBank): boolean {
   const uses = calls.flatMap((call) => {
-    const accounts = call.is === 'read' ? call.balances.map(([account]) => account) : new Set([call.from, call.to]);
+    const accounts =
+      call.is === 'read' ? call.balances.map(([account]) => account) : call.legs.map(({ account }) => account);
     const isWrite = call.is === 'applied' || call.is === 'in-doubt';
-    return [...accounts].map((account): KeyUse => [account, isWrite, call.invoke, call.end]);
+    return accounts.map((account): KeyUse => [account, isWrite, call.invoke, call.end]);
   });
   return hasOverlap(uses);
 }

@@ -4,10 +4,10 @@
  * real time. A violation must hold whatever the order. Only the final reads always come last.
  */
 
-import { bankLevelOf } from '../../src/history/bank-consistency.js';
+import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
-import { accountSumsOf, findUnreachableBalance } from '../analysis/open-bank/account-sums.js';
-import { type BankCall, limitsOf, listReadsOfTransfers, openBankOf, surplusOf } from '../analysis/open-bank/calls.js';
+import { accountSumsOf, findUnreachableBalance, surplusOf, totalRangeAt } from '../analysis/open-bank/account-sums.js';
+import { type BankCall, listReadsOfTransfers, openBankOf, refuteLimits } from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed, bankEvidenceOf } from '../analysis/open-bank/evidence.js';
 import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
@@ -57,7 +57,7 @@ export function checkOpenBankIsolation(
     isTimeUp: timeLimit?.isOver,
   };
   let result = refutation ?? findSerialOrder(history, limits);
-  if (result === 'found' && bankLevelOf(history.header.config) === 'sequential')
+  if (result === 'found' && declaredLevelOf(history.header) === 'sequential')
     result = findSessionOrder(history, limits);
   if (result === 'undecided')
     findings.unjudged(RULE, 'budget', 'the search neither found a serial order of the results nor ruled one out');
@@ -78,7 +78,7 @@ function findImpossibleResult(history: History): Diagnosis | undefined {
   const [error] = finalBankStateOf(history).errors;
   if (error !== undefined) {
     // Money that stays missing is a matter for money-conservation.
-    const isConsequence = surplusOf(bank, error.read) !== 0;
+    const isConsequence = surplusOf(history, error.read) !== 0;
     const text = `no serial order explains the results: ${error.summary}`;
     if (isConsequence) return [{ text, isConsequence }, callStep(error.read)];
     const [, ...steps] = explainBankAnomaly(history) ?? [text];
@@ -87,12 +87,12 @@ function findImpossibleResult(history: History): Diagnosis | undefined {
   }
   const mayOverdraw = history.header.config.negativeBalances === true;
   const isImpossible = (call: BankCall) =>
-    surplusOf(bank, call) !== 0 ||
-    limitsOf(call).some(
-      (limit) =>
-        (limit.max < 0 && !mayOverdraw) ||
-        findUnreachableBalance(accountSumsOf(history), limit, history.length) !== undefined,
-    );
+    surplusOf(history, call, totalRangeAt(history, history.length)) !== 0 ||
+    refuteLimits(call, (limit) =>
+      limit.max < 0 && !mayOverdraw
+        ? 'negative'
+        : findUnreachableBalance(accountSumsOf(history), limit, history.length),
+    ).length > 0;
   const call = bank.observations.find(isImpossible);
   return call && [`${formatCallResult(call)}. No serial order of the transfers gives that result.`, callStep(call)];
 }

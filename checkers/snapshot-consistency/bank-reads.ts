@@ -1,11 +1,12 @@
 /**
  * In a bank without snapshot messages, a read of all accounts is the snapshot. It may be old, but it must be a consistent cut:
- * it has both sides of a transfer or neither. If transfers have one order, it also has those that completed before one that it has.
+ * it has all legs of a transfer or none. If transfers have one order, it also has those that completed before one that it has.
  */
 
-import { BANK_LEVELS, bankLevelOf } from '../../src/history/bank-consistency.js';
+import { declaredLevelOf } from '../../src/history/bank-consistency.js';
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { surplusOf } from '../analysis/open-bank/account-sums.js';
 import {
   isOpenBank,
   limitsOf,
@@ -13,11 +14,11 @@ import {
   type OpenBank,
   openBankOf,
   type ReadCall,
-  surplusOf,
 } from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
 import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
+import { hasOneOrder } from '../analysis/open-bank/one-order.js';
 import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
 import { findMovements } from '../analysis/open-bank/subsets.js';
 import type { Findings, TimeBudget } from '../core/checker.js';
@@ -39,7 +40,7 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
   const match = createCutMatcher(bank, timeLimit);
   for (const read of bank.observations) {
     if (read.is !== 'read' || !read.isFull) continue;
-    const result = read.balances.length < bank.initial.size || surplusOf(bank, read) !== 0 ? 'none' : match(read);
+    const result = read.balances.length < bank.initial.size || surplusOf(history, read) !== 0 ? 'none' : match(read);
     if (result === 'none') findings.lazyViolation(RULE, () => explainTornRead(bank, read));
     if (result === 'undecided') findings.unjudged(RULE, 'budget', TOO_MANY_DOUBTS);
   }
@@ -57,14 +58,14 @@ function createCutMatcher(
   { history, initial, transfers }: OpenBank,
   timeLimit?: TimeBudget,
 ): (read: ReadCall) => PrefixMatch['is'] {
-  const level = bankLevelOf(history.header.config);
+  const level = declaredLevelOf(history.header);
   if (areStampsConfirmed(history) || (level === 'linearizable' && isLinearizableBank(history, timeLimit)))
     return () => 'found';
   const matchPrefix = matchAnyPrefix(history);
   const allowance = { steps: SUBSET_STEPS };
   return (read) => {
     const { is } = matchPrefix(read);
-    if (is === 'found' || BANK_LEVELS[level].hasOneOrder) return is;
+    if (is === 'found' || hasOneOrder(history)) return is;
     const requested = transfers.filter(({ invoke }) => invoke < read.end);
     const subset = findMovements(limitsOf(read), (account) => initial.get(account)!, requested, allowance);
     return typeof subset === 'string' ? subset : 'found';
@@ -88,7 +89,8 @@ function explainTornRead(bank: OpenBank, read: ReadCall): Diagnosis {
 
 function describeTear(bank: OpenBank, read: ReadCall): string {
   if (read.balances.length < bank.initial.size) return `A snapshot must have all ${bank.initial.size} accounts`;
-  const surplus = surplusOf(bank, read);
+  const surplus = surplusOf(bank.history, read);
+  if (surplus === 0 && bank.hasOpenTotal) return 'The accounts never had these balances at the same time';
   if (surplus === 0) return 'The total is right, but the accounts never had these balances at the same time';
   return `The total is ${Math.abs(surplus)} too ${surplus > 0 ? 'high' : 'low'}, so the read is not a consistent cut`;
 }

@@ -138,6 +138,8 @@ export interface SystemSpec {
   open?: boolean;
   /** If true, the nodes of an open system may send each other only the message types in `messages`. */
   listsAllMessages?: boolean;
+  /** If true, a bank whose configuration names no `consistency` has no level. Otherwise it is linearizable. */
+  hasNoDefaultLevel?: boolean;
   /**
    * If true, the nodes of this open system are written for Maelstrom. They get its IDs, `init` and services, and nothing
    * that it would not send.

@@ -1,8 +1,11 @@
+import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
+import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { hasSubsetSum } from '../../../src/support/subset-sum.js';
 import { oncePerHistory } from '../once-per-history.js';
-import { type BalanceLimit, changeBy, openBankOf, type TransferCall } from './calls.js';
+import { type BalanceLimit, type BankCall, openBankOf, type TransferCall } from './calls.js';
+import { changeBy, mergeLegs, totalChangeBy } from './legs.js';
 
 /** The total effect of some transfers on one account. */
 export interface AccountSum {
@@ -17,33 +20,83 @@ export function addToSum({ count, credits, debits }: AccountSum, change: number)
   return { count: count + 1, credits: credits + Math.max(0, change), debits: debits + Math.max(0, -change) };
 }
 
+/** The total is summed like an account, which deposits and withdrawals change. */
+const TOTAL = Symbol('total');
+
+type Subject = string | typeof TOTAL;
+
 /** Returns a function that sums, in O(log n), the transfers of an account whose `time` is before an event. */
 function indexByAccount(transfers: readonly TransferCall[], time: 'invoke' | 'end') {
-  const accounts = new Map<string, { times: number[]; sums: AccountSum[]; transfers: TransferCall[] }>();
-  const entryOf = (account: string) =>
+  const accounts = new Map<Subject, { times: number[]; sums: AccountSum[]; transfers: TransferCall[] }>();
+  const entryOf = (account: Subject) =>
     getOrCreate(accounts, account, () => ({ times: [], sums: [EMPTY_SUM], transfers: [] }));
-  for (const transfer of transfers.filter((one) => one[time] < Infinity).sort((a, b) => a[time] - b[time])) {
-    for (const account of transfer.from === transfer.to ? [] : [transfer.from, transfer.to]) {
-      const entry = entryOf(account);
-      entry.times.push(transfer[time]);
-      entry.sums.push(addToSum(entry.sums.at(-1)!, changeBy(transfer, account)));
-      entry.transfers.push(transfer);
-    }
+  function add(transfer: TransferCall, account: Subject, change: number): void {
+    if (change === 0) return;
+    const entry = entryOf(account);
+    entry.times.push(transfer[time]);
+    entry.sums.push(addToSum(entry.sums.at(-1)!, change));
+    entry.transfers.push(transfer);
   }
-  const countBefore = (account: string, event: number) => firstAbove(entryOf(account).times, event - 1);
+  for (const transfer of transfers.filter((one) => one[time] < Infinity).sort((a, b) => a[time] - b[time])) {
+    for (const { account, change } of transfer.legs) add(transfer, account, change);
+    add(transfer, TOTAL, totalChangeBy(transfer));
+  }
+  const countBefore = (account: Subject, event: number) => firstAbove(entryOf(account).times, event - 1);
   return {
-    sum: (account: string, event: number) => entryOf(account).sums[countBefore(account, event)],
+    sum: (account: Subject, event: number) => entryOf(account).sums[countBefore(account, event)],
     list: (account: string, event: number) => entryOf(account).transfers.slice(0, countBefore(account, event)),
   };
 }
 
 /** The transfers that were requested, and those that were acknowledged, before an event. */
-export const accountSumsOf = oncePerHistory((history) => {
+const wholeSumsOf = oncePerHistory((history) => {
   const { transfers } = openBankOf(history);
   return { history, requested: indexByAccount(transfers, 'invoke'), acknowledged: indexByAccount(transfers, 'end') };
 });
 
-export type AccountSums = ReturnType<typeof accountSumsOf>;
+export type AccountSums = ReturnType<typeof wholeSumsOf>;
+
+/** A saga takes one step at a time and undoes them if it fails, so each step of any request may be visible on its own. */
+export const sagaSumsOf = oncePerHistory((history): AccountSums => {
+  const steps = openBankOf(history).calls.flatMap((call) => {
+    if (call.is === 'read') return [];
+    // The credit is the last step of a transfer, so one that failed has made none.
+    const isUndone = call.is === 'failed' || call.is === 'refused';
+    const taken = call.requested.filter(({ change }) => !isUndone || call.kind === 'post' || change < 0);
+    return taken.map((step) => ({ ...call, legs: mergeLegs([step]) }));
+  });
+  return { ...wholeSumsOf(history), requested: indexByAccount(steps, 'invoke') };
+});
+
+/** Returns the sums for the bank's level. */
+export function accountSumsOf(history: History): AccountSums {
+  return declaredLevelOf(history.header) === 'saga' ? sagaSumsOf(history) : wholeSumsOf(history);
+}
+
+/** Returns the lowest and the highest total that the deposits and withdrawals requested before an event allow. */
+export function totalRangeAt(history: History, event: number): [min: number, max: number] {
+  const { credits, debits } = wholeSumsOf(history).requested.sum(TOTAL, event);
+  return [initialTotalOf(history) - debits, initialTotalOf(history) + credits];
+}
+
+/** The same for a read that must reflect everything that was acknowledged before it began. */
+export function currentTotalRange(
+  history: History,
+  { invoke, end }: Pick<BankCall, 'invoke' | 'end'>,
+): [number, number] {
+  const [min, max] = totalRangeAt(history, end);
+  const { credits, debits } = wholeSumsOf(history).acknowledged.sum(TOTAL, invoke);
+  return [min + credits, max - debits];
+}
+
+const initialTotalOf = oncePerHistory(({ header }) => Object.values(header.accounts).reduce((a, b) => a + b, 0));
+
+/** Returns by how much the total of a read of every account is above the range, or below it. It is 0 for any other call. */
+export function surplusOf(history: History, call: BankCall, [min, max] = totalRangeAt(history, call.end)): number {
+  if (call.is !== 'read' || call.balances.length < openBankOf(history).initial.size) return 0;
+  const total = call.balances.reduce((sum, [, balance]) => sum + balance, 0);
+  return total - Math.min(max, Math.max(min, total));
+}
 
 /** Returns the initial balance plus the transfers that were acknowledged before an event. */
 export function acknowledgedBalance({ history, acknowledged }: AccountSums, account: string, event: number): number {

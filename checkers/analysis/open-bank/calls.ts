@@ -1,5 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
+import { ownNameAt } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedMembersOf } from '../asked-members.js';
@@ -8,9 +9,11 @@ import { finalReadsOf } from '../final-reads.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, lastRepliesOf, type ObservedReply } from '../replies.js';
+import { operationNoun } from '../transfer-requests.js';
+import { debitsOf, type Leg, type LegChange, mergeLegs, totalChangeBy, transferLegs } from './legs.js';
 import { type Stamps, stampsIn } from './stamps.js';
 
-/** Whether the history is of `system: bank`, or of a system that extends it. Only its replies to clients are known. */
+/** Whether the history is of `system: bank`, or of a system file with accounts. Only its replies to clients are known. */
 export function isOpenBank({ spec }: Pick<Header, 'spec'>): boolean {
   return !traitsOf(spec).prescribesProtocol && spec.totals !== undefined;
 }
@@ -28,13 +31,17 @@ interface Call {
   stamps: Stamps;
 }
 
+/** Any update: the checks treat a post, a deposit and a withdrawal as transfers with other legs. */
 export interface TransferCall extends Call {
   /** `failed`: definitely without effect. `in-doubt`: it may take effect at any later time, or never. */
   is: 'applied' | 'refused' | 'failed' | 'in-doubt';
   tx: string;
-  from: string;
-  to: string;
-  amount: number;
+  kind: 'transfer' | 'post' | 'deposit' | 'withdraw';
+  /** What reports call the operation. */
+  name: string;
+  legs: readonly Leg[];
+  /** The legs as the client listed them. Several may have the same account. */
+  requested: readonly LegChange[];
   /** The event at which the client stopped waiting, or -1. */
   timeout: number;
 }
@@ -59,7 +66,9 @@ export interface OpenBank {
   transfers: readonly TransferCall[];
   /** Reads and refusals, which show something about the balances. */
   observations: readonly BankCall[];
-  /** Applied transfers with an unknown account or an amount that is not positive. */
+  /** Whether some of them change the total. */
+  hasOpenTotal: boolean;
+  /** Applied transfers with an unknown account, an amount that is not positive, or legs that do not add up to zero. */
   impossible: readonly TransferCall[];
   /** The successful reads of the harness's last round. */
   finalReads: readonly ReadCall[];
@@ -69,24 +78,80 @@ export interface OpenBank {
 export const openBankOf = oncePerHistory((history): OpenBank => {
   const initial = new Map(Object.entries(history.header.accounts));
   const all = mergeAttempts(collectCalls(history, initial));
-  const isValid = (call: BankCall) =>
-    call.is === 'read' || (initial.has(call.from) && initial.has(call.to) && call.amount > 0);
-  const calls = all.filter(isValid);
+  const isValid = (call: BankCall) => call.is === 'read' || (isExecutable(call, initial) && !isUnbalanced(call));
+  // An unbalanced post has a clear effect, so the reads that show it need not be blamed too.
+  const mayHaveRun = (call: BankCall) => hasEffect(call) && isExecutable(call, initial);
+  const calls = all.filter((call) => isValid(call) || mayHaveRun(call));
+  const transfers = calls.filter(hasEffect);
   const lastRound = new Set(finalReadsOf(history).operations);
   return {
     history,
     initial,
     calls,
-    transfers: calls.filter((call): call is TransferCall => call.is === 'applied' || call.is === 'in-doubt'),
+    transfers,
+    hasOpenTotal: transfers.some((transfer) => totalChangeBy(transfer) !== 0),
     observations: calls.filter(({ is }) => is === 'read' || is === 'refused'),
     impossible: all.filter((call): call is TransferCall => call.is === 'applied' && !isValid(call)),
     finalReads: calls.filter((call): call is ReadCall => call.is === 'read' && lastRound.has(call.operation)),
   };
 });
 
+const hasEffect = (call: BankCall): call is TransferCall => call.is === 'applied' || call.is === 'in-doubt';
+
+function isExecutable({ kind, requested }: TransferCall, accounts: ReadonlyMap<string, number>): boolean {
+  if (requested.length === 0) return false;
+  for (const { account, change } of requested) if (!accounts.has(account) || !Number.isFinite(change)) return false;
+  return kind === 'post' || (kind === 'deposit' ? requested[0].change > 0 : requested[0].change < 0);
+}
+
+export function isUnbalanced(call: TransferCall): boolean {
+  return call.kind === 'post' && totalChangeBy(call) !== 0;
+}
+
+/** Returns the kind of update that each operation is, by its name in the checks' vocabulary. */
+export function updateKindsOf({ totals, changes = {} }: Header['spec']): ReadonlyMap<unknown, TransferCall['kind']> {
+  const kinds = new Map<unknown, TransferCall['kind']>([['send', 'transfer']]);
+  for (const kind of ['transfer', 'post', 'deposit', 'withdraw'] as const) kinds.set(kind, kind);
+  for (const [name, sign] of Object.entries(changes)) kinds.set(name, sign > 0 ? 'deposit' : 'withdraw');
+  return kinds.set(totals?.transfer ?? 'transfer', 'transfer');
+}
+
+/** Whether an operation returns all balances. */
+export function isReadOfAll({ totals }: Header['spec'], name: unknown): boolean {
+  return name === 'balances' || name === totals?.read;
+}
+
+/** `own` is the account of a request that names none. */
+function parseLegs(
+  kind: TransferCall['kind'],
+  args: Record<string, unknown>,
+  own: string,
+): Pick<TransferCall, 'legs' | 'requested'> {
+  const amount = Number(args.amount);
+  if (kind === 'transfer') {
+    const from = String(args.from ?? own);
+    const to = String(args.to);
+    const legs = transferLegs(from, to, amount);
+    return { legs, requested: from === to ? [-amount, amount].map((change) => ({ account: from, change })) : legs };
+  }
+  const listed: Record<string, unknown>[] = Array.isArray(args.legs) ? args.legs : [];
+  const requested =
+    kind === 'post'
+      ? listed.map((leg) => ({ account: String(leg?.account), change: Number(leg?.change) }))
+      : [{ account: String(args.account ?? own), change: kind === 'deposit' ? amount : -amount }];
+  return { legs: mergeLegs(requested), requested };
+}
+
+/** Returns the accounts whose versions place an update: those that it writes, or for a refusal those that it reads. */
+export function stampedAccountsOf(legs: readonly Leg[], isRefused = false): string[] {
+  return legs.filter(({ change, needs }) => needs > 0 || (change !== 0 && !isRefused)).map(({ account }) => account);
+}
+
 function collectCalls(history: History, accounts: ReadonlyMap<string, number>): BankCall[] {
   const operations = clientOperationsOf(history);
-  const { totals } = history.header.spec;
+  const { spec } = history.header;
+  const kinds = updateKindsOf(spec);
+  const onlyAccount = accounts.size === 1 ? [...accounts.keys()][0] : undefined;
   const resolveDoubt = createDoubtResolver(history);
   const calls: BankCall[] = [];
   for (let operation = 0; operation < operations.count; operation++) {
@@ -95,19 +160,32 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
     const result = operations.result(operation);
     const node = askedMembersOf(history).get(invoke) ?? lastRepliesOf(history).get(end)?.node ?? String(args.at);
     const call = { operation, client: operations.client(operation), session: operations.session[operation], node };
-    // Where each node has an account, a request need not name it.
-    const account = args.account ?? (args.do === 'balance' ? result.account : undefined);
-    if (args.do === totals!.transfer) {
-      const from = String(args.from ?? args.at);
-      const to = String(args.to);
-      const amount = Number(args.amount);
+    // Where there is one account, or each node has its own, a request need not name it.
+    const own = onlyAccount ?? String(args.at);
+    const account = args.account ?? (args.do === 'balance' ? (result.account ?? own) : undefined);
+    const kind = kinds.get(args.do);
+    const isFull = isReadOfAll(spec, args.do);
+    if (kind !== undefined) {
+      const { legs, requested } = parseLegs(kind, args, own);
       const tx = String(args.tx ?? `at event ${invoke}`);
       const known = ending === ENDED_FAIL ? { is: 'failed' as const, end, result } : outcomeIn(result, end);
       const outcome = known ?? resolveDoubt(operation);
-      const stamps = stampsIn(outcome.result, outcome.is === 'refused' ? [from] : [from, to]);
-      calls.push({ is: outcome.is, ...call, tx, from, to, amount, invoke, end: outcome.end, timeout: end, stamps });
-    } else if (ending === ENDED_OK && (args.do === totals!.read || account !== undefined)) {
-      const isFull = args.do === totals!.read;
+      const stamps = stampsIn(outcome.result, stampedAccountsOf(legs, outcome.is === 'refused'));
+      const name = operationNoun(spec.meanings === undefined ? kind : ownNameAt(history, invoke));
+      calls.push({
+        is: outcome.is,
+        ...call,
+        tx,
+        kind,
+        name,
+        legs,
+        requested,
+        invoke,
+        end: outcome.end,
+        timeout: end,
+        stamps,
+      });
+    } else if (ending === ENDED_OK && (isFull || account !== undefined)) {
       const returned: [string, unknown][] = isFull
         ? Object.entries(result.balances ?? {})
         : [[String(account), result.balance]];
@@ -184,27 +262,30 @@ function mergeAttempts(calls: BankCall[]): BankCall[] {
   });
 }
 
-/** Returns the amount by which a transfer changes an account. */
-export function changeBy({ from, to, amount }: Pick<TransferCall, 'from' | 'to' | 'amount'>, account: string): number {
-  return amount * (Number(to === account) - Number(from === account));
-}
-
 export interface BalanceLimit {
   account: string;
   min: number;
   max: number;
 }
 
-/** A read fixes each of its balances. A refusal shows that the source held less than the amount. */
+/** A read meets all its limits, one for each balance. A refusal meets at least one: some account lacked the funds. */
 export function limitsOf(call: BankCall): BalanceLimit[] {
   if (call.is === 'read') return call.balances.map(([account, balance]) => ({ account, min: balance, max: balance }));
-  return [{ account: call.from, min: -Infinity, max: call.amount - 1 }];
+  const limits = debitsOf(call).map(({ account, needs }) => ({ account, min: -Infinity, max: needs - 1 }));
+  // No balance justifies the refusal of a deposit.
+  return limits.length > 0 ? limits : [{ account: call.legs[0].account, min: -Infinity, max: -Infinity }];
 }
 
-/** Returns by how much a read of every account exceeds the initial total. It is 0 for any other call. */
-export function surplusOf({ initial }: OpenBank, call: BankCall): number {
-  if (call.is !== 'read' || call.balances.length < initial.size) return 0;
-  return call.balances.reduce((surplus, [account, balance]) => surplus + balance - initial.get(account)!, 0);
+/** `test` says why a limit cannot be met, or returns undefined. Returns the reasons that together rule the observation out, if any. */
+export function refuteLimits<Reason>(call: BankCall, test: (limit: BalanceLimit) => Reason | undefined): Reason[] {
+  const reasons: Reason[] = [];
+  for (const limit of limitsOf(call)) {
+    const reason = test(limit);
+    if (call.is === 'read' && reason !== undefined) return [reason];
+    if (call.is !== 'read' && reason === undefined) return [];
+    if (reason !== undefined) reasons.push(reason);
+  }
+  return reasons;
 }
 
 /** Returns the reads that ended after an applied transfer had begun. The others show only the initial balances. */

@@ -1,5 +1,5 @@
 import { oncePerHistory } from '../once-per-history.js';
-import { type BankCall, openBankOf } from './calls.js';
+import { type BankCall, openBankOf, stampedAccountsOf } from './calls.js';
 import { replayCalls, sortByStamps } from './reported-order.js';
 import { journalEntriesOf, stampsIn, WHOLE_BANK } from './stamps.js';
 
@@ -10,7 +10,7 @@ export const bankEvidenceOf = oncePerHistory((history) => {
     .calls.filter(({ is }) => is !== 'failed')
     .map((call): BankCall => {
       if (call.is !== 'in-doubt') return call;
-      return { ...call, stamps: stampsIn(journal.get(call.tx) ?? {}, [call.from, call.to]) };
+      return { ...call, stamps: stampsIn(journal.get(call.tx) ?? {}, stampedAccountsOf(call.legs)) };
     });
   const completed = calls.filter(({ is }) => is !== 'in-doubt');
   const hasPosition = ({ stamps }: BankCall) => stamps[0]?.[0] === WHOLE_BANK;

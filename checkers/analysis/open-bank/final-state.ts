@@ -1,4 +1,5 @@
-import { bankLevelOf } from '../../../src/history/bank-consistency.js';
+import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
+import type { History } from '../../../src/history/history.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { hasEndedUnsettled } from '../final-reads.js';
@@ -10,8 +11,8 @@ import { createPrefixSearch } from './prefixes.js';
 
 /** Compares the final reads with the acknowledged transfers and any of those in doubt. Their order does not matter. */
 export const finalBankStateOf = oncePerHistory((history) => {
-  const { finalReads, transfers } = openBankOf(history);
-  const mayBeStale = bankLevelOf(history.header.config) !== 'linearizable' && hasEndedUnsettled(history);
+  const { finalReads } = openBankOf(history);
+  const mayBeStale = declaredLevelOf(history.header) !== 'linearizable' && hasEndedUnsettled(history);
   const state = {
     /** The final reads that must reflect every acknowledged transfer. */
     reads: mayBeStale ? [] : finalReads,
@@ -25,13 +26,16 @@ export const finalBankStateOf = oncePerHistory((history) => {
     const match = search.find(read, search.acknowledgedBefore(read.invoke));
     state.isUndecided ||= match.is === 'undecided';
     if (match.is !== 'none' || !addIfAbsent(reported, String(read.balances))) continue;
-    const expectedFor = (account: string) => acknowledgedBalance(accountSumsOf(history), account, read.invoke);
-    const wrong = read.balances.filter(([account, balance]) => balance !== expectedFor(account));
-    const expected = formatBalanceList(wrong.map(([account]) => [account, expectedFor(account)]));
-    const open = transfers.filter(({ end }) => end > read.invoke).length;
-    const doubts = open === 0 ? '' : ` The difference is not explained by the ${pluralize(open, 'transfer')} in doubt.`;
-    const summary = `the final balances at ${read.node} are ${formatBalanceList(wrong)}, but the acknowledged transfers give ${expected}.${doubts}`;
-    state.errors.push({ read, summary });
+    state.errors.push({ read, summary: describeFinalError(history, read) });
   }
   return state;
 });
+
+export function describeFinalError(history: History, read: ReadCall, place = ` at ${read.node}`): string {
+  const expectedFor = (account: string) => acknowledgedBalance(accountSumsOf(history), account, read.invoke);
+  const wrong = read.balances.filter(([account, balance]) => balance !== expectedFor(account));
+  const expected = formatBalanceList(wrong.map(([account]) => [account, expectedFor(account)]));
+  const open = openBankOf(history).transfers.filter(({ end }) => end > read.invoke).length;
+  const doubts = open === 0 ? '' : ` The difference is not explained by the ${pluralize(open, 'transfer')} in doubt.`;
+  return `the final balances${place} are ${formatBalanceList(wrong)}, but the acknowledged transfers give ${expected}.${doubts}`;
+}

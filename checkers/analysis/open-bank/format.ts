@@ -1,6 +1,7 @@
 import { step } from '../../core/findings.js';
 import type { ViolationStep } from '../../core/verdict.js';
 import type { BankCall, TransferCall } from './calls.js';
+import { formatChanges, formatLegs } from './legs.js';
 import { formatStamps } from './stamps.js';
 
 const MAX_BALANCES_SHOWN = 8;
@@ -10,8 +11,8 @@ export function formatBalanceList(balances: readonly (readonly [string, number])
   return `${shown.join(', ')}${balances.length > MAX_BALANCES_SHOWN ? ', ...' : ''}`;
 }
 
-export function formatTransferCall({ tx, amount, from, to }: TransferCall): string {
-  return `transfer ${tx} (amount ${amount}, ${from} → ${to})`;
+export function formatTransferCall({ name, tx, kind, legs, requested }: TransferCall): string {
+  return `${name} ${tx} (${kind === 'post' ? formatChanges(requested) : formatLegs(legs)})`;
 }
 
 /** States a result in the past tense. For a read, it lists only `accounts` if they are given. */

@@ -1,13 +1,13 @@
-import { BANK_LEVELS, bankLevelOf } from '../../../src/history/bank-consistency.js';
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
 import { describeMissedLag } from '../sessions/lag.js';
 import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBalance } from './account-sums.js';
-import { type BankCall, changeBy, limitsOf, openBankOf, type TransferCall } from './calls.js';
+import { type BankCall, openBankOf, refuteLimits, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
+import { hasOneOrder, suggestsOneOrder } from './one-order.js';
 import { createPrefixSearch, matchAnyPrefix, type PrefixFloor, TOO_MANY_DOUBTS } from './prefixes.js';
 import { type Counter, formatStamps } from './stamps.js';
 
@@ -65,7 +65,10 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     if (rule === undefined) continue;
     const past = pastOf(call);
     const isRequired = (transfer: TransferCall) =>
-      guarantee.after.includes('applied') && scopeOf(transfer) === scopeOf(call) && transfer.end < call.invoke;
+      transfer.is === 'applied' &&
+      guarantee.after.includes('applied') &&
+      scopeOf(transfer) === scopeOf(call) &&
+      transfer.end < call.invoke;
     if (past.latest !== undefined) compared++;
     hasMoved ||= past.latest !== undefined && past.latest.node !== call.node;
     const isConfirmed = areStampsConfirmed(history);
@@ -90,17 +93,13 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   return findings.done({ [guarantee.counter]: compared });
 }
 
-function hasOneOrder({ header }: History): boolean {
-  return BANK_LEVELS[bankLevelOf(header.config)].hasOneOrder;
-}
-
 function remember(past: Past, call: BankCall, cut = 0): void {
   if (cut >= past.cut) Object.assign(past, { cut, latest: call });
   for (const [counter, value] of call.stamps)
     if (value > (past.stamps.get(counter)?.value ?? -1)) past.stamps.set(counter, { value, call });
-  if (call.is === 'read' || call.from === call.to) return;
-  for (const account of [call.from, call.to])
-    past.sums.set(account, addToSum(past.sums.get(account) ?? EMPTY_SUM, changeBy(call, account)));
+  if (call.is === 'read') return;
+  for (const { account, change } of call.legs)
+    if (change !== 0) past.sums.set(account, addToSum(past.sums.get(account) ?? EMPTY_SUM, change));
 }
 
 function findStaleStamp({ stamps }: Past, call: BankCall): Explanation | undefined {
@@ -125,27 +124,31 @@ function findMissingAmount(
   has: (transfer: TransferCall) => boolean,
 ): Explanation | undefined {
   const sums = accountSumsOf(history);
-  for (const limit of limitsOf(call)) {
-    const { account } = limit;
-    const sum = past.sums.get(account);
-    const expected = sum && findUnreachableBalance(sums, limit, call.end, { sum, has });
+  const reasons = refuteLimits(call, (limit) => {
+    const sum = past.sums.get(limit.account);
+    // Any debit may justify a refusal, also one on an account that no required transfer has changed.
+    if (sum === undefined && call.is === 'read') return undefined;
+    const expected = findUnreachableBalance(sums, limit, call.end, sum && { sum, has });
+    if (expected === undefined) return undefined;
     // A balance that is impossible anyway is not stale. money-conservation reports it.
-    if (expected === undefined || findUnreachableBalance(sums, limit, call.end) !== undefined) continue;
-    const last = sums.acknowledged.list(account, call.invoke).findLast(has)!;
-    return [
-      `${formatCallResult(call, [account])}. With the transfers that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
-      callStep(last),
-      callStep(call),
-    ];
-  }
-  return undefined;
+    const isStale = findUnreachableBalance(sums, limit, call.end) === undefined;
+    return isStale || call.is !== 'read' ? { account: limit.account, expected, isStale } : undefined;
+  });
+  const stale = reasons.find(({ isStale }) => isStale);
+  if (stale === undefined) return undefined;
+  const { account, expected } = stale;
+  const last = sums.acknowledged.list(account, call.invoke).findLast(has)!;
+  return [
+    `${formatCallResult(call, [account])}. With the transfers that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
+    callStep(last),
+    callStep(call),
+  ];
 }
 
 /** Returns a function that reports an observation which matches no prefix that is new enough. */
 function createUnmatchedReporter(findings: FindingsBuilder) {
   const { history } = findings;
   const matchStale = matchAnyPrefix(history);
-  let fitsOneOrder: boolean | undefined;
   return (rule: string, call: BankCall, latest: BankCall, { after }: FreshnessGuarantee): void => {
     const earlier =
       latest.is === 'read'
@@ -161,8 +164,7 @@ function createUnmatchedReporter(findings: FindingsBuilder) {
     }
     // Replicas that accept transfers independently may hold any subset of them, so nothing is proved. But if every
     // other result suggests a single order, the read is too suspicious for a pass.
-    fitsOneOrder ??= openBankOf(history).observations.every((one) => matchStale(one).is !== 'none');
-    if (!fitsOneOrder && after.includes('applied'))
+    if (!suggestsOneOrder(history) && after.includes('applied'))
       return findings.warn('the replicas apply transfers in different orders, so only gross omissions can be detected');
     const why = `${formatCallResult(call)} (event ${call.end}), which seems older than ${earlier}. Balances prove that only if transfers have one order; if they do, set "consistency: sequential"`;
     findings.unjudged(rule, 'ambiguous', why);

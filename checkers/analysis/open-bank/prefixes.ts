@@ -1,7 +1,8 @@
 import type { History } from '../../../src/history/history.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { accountSumsOf, acknowledgedBalance } from './account-sums.js';
-import { type BankCall, changeBy, limitsOf, openBankOf, type TransferCall } from './calls.js';
+import { type BankCall, limitsOf, openBankOf, type TransferCall } from './calls.js';
+import { changeBy } from './legs.js';
 import { findMovements } from './subsets.js';
 
 /** What a prefix must contain. */
@@ -53,7 +54,9 @@ export function createPrefixSearch(history: History) {
     const balanceOf = (account: string) =>
       included.reduce((sum, transfer) => sum + changeBy(transfer, account), acknowledgedBalance(sums, account, time));
     const optional = open.filter((transfer) => !isIncluded(transfer));
-    return findMovements(limitsOf(call), balanceOf, optional, allowance);
+    if (call.is === 'read') return findMovements(limitsOf(call), balanceOf, optional, allowance);
+    const matches = limitsOf(call).map((limit) => findMovements([limit], balanceOf, optional, allowance));
+    return matches.find(Array.isArray) ?? (matches.includes('undecided') ? 'undecided' : 'none');
   }
 
   /** Tries the cuts from `start` upwards, and then downwards. By default it therefore finds the earliest one. */

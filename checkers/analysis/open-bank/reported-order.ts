@@ -1,8 +1,9 @@
 import { getOrCreate } from '../../../src/support/collections.js';
 import { createMinHeap } from '../../../src/support/min-heap.js';
 import type { Explanation } from '../../core/findings.js';
-import type { BankCall } from './calls.js';
+import { type BankCall, limitsOf } from './calls.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
+import { isUncovered } from './legs.js';
 import { type Counter, formatStamps } from './stamps.js';
 
 /** The calls that one counter puts at the same place: a transfer, or the observations of the state after it. */
@@ -125,17 +126,21 @@ export function replayCalls(
 ) {
   const balances = new Map(initial);
   const lastTransfers = new Map<string, BankCall>();
+  function findContradiction(call: BankCall): string | undefined {
+    if (call.is === 'read') return call.balances.find(([name, value]) => balances.get(name) !== value)?.[0];
+    const short = allowsOverdraft ? undefined : call.legs.find((leg) => isUncovered(leg, balances.get(leg.account)!));
+    if (isWrite(call)) return short?.account;
+    return short === undefined ? limitsOf(call)[0].account : undefined;
+  }
   for (const call of order) {
-    const account =
-      call.is === 'read' ? call.balances.find(([name, value]) => balances.get(name) !== value)?.[0] : call.from;
-    if (account === undefined) continue;
-    const balance = balances.get(account)!;
-    if (call.is === 'read' || (allowsOverdraft || balance >= call.amount) !== isWrite(call))
-      return { call, account, balance, lastTransfer: lastTransfers.get(account) };
-    if (!isWrite(call)) continue;
-    balances.set(call.from, balance - call.amount);
-    balances.set(call.to, balances.get(call.to)! + call.amount);
-    lastTransfers.set(call.from, call).set(call.to, call);
+    const account = findContradiction(call);
+    if (account !== undefined)
+      return { call, account, balance: balances.get(account)!, lastTransfer: lastTransfers.get(account) };
+    if (call.is === 'read' || !isWrite(call)) continue;
+    for (const leg of call.legs) {
+      balances.set(leg.account, balances.get(leg.account)! + leg.change);
+      lastTransfers.set(leg.account, call);
+    }
   }
   return undefined;
 }

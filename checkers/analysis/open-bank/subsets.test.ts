@@ -1,6 +1,6 @@
 import { findMovements } from './subsets.js';
 
-const DEBIT = { from: 'a', amount: 3 };
+const DEBIT = { legs: [{ account: 'a', change: -3 }] };
 const reach = (balance: number, steps: number) =>
   findMovements([{ account: 'a', min: balance, max: balance }], () => 10, [DEBIT], { steps });
 

@@ -1,12 +1,11 @@
 import type { TransferEntry } from '../../linearizability/bank/ledger.js';
 import { createTransferPool, enumerateTransferSets } from '../../linearizability/bank/transfer-sets.js';
 import type { BalanceLimit } from './calls.js';
+import type { Leg, LegChange } from './legs.js';
 
-/** An amount that may have moved. An absent account stands for money that appears or disappears. */
+/** Changes that may have happened together, to different accounts. They need not add up to zero. */
 export interface Movement {
-  from?: string;
-  to?: string;
-  amount: number;
+  legs: readonly LegChange[];
   /** How unlikely the movement is. The default is 1. */
   price?: number;
 }
@@ -30,19 +29,21 @@ export function findMovements<Option extends Movement>(
   maxPrice = Infinity,
 ): Option[] | 'none' | 'undecided' {
   if (allowance.steps < 0) return 'undecided';
-  // Accounts without a limit are interchangeable, so they share the last number.
-  const numbers = new Map<string | undefined, number>(limits.map(({ account }, number) => [account, number]));
-  const numberOf = (account?: string) => numbers.get(account) ?? limits.length;
-  const always = { invoke: 0, end: Infinity };
-  const entries = optional
-    .map(({ from, to, amount }, task): TransferEntry => {
-      return { is: 'transfer', task, from: numberOf(from), to: numberOf(to), amount, timeout: Infinity, ...always };
-    })
-    .filter(({ from, to }) => from !== to);
-  const pool = createTransferPool(entries, limits.length + 1, ({ task }) => optional[task].price ?? 1);
-  const balances = [...limits.map(({ account }) => balanceOf(account)), 0];
+  const numbers = new Map(limits.map(({ account }, number) => [account, number]));
+  const entries: TransferEntry[] = [];
+  for (let task = 0; task < optional.length; task++) {
+    // Only the legs on limited accounts matter.
+    let legs: Leg<number>[] | undefined;
+    for (const { account, change } of optional[task].legs) {
+      const number = numbers.get(account);
+      if (number !== undefined && change !== 0) (legs ??= []).push({ account: number, change, needs: 0 });
+    }
+    if (legs !== undefined) entries.push({ is: 'transfer', task, invoke: 0, end: Infinity, legs, timeout: Infinity });
+  }
+  const pool = createTransferPool(entries, limits.length, ({ task }) => optional[task].price ?? 1);
+  const balances = limits.map(({ account }) => balanceOf(account));
   const numbered = limits.map((limit, account) => ({ ...limit, account }));
-  const target = { is: 'observation' as const, task: -1, limits: numbered, ...always };
+  const target = { limits: numbered, invoke: 0 };
   const counter = { steps: optional.length + limits.length, bytes: 0 };
   const sets = enumerateTransferSets(pool, balances, target, [-1, maxPrice], counter);
   let next = sets.next();

@@ -5,7 +5,7 @@
 
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { isOpenBank } from '../../analysis/open-bank/calls.js';
+import { isOpenBank, updateKindsOf } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
@@ -41,7 +41,8 @@ function examines(history: History, { request, by }: CheckResult, operations: nu
   if (by?.isCustom) return examinesRefusals(history, by, operations, request.options);
   const { args, result } = clientOperationsOf(history);
   const name = String(args(operations[0]).do);
-  const isBankCheck = isOpenBank(history.header) && request.name === 'serializability' && name === 'transfer';
+  const isBankCheck =
+    isOpenBank(history.header) && request.name === 'serializability' && updateKindsOf(history.header.spec).has(name);
   // Built-in checks skip {ok: false}, unless it is a failed comparison.
   const isRead = (i: number) => name === 'cas' || result(i).ok !== false;
   return (isBankCheck || operationsReadBy(request).has(name)) && operations.every(isRead);

@@ -8,7 +8,7 @@ import { classifyReply, isException } from '../../analysis/classify-reply.js';
 import { directFaultLookupOf, faultLookupOf, hasFaultOrLoss } from '../../analysis/fault-lookup.js';
 import { findRecurringLosses, listIgnoredByMembers } from '../../analysis/lost-requests.js';
 import { isLeaderKnown, requestsByKindOf, requestsByNodeOf } from '../../analysis/node-answers.js';
-import { isOpenBank } from '../../analysis/open-bank/calls.js';
+import { isOpenBank, updateKindsOf } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
 import { operationsReadBy } from '../../analysis/operation-fields.js';
 import { isExpected } from '../../analysis/operation-steps.js';
@@ -125,7 +125,7 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   const known = new Set(
     checks.flatMap(({ request }) => (request.optional ? [] : [...operationsReadBy(request).keys()])),
   );
-  if (isOpenBank(history.header)) known.add('transfer');
+  if (isOpenBank(history.header)) for (const name of updateKindsOf(history.header.spec).keys()) known.add(String(name));
   const classes = operationClassesOf(history);
   const isDeclined = (i: number) =>
     ending[i] === ENDED_OK ? result(i).ok === false : classes[i].cause === 'data' || classes[i].isDeclared;

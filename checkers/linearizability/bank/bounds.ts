@@ -1,4 +1,5 @@
 import { firstAbove, sum } from '../../../src/support/numbers.js';
+import { changeBy, totalChangeBy } from '../../analysis/open-bank/legs.js';
 import { type BankLedger, isFullRead, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { isExactBalance, maxBalance, minBalance } from './model.js';
 
@@ -25,21 +26,22 @@ export type BoundsViolation = { observation: ObservationEntry; base: Observation
 export function findBoundsViolation(ledger: BankLedger): BoundsViolation | undefined {
   const activities = ledger.initial.map((): AccountActivity => ({ credits: [], debits: [], observations: [] }));
   for (const entry of ledger.entries) {
-    if (entry.is === 'observation') {
+    if (entry.is === 'transfer') {
+      for (const { account, change } of entry.legs)
+        if (change !== 0) activities[account][change > 0 ? 'credits' : 'debits'].push(entry);
+    } else if (!entry.isAnyOf) {
       for (const { account, min, max } of entry.limits) activities[account].observations.push({ entry, min, max });
-    } else if (entry.from !== entry.to) {
-      activities[entry.from].debits.push(entry);
-      activities[entry.to].credits.push(entry);
     }
   }
+  const keepsTotal = ledger.entries.every((entry) => entry.is === 'observation' || totalChangeBy(entry) === 0);
   return activities
     .map((activity, account) => findBalanceOutOfReach(ledger, account, activity))
-    .concat(findWrongTotal(ledger), findWrongJointTotal(ledger))
+    .concat(keepsTotal ? [findWrongTotal(ledger), findWrongJointTotal(ledger)] : [])
     .filter((violation) => violation !== undefined)
     .sort((a, b) => a.observation.end - b.observation.end)[0];
 }
 
-/** Transfers conserve money, so all reads of every account must have the same total. */
+/** Without deposits and withdrawals, all reads of every account must have the same total. */
 function findWrongTotal(ledger: BankLedger): BoundsViolation | undefined {
   const reads = ledger.entries.filter((entry) => isFullRead(entry, ledger)).sort((a, b) => a.end - b.end);
   if (reads.length === 0) return undefined;
@@ -86,8 +88,8 @@ function findBalanceOutOfReach(ledger: BankLedger, account: number, activity: Ac
   if (activity.observations.length === 0) return undefined;
   const initial = ledger.initial[account];
   const floor = ledger.allowsOverdraft ? -Infinity : Math.min(0, minBalance(initial));
-  const credits = createTransferSums(activity.credits);
-  const debits = createTransferSums(activity.debits);
+  const credits = createTransferSums(activity.credits, account);
+  const debits = createTransferSums(activity.debits, account);
   const reads = activity.observations.filter(({ min }) => min > -Infinity).sort((a, b) => a.entry.end - b.entry.end);
   let base: (typeof reads)[number] | undefined;
   let completed = 0;
@@ -112,26 +114,26 @@ type Span = Pick<ObservationEntry, 'invoke' | 'end'>;
 const BEFORE_ALL: Span = { invoke: -Infinity, end: -Infinity };
 
 /** Sums the amounts that certainly or possibly move between two operations, of which the first precedes the second. */
-function createTransferSums(transfers: readonly TransferEntry[]) {
+function createTransferSums(transfers: readonly TransferEntry[], account: number) {
   const invokes = transfers.map(({ invoke }) => invoke);
   const completed = transfers.filter(({ end }) => end < Infinity).sort((a, b) => a.end - b.end);
   const ends = completed.map(({ end }) => end);
-  const invokedSums = prefixSums(transfers);
-  const completedSums = prefixSums(completed);
+  const invokedSums = prefixSums(transfers, account);
+  const completedSums = prefixSums(completed, account);
   return {
     possible: (first: Span, second: Span) =>
       invokedSums[firstAbove(invokes, second.end)] - completedSums[firstAbove(ends, first.invoke)],
     certain(first: Span, second: Span): number {
       let total = 0;
       for (let i = firstAbove(invokes, first.end); i < invokes.length && invokes[i] < second.invoke; i++)
-        if (transfers[i].end < second.invoke && !transfers[i].isOptional) total += transfers[i].amount;
+        if (transfers[i].end < second.invoke && !transfers[i].isOptional) total += invokedSums[i + 1] - invokedSums[i];
       return total;
     },
   };
 }
 
-function prefixSums(transfers: readonly TransferEntry[]): number[] {
+function prefixSums(transfers: readonly TransferEntry[], account: number): number[] {
   const sums = [0];
-  for (const { amount } of transfers) sums.push(sums.at(-1)! + amount);
+  for (const transfer of transfers) sums.push(sums.at(-1)! + Math.abs(changeBy(transfer, account)));
   return sums;
 }

@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { transferLegs } from '../../analysis/open-bank/legs.js';
 import { type ClientOperations, clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../../analysis/operations.js';
 import type { BankOp, BankTask } from './model.js';
 
@@ -58,9 +59,7 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
     const result = isApplied ? 'applied' : response.result === 'refused' ? 'refused' : 'unknown';
     return {
       is: 'transfer',
-      from: source,
-      to: destination,
-      amount,
+      legs: transferLegs(source, destination, amount),
       result,
       ...(response.mayFail === true && { mayFail: true }),
     };

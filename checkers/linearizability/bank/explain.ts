@@ -4,6 +4,7 @@ import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { askedNodeOf } from '../../analysis/asked-members.js';
 import { nodeAt } from '../../analysis/incarnations.js';
+import { changeBy, debitsOf, formatLegs } from '../../analysis/open-bank/legs.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { type Diagnosis, step, withCause } from '../../core/findings.js';
 import { explainStaleRead } from '../../diagnosis/stale-read.js';
@@ -141,10 +142,14 @@ export function explainBankFailure(
   const client = nodeAt(history, task.invoke);
   if (op.is === 'transfer') {
     const outcome = op.result === 'refused' ? 'refused' : 'applied';
-    const balances = formatAlternatives(balancesIn(states, op.from));
+    const deciding = debitsOf(op).length > 0 ? debitsOf(op) : op.legs;
+    const held = deciding.map(
+      ({ account }) =>
+        `the balance of account ${formatAccount(history, account)} was ${formatAlternatives(balancesIn(states, account))}`,
+    );
     return buildExplanation(
-      op.from,
-      `${formatTransferOp(history, op)} was ${outcome}, but the balance of account ${formatAccount(history, op.from)} was ${balances} at that point.`,
+      deciding[0].account,
+      `${formatTransferOp(history, op)} was ${outcome}, but ${held.join(' and ')} at that point.`,
       `${client} receives the result "${outcome}"`,
     );
   }
@@ -199,12 +204,12 @@ function guessCause(
   tasks: readonly TimedOp<BankOp>[],
 ): string {
   const transfers = tasks.map(({ op }) => op as TransferOp).reverse();
-  const relevant = transfers.filter(({ from, to }) => from !== to);
+  const relevant = transfers.filter((op) => changeBy(op, account) !== 0);
   for (const balance of expectedBalances) {
     for (const op of relevant) {
-      const change = op.to === account ? op.amount : -op.amount;
+      const change = changeBy(op, account);
       const isRefused = op.result === 'refused';
-      const side = `${op.to === account ? 'credit' : 'debit'} of ${formatTransferOp(history, op)}`;
+      const side = `${change > 0 ? 'credit' : 'debit'} of ${formatTransferOp(history, op)}`;
       const isOneSided = mayBeOneSided(history, account, observed - balance);
       if (isOneSided && observed - balance === change)
         return `The ${side} appears to be applied ${isRefused ? 'although it was refused' : 'twice'}.`;
@@ -238,7 +243,8 @@ export function formatBankOp(history: History, op: BankOp): string {
 /** A form of `formatBankOp` that fits on a bar in a picture. */
 export function formatBankOpBriefly(history: History, op: BankOp): string {
   if (op.is === 'read') return formatBankOp(history, op);
-  return `sends ${op.amount} (${formatAccount(history, op.from)} → ${formatAccount(history, op.to)})${op.result === 'refused' ? ', refused' : ''}`;
+  const legs = formatLegs(op.legs, (account) => formatAccount(history, account));
+  return `${op.name ?? 'transfer'} (${legs})${op.result === 'refused' ? ', refused' : ''}`;
 }
 
 export function formatBankState(accounts: readonly string[], balances: BalanceVector): string {
@@ -249,8 +255,9 @@ function formatBalances(history: History, balances: readonly (readonly [string, 
   return balances.map(([account, balance]) => `${formatAccount(history, account)}=${balance}`).join(', ');
 }
 
-function formatTransferOp(history: History, { from, to, amount }: TransferOp): string {
-  return `a transfer (amount ${amount}, account ${formatAccount(history, from)} → ${formatAccount(history, to)})`;
+function formatTransferOp(history: History, { name = 'transfer', legs }: TransferOp): string {
+  const article = /^[aeiou]/i.test(name) ? 'an' : 'a';
+  return `${article} ${name} (${formatLegs(legs, (account) => formatAccount(history, account), 'account ')})`;
 }
 
 function formatAlternatives(balances: readonly Balance[]): string {

@@ -1,3 +1,4 @@
+import { debitsOf, type Leg } from '../../analysis/open-bank/legs.js';
 import { type AccountGroup, type BalanceVector, isExactBalance } from './model.js';
 
 interface Interval {
@@ -11,9 +12,7 @@ interface Interval {
 /** A transfer that was applied or, if it is indeterminate, may have been. */
 export interface TransferEntry extends Interval {
   is: 'transfer';
-  from: number;
-  to: number;
-  amount: number;
+  legs: readonly Leg<number>[];
   timeout: number;
   /** The transfer completed, but its result does not show whether it was applied. Only the bounds allow for that. */
   isOptional?: boolean;
@@ -23,11 +22,13 @@ export interface TransferEntry extends Interval {
 
 /**
  * An operation that changes nothing but limits some balances. A read fixes each of its accounts to one value. A
- * refused transfer shows that its source held less than the amount.
+ * refused transfer shows that one of the accounts that it debits lacked the funds.
  */
 export interface ObservationEntry extends Interval {
   is: 'observation';
   limits: readonly { account: number; min: number; max: number }[];
+  /** Whether there are several limits, of which only one need hold. */
+  isAnyOf?: boolean;
 }
 
 export type LedgerEntry = TransferEntry | ObservationEntry;
@@ -59,23 +60,31 @@ export function toBankLedger({ accounts, initial, allowsOverdraft, tasks }: Acco
       if (end < Infinity) entries.push({ is: 'observation', task, invoke, end, limits });
       continue;
     }
-    const { amount, result } = op;
-    if (amount < 0) return undefined;
-    quantities.push(amount);
-    const from = numbers.get(op.from)!;
-    const to = numbers.get(op.to)!;
-    if (result === 'applied') entries.push({ is: 'transfer', task, invoke, end, from, to, amount, timeout });
-    else if (result === 'unknown')
-      entries.push({ is: 'transfer', task, invoke, end, from, to, amount, timeout, isOptional: true });
+    const legs: Leg<number>[] = [];
+    for (const { account, change, needs } of op.legs) {
+      if (change < -needs) return undefined;
+      quantities.push(Math.max(change, needs));
+      legs.push({ account: numbers.get(account)!, change, needs });
+    }
+    if (op.result === 'applied') entries.push({ is: 'transfer', task, invoke, end, legs, timeout });
+    else if (op.result === 'unknown')
+      entries.push({ is: 'transfer', task, invoke, end, legs, timeout, isOptional: true });
     else if (end < Infinity) {
-      // A bank that allows overdrafts has no reason to refuse, whatever the balance.
-      const limits = [{ account: from, min: -Infinity, max: allowsOverdraft ? -Infinity : amount - 1 }];
-      entries.push({ is: 'observation', task, invoke, end, limits });
+      const debits = allowsOverdraft ? [] : debitsOf({ legs });
+      const limits = debits.map(({ account, needs }) => ({ account, min: -Infinity, max: needs - 1 }));
+      // No balance justifies the refusal of a deposit, or any refusal by a bank that allows overdrafts.
+      if (limits.length === 0) limits.push({ account: legs[0].account, min: -Infinity, max: -Infinity });
+      entries.push({ is: 'observation', task, invoke, end, limits, ...(limits.length > 1 && { isAnyOf: true }) });
     }
   }
   const magnitude = quantities.reduce((total, quantity) => total + Math.abs(quantity), 0);
   if (!quantities.every(Number.isInteger) || !Number.isSafeInteger(2 * magnitude)) return undefined;
   return { initial, allowsOverdraft, entries };
+}
+
+/** The size of a transfer, for heuristics: the amount of its first leg. */
+export function amountOf({ legs }: TransferEntry): number {
+  return Math.abs(legs[0].change);
 }
 
 /** Whether the outcome of a completed transfer is unknown. The search from read to read does not support that. */

@@ -1,11 +1,12 @@
+import { changeBy, isUncovered, type Leg } from '../../analysis/open-bank/legs.js';
 import type { SequentialModel, TimedOp } from '../search.js';
 
 export interface TransferOp {
   is: 'transfer';
-  from: string;
-  to: string;
-  amount: number;
-  /** `unknown`: the transfer is applied if the source account covers it. */
+  legs: readonly Leg[];
+  /** What reports call the operation. The default is "transfer". */
+  name?: string;
+  /** `unknown`: the transfer is applied if its accounts cover it. */
   result: 'applied' | 'refused' | 'unknown';
   /** A conflicting transfer may have prevented this one from being applied. */
   mayFail?: boolean;
@@ -46,11 +47,11 @@ export function unknownBalance(allowsOverdraft: boolean): Balance {
 }
 
 export function accountsOfBankOp(op: BankOp): string[] {
-  return op.is === 'transfer' ? [op.from, op.to] : op.balances.map(([account]) => account);
+  return op.is === 'transfer' ? op.legs.map(({ account }) => account) : op.balances.map(([account]) => account);
 }
 
 /**
- * Accounts with transfers and balance reads. A transfer must not overdraw its source unless `allowsOverdraft` is set.
+ * Accounts with transfers and balance reads. A transfer must not overdraw an account unless `allowsOverdraft` is set.
  */
 export function createBankModel(
   accounts: readonly string[],
@@ -71,21 +72,29 @@ export function createBankModel(
     return [next];
   }
 
-  function apply(balances: BalanceVector, { from, to, amount }: TransferOp): BalanceVector[] {
-    const source = balances[indexOf(from)];
-    if (!allowsOverdraft && maxBalance(source) < amount) return [];
-    const covering =
-      allowsOverdraft || isExactBalance(source) ? source : { ...source, min: Math.max(source.min, amount) };
-    const next = balances.with(indexOf(from), shift(covering, -amount));
-    next[indexOf(to)] = shift(next[indexOf(to)], amount);
+  function apply(balances: BalanceVector, { legs }: TransferOp): BalanceVector[] {
+    if (!allowsOverdraft)
+      for (const leg of legs) if (isUncovered(leg, maxBalance(balances[indexOf(leg.account)]))) return [];
+    const next = balances.slice();
+    for (const { account, change, needs } of legs) {
+      const index = indexOf(account);
+      const held = next[index];
+      const isNarrowed = needs > 0 && !allowsOverdraft && !isExactBalance(held);
+      next[index] = shift(isNarrowed ? { ...held, min: Math.max(held.min, needs) } : held, change);
+    }
     return [next];
   }
 
-  function refuse(balances: BalanceVector, { from, amount }: TransferOp): BalanceVector[] {
-    const source = balances[indexOf(from)];
-    if (allowsOverdraft || minBalance(source) >= amount) return [];
-    if (isExactBalance(source)) return [balances];
-    return [balances.with(indexOf(from), { ...source, max: Math.min(source.max, Math.ceil(amount) - 1) })];
+  /** Returns one state for each account that may have lacked the funds. */
+  function refuse(balances: BalanceVector, { legs }: TransferOp): BalanceVector[] {
+    const states: BalanceVector[] = [];
+    for (const leg of allowsOverdraft ? [] : legs) {
+      const held = balances[indexOf(leg.account)];
+      if (!isUncovered(leg, minBalance(held))) continue;
+      if (isExactBalance(held)) return [balances];
+      states.push(balances.with(indexOf(leg.account), { ...held, max: Math.min(held.max, Math.ceil(leg.needs) - 1) }));
+    }
+    return states;
   }
 
   return {
@@ -108,11 +117,14 @@ export function createBankModel(
       if (!isStartKnown && !balances.every(isExactBalance)) return true;
       if (op.is === 'read') {
         const wrong = op.balances.find(([account, balance]) => balances[indexOf(account)] !== balance);
-        return wrong !== undefined && (pending.from === wrong[0] || pending.to === wrong[0]);
+        return wrong !== undefined && changeBy(pending, wrong[0]) !== 0;
       }
-      if (op.result === 'unknown') return pending.to === op.from || pending.from === op.from;
-      if (isPossible) return false;
-      return op.result === 'applied' ? pending.to === op.from : pending.from === op.from;
+      if (isPossible && op.result !== 'unknown') return false;
+      for (const { account, needs } of op.legs) {
+        const change = needs > 0 ? changeBy(pending, account) : 0;
+        if (op.result === 'unknown' ? change !== 0 : op.result === 'applied' ? change > 0 : change < 0) return true;
+      }
+      return false;
     },
   };
 }

@@ -108,8 +108,8 @@ function* searchForOrder(
 function toTask(call: BankCall): BankTask {
   const { operation, invoke, end } = call;
   if (call.is === 'read') return { operation, invoke, end, op: { is: 'read', balances: call.balances } };
-  const { from, to, amount, timeout } = call;
-  const op = { is: 'transfer', from, to, amount, result: call.is === 'refused' ? 'refused' : 'applied' } as const;
+  const { legs, name, timeout } = call;
+  const op = { is: 'transfer', legs, name, result: call.is === 'refused' ? 'refused' : 'applied' } as const;
   return { operation, invoke, op, ...(end < Infinity ? { end } : timeout >= 0 && { timeout }) };
 }
 

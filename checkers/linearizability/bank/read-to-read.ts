@@ -1,6 +1,7 @@
 import { createMinHeap } from '../../../src/support/min-heap.js';
+import { changeBy } from '../../analysis/open-bank/legs.js';
 import type { PartitionSearch } from '../partition.js';
-import type { BankLedger, LedgerEntry, ObservationEntry, TransferEntry } from './ledger.js';
+import { amountOf, type BankLedger, type LedgerEntry, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { type BalanceVector, isExactBalance, maxBalance } from './model.js';
 import { orderTransfers, type StepCounter } from './transfer-order.js';
 import { areAmountsVaried, createTransferPool, enumerateTransferSets } from './transfer-sets.js';
@@ -176,11 +177,15 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
   for (let prices: [number, number] = [-1, 0]; targets.length > 0; prices = [prices[1], raise(prices[1])]) {
     const unfinished: ObservationEntry[] = [];
     for (const target of targets) {
-      const sets = enumerateTransferSets(pool, balances, target, prices, search);
-      let found = sets.next();
-      for (; !found.done; found = sets.next())
-        yield found.value && (yield* createSuccessor(search, checkpoint, window, found.value, target));
-      if (found.value) unfinished.push(target);
+      let hasDearerSets = false;
+      for (const goal of target.isAnyOf ? target.limits.map((limit) => ({ ...target, limits: [limit] })) : [target]) {
+        const sets = enumerateTransferSets(pool, balances, goal, prices, search);
+        let found = sets.next();
+        for (; !found.done; found = sets.next())
+          yield found.value && (yield* createSuccessor(search, checkpoint, window, found.value, target));
+        hasDearerSets ||= found.value;
+      }
+      if (hasDearerSets) unfinished.push(target);
     }
     targets = unfinished;
     yield;
@@ -208,7 +213,7 @@ const MAX_PENALTY_FOR_BACKLOG = 3;
 
 function penaltyFor(late: readonly TransferEntry[]): number {
   if (late.length <= MAX_PENALTY_FOR_BACKLOG) return late.length;
-  const amounts = new Set(late.map(({ amount }) => amount)).size;
+  const amounts = new Set(late.map(amountOf)).size;
   return Math.min(amounts, MAX_PENALTY_FOR_BACKLOG) + late.length - amounts;
 }
 
@@ -259,8 +264,8 @@ function* createSuccessor(
   };
 }
 
-function isSatisfied({ limits }: ObservationEntry, balances: BalanceVector): boolean {
-  return limits.every(({ account, min, max }) => {
+function isSatisfied({ limits, isAnyOf }: ObservationEntry, balances: BalanceVector): boolean {
+  return limits[isAnyOf ? 'some' : 'every'](({ account, min, max }) => {
     const balance = balances[account];
     return isExactBalance(balance) && min <= balance && balance <= max;
   });
@@ -298,10 +303,10 @@ function isFixedBy({ limits }: ObservationEntry, before: BalanceVector): boolean
 /** The most that each account can hold before the transfers. For an unknown balance, the target's value limits it. */
 function inferFunds(before: BalanceVector, transfers: readonly TransferEntry[], target?: ObservationEntry): number[] {
   const funds = before.map(maxBalance);
-  for (const { account, max } of target?.limits ?? []) {
+  for (const { account, max } of target === undefined || target.isAnyOf ? [] : target.limits) {
     if (isExactBalance(before[account])) continue;
     let start = max;
-    for (const { from, to, amount } of transfers) start += amount * (Number(from === account) - Number(to === account));
+    for (const transfer of transfers) start -= changeBy(transfer, account);
     funds[account] = Math.min(funds[account], start);
   }
   return funds;

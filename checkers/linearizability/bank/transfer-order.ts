@@ -1,3 +1,4 @@
+import { isUncovered } from '../../analysis/open-bank/legs.js';
 import type { TransferEntry } from './ledger.js';
 
 /** Counts work and memory. A generator that takes one yields `undefined` now and then, so that its caller can pause it. */
@@ -48,9 +49,13 @@ export function* orderTransfers(
   }
 
   function move(transfer: TransferEntry, direction: 1 | -1): void {
-    balances[transfer.from] -= direction * transfer.amount;
-    balances[transfer.to] += direction * transfer.amount;
+    for (const { account, change } of transfer.legs) balances[account] += direction * change;
     if (isRequired(transfer)) missing -= direction;
+  }
+
+  function isCovered({ legs }: TransferEntry): boolean {
+    for (const leg of legs) if (isUncovered(leg, balances[leg.account])) return false;
+    return true;
   }
 
   let bytes = 0;
@@ -70,7 +75,7 @@ export function* orderTransfers(
     }
     const index = prefix.tried++;
     const transfer = prefix.open[index];
-    if (balances[transfer.from] < transfer.amount) continue;
+    if (!isCovered(transfer)) continue;
     const longer = createPrefix(prefix.open.toSpliced(index, 1), prefix.next);
     if (failed.size > 0 && failed.has(keyOf(longer))) continue;
     move(transfer, 1);

@@ -1,4 +1,4 @@
-import type { ObservationEntry, TransferEntry } from './ledger.js';
+import { amountOf, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { type BalanceVector, maxBalance, minBalance } from './model.js';
 import type { StepCounter } from './transfer-order.js';
 
@@ -11,6 +11,8 @@ export interface TransferPool {
   /** For each account, the indexes of the transfers into it and out of it. */
   credits: readonly (readonly number[])[];
   debits: readonly (readonly number[])[];
+  /** The most accounts that one transfer raises, or that one lowers. */
+  width: number;
   /**
    * With many different amounts, few sets give one account its balance. It then pays to settle the account with the fewest
    * undecided transfers first, and not the one that is closest to a dead end.
@@ -21,9 +23,7 @@ export interface TransferPool {
 const MIN_VARIED_AMOUNTS = 24;
 
 export function areAmountsVaried(transfers: readonly TransferEntry[]): boolean {
-  return (
-    transfers.length >= MIN_VARIED_AMOUNTS && new Set(transfers.map(({ amount }) => amount)).size >= MIN_VARIED_AMOUNTS
-  );
+  return transfers.length >= MIN_VARIED_AMOUNTS && new Set(transfers.map(amountOf)).size >= MIN_VARIED_AMOUNTS;
 }
 
 export function createTransferPool(
@@ -34,11 +34,17 @@ export function createTransferPool(
   const transfers = unsorted.toSorted((a, b) => (a.end === b.end ? b.invoke - a.invoke : a.end - b.end));
   const credits = Array.from({ length: accounts }, (): number[] => []);
   const debits = Array.from({ length: accounts }, (): number[] => []);
-  transfers.forEach(({ from, to }, index) => {
-    credits[to].push(index);
-    debits[from].push(index);
+  let width = 1;
+  transfers.forEach(({ legs }, index) => {
+    let raised = 0;
+    for (const { account, change } of legs) {
+      if (change > 0) raised++;
+      if (change !== 0) (change > 0 ? credits : debits)[account].push(index);
+    }
+    width = Math.max(width, raised, legs.length - raised);
   });
-  return { transfers, prices: transfers.map(priceOf), credits, debits, hasVariedAmounts: areAmountsVaried(transfers) };
+  const prices = transfers.map(priceOf);
+  return { transfers, prices, credits, debits, width, hasVariedAmounts: areAmountsVaried(transfers) };
 }
 
 const UNDECIDED = 0;
@@ -64,9 +70,9 @@ interface Choice {
  * small to close the gap. Each set respects real time: with a transfer, it has all that completed before that one began.
  */
 export function* enumerateTransferSets(
-  { transfers, prices, credits, debits, hasVariedAmounts }: TransferPool,
+  { transfers, prices, credits, debits, width, hasVariedAmounts }: TransferPool,
   balances: BalanceVector,
-  { limits, invoke }: ObservationEntry,
+  { limits, invoke }: Pick<ObservationEntry, 'limits' | 'invoke'>,
   [minPrice, maxPrice]: readonly [number, number],
   counter: StepCounter,
 ): Generator<TransferEntry[] | undefined, boolean> {
@@ -79,10 +85,8 @@ export function* enumerateTransferSets(
   const undecidedCredit = [...change];
   const undecidedDebit = [...change];
   const undecidedCount = credits.map(({ length }, account) => length + debits[account].length);
-  for (const { from, to, amount } of transfers) {
-    undecidedCredit[to] += amount;
-    undecidedDebit[from] += amount;
-  }
+  for (const { legs } of transfers)
+    for (const leg of legs) (leg.change > 0 ? undecidedCredit : undecidedDebit)[leg.account] += Math.abs(leg.change);
   const stack: Choice[] = [];
   let price = 0;
   let hasDearerSets = false;
@@ -90,15 +94,16 @@ export function* enumerateTransferSets(
 
   /** Adds the effect of a decision to the sums, or takes it back. */
   function book(index: number, direction: number): void {
-    const { from, to, amount } = transfers[index];
-    undecidedCredit[to] -= direction * amount;
-    undecidedDebit[from] -= direction * amount;
-    undecidedCount[to] -= direction;
-    undecidedCount[from] -= direction;
-    if (status[index] !== INCLUDED) return;
-    change[to] += direction * amount;
-    change[from] -= direction * amount;
-    price += direction * prices[index];
+    const { legs } = transfers[index];
+    const isIncluded = status[index] === INCLUDED;
+    for (let i = 0; i < legs.length; i++) {
+      const { account, change: amount } = legs[i];
+      if (amount > 0) undecidedCredit[account] -= direction * amount;
+      else undecidedDebit[account] += direction * amount;
+      if (amount !== 0) undecidedCount[account] -= direction;
+      if (isIncluded) change[account] += direction * amount;
+    }
+    if (isIncluded) price += direction * prices[index];
   }
 
   function decide(index: number, decision: number): void {
@@ -149,8 +154,8 @@ export function* enumerateTransferSets(
       leastFreedom = freedom;
       candidates = isLow ? credits[account] : debits[account];
     }
-    // A transfer raises one account and lowers one, and costs at least 1.
-    if (price + Math.max(tooLow, tooHigh) > maxPrice) {
+    // A transfer raises at most `width` accounts and lowers as many, and costs at least 1.
+    if (price + Math.max(tooLow, tooHigh) / width > maxPrice) {
       hasDearerSets = true;
       return false;
     }

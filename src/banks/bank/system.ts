@@ -1,4 +1,4 @@
-import { BANK_LEVELS, type BankGuarantees } from '../../history/bank-consistency.js';
+import { isCheckOfLevel } from '../../history/bank-consistency.js';
 import type { Bank } from '../../systems/api/bank.js';
 import { defineMutants } from '../../systems/mutant.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
@@ -10,8 +10,6 @@ import { BANK_OPERATIONS } from './operations.js';
 import { formatBankStarter } from './starter.js';
 
 const SEARCH_LOAD = { mix: { transfer: 3, balance: 1, read: 2 }, anyNode: true };
-
-const LEVELS: Record<string, BankGuarantees> = BANK_LEVELS;
 
 /** Any bank. The specification covers only its replies to clients, so nodes may use a protocol of their own. */
 export const bank: Bank<BankConfig> = {
@@ -38,8 +36,7 @@ export const bank: Bank<BankConfig> = {
   standardMix: { read: 'balance', others: { transfer: 1 } },
   // Enough to overlap on five accounts, and few enough for the search for a linearization.
   defaultClients: 5,
-  isDefaultCheck: (name, { consistency }) =>
-    LEVELS[consistency]!.checks.includes(name) || !Object.values(LEVELS).some(({ checks }) => checks.includes(name)),
+  isDefaultCheck: isCheckOfLevel,
   finalRead: {
     operations: ['read', 'journal'],
     byAccount: 'balance',

@@ -165,6 +165,8 @@ export interface FinalRead {
   operations: readonly string[];
   /** The operation that reads one `account`. It takes the place of the first of `operations` in a system that lacks that. */
   byAccount?: string;
+  /** Returns the arguments with which `byAccount` reads an account. The default is `{account}`. */
+  argumentsFor?(account: string): Record<string, unknown>;
   /** Returns the nodes at which `byAccount` reads an account. The default is all that hold it. */
   readersOf?(account: string): readonly string[];
   /** Returns the part of a result on which all nodes must agree. The default is all of it. */

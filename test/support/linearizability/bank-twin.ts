@@ -22,10 +22,13 @@ export function isBankLinearizableByBruteForce({ accounts, initial, allowsOverdr
   function outcomesOf(state: State, op: BankOp): State[] {
     if (op.is === 'read')
       return [op.balances.reduce((next, [account, seen]) => demand(next, account, (held) => held === seen), state)];
-    const covers = (balance: number) => allowsOverdraft || balance >= op.amount;
-    const applied = add(add(demand(state, op.from, covers), op.from, -op.amount), op.to, op.amount);
-    const refused = demand(state, op.from, (balance) => !covers(balance));
-    return { applied: [applied], refused: [refused], unknown: [applied, op.mayFail ? state : refused] }[op.result];
+    const covers = (needs: number) => (balance: number) => allowsOverdraft || needs === 0 || balance >= needs;
+    const applied = op.legs.reduce(
+      (next, { account, change, needs }) => add(demand(next, account, covers(needs)), account, change),
+      state,
+    );
+    const refused = op.legs.map(({ account, needs }) => demand(state, account, (balance) => !covers(needs)(balance)));
+    return { applied: [applied], refused, unknown: [applied, ...(op.mayFail ? [state] : refused)] }[op.result];
   }
 
   function search(state: State, remaining: readonly TimedOp<BankOp>[]): boolean {
@@ -46,4 +49,4 @@ export function isBankLinearizableByBruteForce({ accounts, initial, allowsOverdr
 }
 
 /** More than the transfers of a tiny history can move. */
-const MAX_START = 40;
+const MAX_START = 70;

@@ -1,3 +1,4 @@
+import { changeBy, type Leg, mergeLegs, transferLegs } from '../../../checkers/analysis/open-bank/legs.js';
 import { type AccountGroup, type BankOp, unknownBalance } from '../../../checkers/linearizability/bank/model.js';
 import type { QueueOp } from '../../../checkers/linearizability/queue/model.js';
 import type { TimedOp } from '../../../checkers/linearizability/search.js';
@@ -36,9 +37,19 @@ function runClients<Op>(
   return tasks.sort((a, b) => a.invoke - b.invoke);
 }
 
-/** A history of a bank with up to three accounts. If `isFaulty`, some results are stale or wrong. */
+/** Draws a transfer or, with `hasPosts`, also a post with up to four legs, a deposit or a withdrawal. */
+function drawLegs(below: RandomBelow, accounts: readonly string[], hasPosts: boolean): Leg[] {
+  const account = () => accounts[below(accounts.length)]!;
+  if (!hasPosts || below(4) === 0) return transferLegs(account(), account(), 1 + below(3));
+  const legs = Array.from({ length: 1 + below(3) }, () => ({ account: account(), change: [-2, -1, 1, 2][below(4)]! }));
+  if (legs.length > 1) legs.push({ account: account(), change: legs.reduce((rest, { change }) => rest - change, 0) });
+  return mergeLegs(legs);
+}
+
+/** A history of a bank with up to four accounts. If `isFaulty`, some results are stale or wrong. */
 export function generateBankGroup(below: RandomBelow, count: number, isFaulty: boolean): AccountGroup {
-  const accounts = ['a', 'b', 'c'].slice(0, 2 + below(2));
+  const hasPosts = below(2) === 0;
+  const accounts = ['a', 'b', 'c', 'd'].slice(0, 2 + below(hasPosts ? 3 : 2));
   const [allowsOverdraft, hasPartialReads, hasRefusals, hasUnknownResults] = [6, 2, 2, 8].map((n) => below(n) === 0);
   const start = accounts.map(() => below(4));
   const states = [start];
@@ -51,13 +62,13 @@ export function generateBankGroup(below: RandomBelow, count: number, isFaulty: b
       const some = all.filter(() => !hasPartialReads || below(2) === 0);
       return fate === 'completed' && some.length > 0 ? { is: 'read', balances: some } : undefined;
     }
-    const from = below(accounts.length);
-    const to = below(accounts.length);
-    const amount = 1 + below(3);
-    const isApplied = (allowsOverdraft || balances[from]! >= amount) !== errs();
+    const transfer = { is: 'transfer', legs: drawLegs(below, accounts, hasPosts) } as const;
+    const isCovered = transfer.legs.every(
+      ({ account, needs }) => !needs || balances[accounts.indexOf(account)]! >= needs,
+    );
+    const isApplied = (allowsOverdraft || isCovered) !== errs();
     if (isApplied && fate !== 'lost' && !errs())
-      states.push(balances.map((balance, i) => balance + amount * (Number(i === to) - Number(i === from))));
-    const transfer = { is: 'transfer', from: accounts[from]!, to: accounts[to]!, amount } as const;
+      states.push(balances.map((balance, i) => balance + changeBy(transfer, accounts[i]!)));
     if (fate !== 'completed') return { ...transfer, result: 'applied' };
     if (hasUnknownResults && below(2) === 0) return { ...transfer, result: 'unknown', mayFail: below(2) === 0 };
     if (isApplied) return { ...transfer, result: 'applied' };

@@ -137,10 +137,10 @@ function buildEquations({ initial, tasks }: ExactGroup, priorOf: (task: number) 
     }
     seenTransfers++;
     lastEnd = Math.max(lastEnd, end);
-    if (op.result === 'refused' || op.from === op.to) continue;
+    if (op.result === 'refused' || op.legs.every(({ change }) => change === 0)) continue;
     const choice = op.result === 'unknown' ? { task, prior: priorOf(task), terms: [] } : undefined;
     if (choice !== undefined) choices.push(choice);
-    for (const [account, change] of [[op.from, -op.amount] as const, [op.to, op.amount] as const]) {
+    for (const { account, change } of op.legs) {
       if (choice === undefined) open.get(account)!.balance += change;
       else open.get(account)!.terms.push({ choice, change, belief: 0.5 });
     }

@@ -1,4 +1,5 @@
-import type { BankTask } from '../model.js';
+import { debitsOf, isUncovered } from '../../../analysis/open-bank/legs.js';
+import type { BankTask, TransferOp } from '../model.js';
 
 /** A group of accounts whose initial balances are all known. */
 export interface ExactGroup {
@@ -29,6 +30,11 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
     balances.set(account, balances.get(account)! + change);
   }
 
+  function findShortAccount({ legs }: TransferOp): string | undefined {
+    for (const leg of legs) if (leg.needs > 0 && isUncovered(leg, balances.get(leg.account)!)) return leg.account;
+    return undefined;
+  }
+
   /** Places the task and adds the accounts that it changes to `changed`, or returns the account that prevents it. */
   function place(task: number, changed: string[]): string | undefined {
     counter.steps++;
@@ -37,15 +43,18 @@ export function createBankReplay({ initial, allowsOverdraft, tasks }: ExactGroup
       const wrong = op.balances.find(([account, balance]) => balances.get(account) !== balance);
       if (wrong !== undefined) return wrong[0];
     } else {
-      const isCovered = allowsOverdraft || balances.get(op.from)! >= op.amount;
+      const short = allowsOverdraft ? undefined : findShortAccount(op);
+      const isCovered = short === undefined;
       const isApplied = op.result === 'unknown' ? (outcomes.get(task) ?? isCovered) : op.result === 'applied';
       const isAborted = !isApplied && op.result === 'unknown' && op.mayFail === true;
-      if (isApplied !== isCovered && !isAborted) return op.from;
+      // A refusal waits only on its first debit. If another one would do, a search finds that.
+      if (isApplied !== isCovered && !isAborted) return short ?? (debitsOf(op)[0] ?? op.legs[0]).account;
       if (isApplied) {
-        add(op.from, -op.amount);
-        add(op.to, op.amount);
         applied.add(task);
-        changed.push(op.from, op.to);
+        for (const { account, change } of op.legs) {
+          add(account, change);
+          changed.push(account);
+        }
       }
     }
     order.push(task);

@@ -1,3 +1,4 @@
+import { changeBy, debitsOf } from '../../../analysis/open-bank/legs.js';
 import { accountsOfBankOp, type TransferOp } from '../model.js';
 import { type BankReplay, type ChosenOutcomes, createBankReplay, type ExactGroup } from './replay.js';
 
@@ -92,15 +93,16 @@ function placeBatch(
     if (stuck.length <= best.stuck.length || below(SETBACK_ODDS) === 0) best = { moves, stuck };
     moves = [...best.moves];
     for (const task of best.stuck) {
-      const { from } = opOf(task);
-      const related = moves.filter((other) => opOf(other).from === from || opOf(other).to === from);
+      const debits = debitsOf(opOf(task));
+      const from = debits[debits.length > 1 ? below(debits.length) : 0]?.account;
+      const related = moves.filter((other) => opOf(other).legs.some(({ account }) => account === from));
       replay.counter.steps += moves.length / 8;
       // A refusal needs the debits of its source to come sooner and the credits later. A transfer needs the opposite.
       const isRefusal = changesNothing(task);
       const moved = isRefusal || below(2) === 0 ? related[below(related.length)] : task;
       if (moved === undefined || below(2) === 0) continue;
       // Now and then the other direction helps, because a balance may have to hit one value exactly.
-      const isSooner = (moved === task || (opOf(moved).from === from) === isRefusal) !== (below(4) === 0);
+      const isSooner = (moved === task || changeBy(opOf(moved), from) < 0 === isRefusal) !== (below(4) === 0);
       const position = moves.indexOf(moved);
       moves.splice(position, 1);
       moves.splice(isSooner ? below(position + 1) : position + below(moves.length - position + 1), 0, moved);

@@ -18,6 +18,7 @@ interface Reading {
   node: string;
   operation: string;
   account?: string;
+  arguments?: Record<string, unknown>;
   value?: unknown;
   isUnsupported?: true;
   /** See FinalRead.isComplete. */
@@ -97,6 +98,7 @@ function readUntilAgreed(
   {
     operations,
     byAccount,
+    argumentsFor = (account) => ({ account }),
     readersOf = (account) => placement.latest.holders(account),
     isComplete,
     mayLag,
@@ -137,7 +139,7 @@ function readUntilAgreed(
     round() {
       const previous = readings;
       readings = isByAccount
-        ? planAccountReads(byAccount!, Object.keys(header.accounts), readersOf)
+        ? planAccountReads(byAccount!, Object.keys(header.accounts), readersOf, argumentsFor)
         : header.nodes.flatMap((node) =>
             operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
           );
@@ -167,12 +169,18 @@ function planAccountReads(
   operation: string,
   accounts: readonly string[],
   readersOf: (account: string) => readonly string[],
+  argumentsFor: (account: string) => Record<string, unknown>,
 ): Reading[] {
   const readers = accounts.map(readersOf);
   const replicas = readers.reduce((max, { length }) => Math.max(max, length), 0);
   const passes = Math.max(2, Math.min(replicas, Math.floor(MAX_ACCOUNT_READS / accounts.length)));
   return Array.from({ length: passes }, (_, pass) =>
-    accounts.map((account, i) => ({ node: readers[i]![(i + pass) % readers[i]!.length]!, operation, account })),
+    accounts.map((account, i) => ({
+      node: readers[i]![(i + pass) % readers[i]!.length]!,
+      operation,
+      account,
+      arguments: argumentsFor(account),
+    })),
   ).flat();
 }
 
@@ -183,8 +191,8 @@ function* takeReadings(
   interpret: (result: Record<string, unknown>) => Pick<Reading, 'value' | 'isBehind'>,
 ): ReadRound {
   for (const reading of readings) {
-    const { node, operation, account } = reading;
-    const completion = yield { node, operation, arguments: account === undefined ? {} : { account } };
+    const { node, operation, arguments: args = {} } = reading;
+    const completion = yield { node, operation, arguments: args };
     if (completion?.errorCode === ERROR_CODES.notSupported.code) reading.isUnsupported = true;
     if (completion?.kind === 'ok') Object.assign(reading, interpret(completion.result));
   }

@@ -14,6 +14,7 @@ import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
 import { describeSubjectEvidence } from './delivery.js';
 import { isInlineChecker } from './functions.js';
+import { ledgerDefaultsOf } from './ledger.js';
 import { findUnmetRequirement } from './requirements.js';
 import { CHECKER_PATH_PATTERN } from './schema.js';
 import { requireKnownName } from './sections.js';
@@ -27,15 +28,17 @@ type ListedChecker = Pick<Checker, 'name' | 'says' | 'rules' | 'needs' | 'eviden
 export function compileChecks(
   source: SystemFileSource,
   document: SystemDocument,
-  system: Pick<System, 'spec' | 'operations'>,
+  { spec, operations }: Pick<System, 'spec' | 'operations'>,
   base: System | undefined,
 ): Pick<SystemSpec, 'checks' | 'checkOptions' | 'optionalChecks' | 'promises' | 'definedAt'> & {
   checkers: CustomChecker[];
   listed: string[];
 } {
   const { checks = ['default'] } = document;
+  const ledger = ledgerDefaultsOf(document);
+  const system = { spec: { ...spec, ...ledger }, operations };
   const listed = new Map<string, ListedChecker>();
-  const checkOptions = { ...base?.spec.checkOptions };
+  const checkOptions = { ...(base?.spec ?? ledger)?.checkOptions };
   const checkers: CustomChecker[] = [];
   const definedAt = { ...system.spec.definedAt };
   const optionalChecks: string[] = [];
@@ -70,7 +73,7 @@ export function compileChecks(
     return CHECKERS[name];
   }
 
-  const inherited = checks.includes('default') ? (base?.spec.checks ?? []) : [];
+  const inherited = checks.includes('default') ? ((base?.spec ?? ledger)?.checks ?? []) : [];
   for (const [section, readers] of Object.entries(SECTION_READERS)) {
     if (!(section in document) || readers.some((name) => listed.has(name))) continue;
     const reader =
@@ -90,7 +93,8 @@ export function compileChecks(
     name === 'snapshot-consistency' && !listed.has(name)
       ? [system.spec.snapshots!.begin]
       : Object.keys(system.operations);
-  const promises = [...listed.values(), ...implied.map((name) => CHECKERS[name]!)]
+  const ofLedger = ledger === undefined ? [] : inherited.filter((name) => !listed.has(name));
+  const promises = [...listed.values(), ...[...implied, ...ofLedger].map((name) => CHECKERS[name]!)]
     .filter(({ name }) => !BASIC_CHECKS.includes(name) && (!base?.spec.checks.includes(name) || name in evidence))
     .map((checker) =>
       promiseOf(
@@ -100,6 +104,7 @@ export function compileChecks(
       ),
     );
   return {
+    ...ledger,
     checks: document.members === undefined ? names : withMoneyFirst(names),
     checkOptions,
     ...(optionalChecks.length > 0 && { optionalChecks }),

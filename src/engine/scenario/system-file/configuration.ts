@@ -1,7 +1,9 @@
+import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
 import type { System } from '../../../systems/api/system.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
+import { compileBalancesRead, describesLedger, selectChecksByLevel } from './ledger.js';
 import type { SystemFileSource } from './source.js';
 
 type Fields = Record<string, unknown>;
@@ -12,21 +14,31 @@ const BALANCES_SCHEMA = {
   additionalProperties: { type: 'integer', minimum: 0 },
 };
 
+/** The settings that the checks of a ledger read. Unlike `bank`, a ledger has no default level. */
+const LEDGER_SETTINGS: Record<string, GrammarSchema> = {
+  consistency: { enum: Object.keys(BANK_LEVEL_NAMES) },
+  negativeBalances: { type: 'boolean' },
+};
+
 /** The keys by which built-in systems choose their accounts. A scenario that sets one overrides the file's `accounts`. */
 const ACCOUNT_KEYS = ['balances', 'accounts', 'initialBalance'];
 
 /** Compiles `config` and `accounts`. Keys that the extended system knows go through its own validation and defaults. */
 export function compileConfiguration(
   source: SystemFileSource,
-  { config: defaults = {}, accounts }: SystemDocument,
+  document: SystemDocument,
   base: System | undefined,
-): Pick<System, 'configSchema' | 'configure' | 'accounts'> {
+): Pick<System, 'configSchema' | 'configure' | 'accounts' | 'isDefaultCheck' | 'finalRead'> {
+  const { config: defaults = {}, accounts } = document;
+  const isLedger = describesLedger(document);
+  const finalRead = compileBalancesRead(document);
   const { properties: inherited = {} } = (base?.configSchema ?? {}) as { properties?: Record<string, GrammarSchema> };
   const isInherited = (key: string) => Object.hasOwn(inherited, key);
   const pick = (config: Fields, inheritedKeys: boolean) =>
     Object.fromEntries(Object.entries(config).filter(([key]) => isInherited(key) === inheritedKeys));
-  for (const [key, value] of Object.entries(pick(defaults, true)))
-    source.validate(inherited[key]!, value, ['config', key]);
+  const known = isLedger ? LEDGER_SETTINGS : inherited;
+  for (const [key, value] of Object.entries(defaults))
+    if (Object.hasOwn(known, key)) source.validate(known[key]!, value, ['config', key]);
   if (accounts !== undefined && base !== undefined && !isInherited('balances'))
     source.report({ path: ['accounts'], key: true, message: `${base.name} takes its accounts from "config"` });
   if (accounts?.perNode !== undefined && Object.keys(accounts).length > 1)
@@ -40,8 +52,10 @@ export function compileConfiguration(
   const balancesOf = (nodes: readonly string[]) =>
     accounts?.perNode === undefined ? accounts : Object.fromEntries(nodes.map((node) => [node, accounts.perNode]));
   return {
+    ...(isLedger && { isDefaultCheck: selectChecksByLevel(document) }),
+    ...(finalRead && { finalRead }),
     configSchema: recordSchema(
-      { ...(accounts && { balances: BALANCES_SCHEMA }), ...Object.fromEntries(own), ...inherited },
+      { ...(accounts && { balances: BALANCES_SCHEMA }), ...Object.fromEntries(own), ...known },
       [],
     ),
     configure(given, nodes) {

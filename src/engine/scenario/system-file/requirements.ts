@@ -37,7 +37,10 @@ export function findUnmetRequirement(
     return 'a model, as in {linearizability: {model: register}}';
   const needsTransactions =
     model === 'multi-register' ||
-    (checker === 'serializability' && !('transfer' in operations) && spec.observation === 'balance-only');
+    (checker === 'serializability' &&
+      !('transfer' in operations) &&
+      spec.totals === undefined &&
+      spec.observation === 'balance-only');
   const kind = (RECORDED_OBJECT_OPERATIONS as Record<string, object | undefined>)[String(model)];
   const required = needsTransactions ? [['txn']] : kind ? [Object.keys(kind)] : (REQUIRED_OPERATIONS[checker] ?? []);
   const missing = required.find((names) => !names.some((name) => Object.hasOwn(operations, name)));

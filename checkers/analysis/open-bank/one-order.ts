@@ -1,0 +1,41 @@
+import { BANK_LEVELS, declaredLevelOf } from '../../../src/history/bank-consistency.js';
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { firstAbove } from '../../../src/support/numbers.js';
+import { rowsOfKind } from '../event-index.js';
+import { oncePerHistory } from '../once-per-history.js';
+import { clientRepliesOf } from '../replies.js';
+import { openBankOf } from './calls.js';
+import { matchAnyPrefix } from './prefixes.js';
+
+/** Whether transfers take effect in one order, and reads return its prefixes. Without a level, that holds unless the run says otherwise. */
+export function hasOneOrder(history: History): boolean {
+  const level = declaredLevelOf(history.header);
+  return level === undefined ? suggestsOneOrder(history) : BANK_LEVELS[level].hasOneOrder;
+}
+
+/** Whether every result fits some prefix, however old, and the nodes do not accept transfers independently. */
+export const suggestsOneOrder = oncePerHistory((history): boolean => {
+  if (countIndependentNodes(history) > 1) return false;
+  const match = matchAnyPrefix(history);
+  return openBankOf(history).observations.every((call) => match(call).is !== 'none');
+});
+
+/** Counts the nodes that acknowledged a transfer without hearing from another node after its request. */
+function countIndependentNodes(history: History): number {
+  const { process, processes, ref } = history;
+  const deliveries = [...rowsOfKind(history, 'relay', 'deliver')].filter((row) => ref[row] >= 0);
+  const deliveredAt = new Map(deliveries.toReversed().map((row) => [ref[row], row]));
+  const fromPeers = deliveries.filter((row) => processes[process[ref[row]]].role === 'node');
+  const byReceiver = groupByKey(fromPeers, (row) => process[row]);
+  const applied = new Set(
+    openBankOf(history).transfers.flatMap(({ is, operation }) => (is === 'applied' ? operation : [])),
+  );
+  const nodes = new Set<string>();
+  for (const { operation, request, row, node } of clientRepliesOf(history)) {
+    if (!applied.has(operation) || history.types[history.type[row]] === 'error') continue;
+    const heard = byReceiver.get(process[row]) ?? [];
+    if (firstAbove(heard, deliveredAt.get(request) ?? request) === firstAbove(heard, row)) nodes.add(node);
+  }
+  return nodes.size;
+}
