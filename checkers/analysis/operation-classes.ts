@@ -1,6 +1,7 @@
 import { statusOfReply } from '../../src/history/error-table.js';
 import { PAUSE_AFTER_EXCEPTION_MS, THROWN } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { withCheckFields } from '../../src/history/meaning-view.js';
 import { revisionOf } from '../../src/history/revisions.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { ACKNOWLEDGED, classifyReply, type ReplyClass } from './classify-reply.js';
@@ -18,27 +19,33 @@ export interface ClassifiedOperation extends ReplyClass {
 }
 
 /** Classifies each operation of `clientOperationsOf`. Obligations read this, and never the text of a reply. */
-export const operationClassesOf = oncePerHistory((history): readonly ClassifiedOperation[] => {
-  const { ending, args } = clientOperationsOf(history);
-  const { spec, nodes } = history.header;
-  return Array.from(ending, (ended, i): ClassifiedOperation => {
-    const reply = ended === ENDED_OK ? findDoubtfulResult(history, i) : findError(history, i);
-    if (reply === undefined) {
-      if (ended === ENDED_OK) return ACKNOWLEDGED;
-      return ended === ENDED_FAIL ? { class: 'refused', cause: 'unavailable' } : { class: 'unknown', cause: 'timeout' };
-    }
-    const found = classifyReply(spec, String(args(i).do), reply);
-    if (found === ACKNOWLEDGED)
-      return operationEffectsOf(history)[i] === TOOK_EFFECT ? found : { class: 'refused', cause: 'data' };
-    const status = statusOfReply(spec, reply);
-    const classified = { ...found, reply, code: status ?? reply.code };
-    // A single node has nowhere to send a client.
-    const isDeadEnd = found.class === 'redirected' && !found.isDeclared && nodes.length === 1;
-    const isRefusal =
-      ended === ENDED_FAIL || (status === undefined ? ended === ENDED_OK : status >= 400 && status < 500);
-    return isDeadEnd ? { ...classified, class: isRefusal ? 'refused' : 'unknown' } : classified;
-  });
-});
+export const operationClassesOf: (history: History) => readonly ClassifiedOperation[] = oncePerHistory(
+  (history): readonly ClassifiedOperation[] => {
+    // The rows of `errors` belong to the user's operations.
+    if (history !== withCheckFields(history)) return operationClassesOf(withCheckFields(history));
+    const { ending, args } = clientOperationsOf(history);
+    const { spec, nodes } = history.header;
+    return Array.from(ending, (ended, i): ClassifiedOperation => {
+      const reply = ended === ENDED_OK ? findDoubtfulResult(history, i) : findError(history, i);
+      if (reply === undefined) {
+        if (ended === ENDED_OK) return ACKNOWLEDGED;
+        return ended === ENDED_FAIL
+          ? { class: 'refused', cause: 'unavailable' }
+          : { class: 'unknown', cause: 'timeout' };
+      }
+      const found = classifyReply(spec, String(args(i).do), reply);
+      if (found === ACKNOWLEDGED)
+        return operationEffectsOf(history)[i] === TOOK_EFFECT ? found : { class: 'refused', cause: 'data' };
+      const status = statusOfReply(spec, reply);
+      const classified = { ...found, reply, code: status ?? reply.code };
+      // A single node has nowhere to send a client.
+      const isDeadEnd = found.class === 'redirected' && !found.isDeclared && nodes.length === 1;
+      const isRefusal =
+        ended === ENDED_FAIL || (status === undefined ? ended === ENDED_OK : status >= 400 && status < 500);
+      return isDeadEnd ? { ...classified, class: isRefusal ? 'refused' : 'unknown' } : classified;
+    });
+  },
+);
 
 /** Returns a result that is a refusal or may have a status. Parsing all others would slow down a long history. */
 function findDoubtfulResult(history: History, operation: number): Record<string, unknown> | undefined {

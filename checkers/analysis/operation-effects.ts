@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { meaningOf } from '../../src/history/meaning.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
@@ -35,7 +36,8 @@ export const operationEffectsOf = oncePerHistory((history: History): Uint8Array 
     const error = errors[operation];
     if (one === ENDED_OK) return error > 0 || isRefusal(operation) ? DECLINED : TOOK_EFFECT;
     // Any other operation that returns these codes passes on a failure of the node's own store.
-    const isCas = one === ENDED_FAIL && error > 0 && args(operation).do === 'cas';
+    const isCas =
+      one === ENDED_FAIL && error > 0 && meaningOf(history.header.spec, String(args(operation).do)) === 'cas';
     return isCas && COMPARISON_ERRORS.includes(history.body(error).code) ? DECLINED : UNANSWERED;
   });
 });

@@ -1,6 +1,7 @@
 import { isFinalAnswerCode, isOwnErrorCode, isUnavailableCode } from '../../src/history/error-codes.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { meaningOf } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
@@ -33,7 +34,7 @@ export interface LastingOutage {
  * failed" then only passes on a failure of the node's own store.
  */
 export function isUnconditional(spec: SystemSpec, name: string): boolean {
-  return traitsOf(spec).unconditionalUpdates.includes(name);
+  return traitsOf(spec).unconditionalUpdates.includes(meaningOf(spec, name));
 }
 
 /** What became of an operation, in ascending order of how much of the system must have worked. */

@@ -1,5 +1,6 @@
 import { harnessOf } from '../../src/history/event.js';
 import type { History, Kind } from '../../src/history/history.js';
+import { withOwnFields } from '../../src/history/meaning-view.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
 import { missingEventsOf } from '../analysis/missing-events.js';
 import { hasOccurred } from '../analysis/observed-conditions.js';
@@ -67,7 +68,7 @@ interface BadEvidence {
 }
 
 function recordedOf(history: History): History {
-  return memberEvidenceOf(history)?.recorded ?? history;
+  return withOwnFields(memberEvidenceOf(history)?.recorded ?? history);
 }
 
 /** A spec that does not ask for the protocol check, such as that of an imported log, need not list every name. */

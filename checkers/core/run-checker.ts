@@ -1,5 +1,6 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { inCheckWords, withCheckFields, withOwnFields } from '../../src/history/meaning-view.js';
 import { readPendingWork } from '../../src/history/pending-work.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
@@ -22,10 +23,11 @@ import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
  */
 export function runChecker(
   checker: Checker,
-  history: History,
+  recorded: History,
   options: Record<string, unknown> = {},
   budget?: TimeBudget,
 ): Verdict {
+  const history = chooseView(checker, recorded);
   const findings = checkWithMemberEvents(checker, history, (whole) =>
     checkOnSoundEvidence(checker, whole, (sound) =>
       checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
@@ -38,7 +40,7 @@ export function runChecker(
   // The comparison knows which replies a finding rests on, and gives its own advice.
   const violations = ['protocol', 'compare'].includes(checker.name)
     ? attributed
-    : adviseOnReportedErrors(history, attributed);
+    : adviseOnReportedErrors(withCheckFields(history), attributed);
   const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged, ...facts } };
   const undecided = violations.length > 0 ? undefined : whyUnknown(checker, history, findings);
   if (undecided === undefined) {
@@ -56,6 +58,14 @@ export function runChecker(
     ...(remedy !== undefined && { remedy }),
     ...(findings.misplaced && { misplaced: true }),
   };
+}
+
+/** These group requests by operation, whatever it means. */
+const CHECKS_OF_ANY_OPERATION = ['progress', 'stats'];
+
+function chooseView({ name, isCustom, readsRecordedEvents }: Checker, history: History): History {
+  if (isCustom || readsRecordedEvents || name === 'compare') return withOwnFields(history);
+  return CHECKS_OF_ANY_OPERATION.includes(name) ? withCheckFields(history) : inCheckWords(history);
 }
 
 interface Undecided {

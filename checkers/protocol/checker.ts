@@ -1,5 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { ANY_REQUEST } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -316,14 +317,14 @@ function checkReply(state: State, row: number, node: string, answers: string | u
       noteDefect(state, row, `a "${type}" message for the wrong transaction`, () => ({ messages: [type] }));
     violation('reply', summary, ...steps());
   }
-  if (request >= 0 && (answers === undefined || answers === requestType)) return;
+  if (request >= 0 && (answers === undefined || answers === ANY_REQUEST || answers === requestType)) return;
   if (request < 0 && hasReceivedMsgId(history, row)) return;
   const why = Number.isNaN(number)
     ? 'it has no in_reply_to'
     : request < 0
       ? `${node} never received a message with msg_id ${number} from the recipient`
       : `the message that it refers to has type "${requestType}"`;
-  const summary = `${node} sent a message of type "${type}", which must reply to ${answers === undefined ? 'a request' : `a request of type "${answers}"`}, but ${why}.`;
+  const summary = `${node} sent a message of type "${type}", which must reply to ${answers === undefined || answers === ANY_REQUEST ? 'a request' : `a request of type "${answers}"`}, but ${why}.`;
   violation('reply', summary, ...steps());
 }
 

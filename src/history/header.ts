@@ -1,5 +1,5 @@
 import type { AtomicCommitSpec, ConsensusSpec } from './consensus-spec.js';
-import type { Meanings } from './meaning.js';
+import type { Meanings } from './meaning-spec.js';
 import type { PrintedDamage } from './printed-damage.js';
 import type { SnapshotSpec } from './snapshot-spec.js';
 import type { CompareSettings } from './trials.js';

@@ -1,5 +1,6 @@
 import type { SystemSpec } from './header.js';
 import type { History } from './history.js';
+import type { OperationMeaning } from './meaning-spec.js';
 
 /**
  * What the operations, messages and events of a user's system mean to the checks.
@@ -8,33 +9,6 @@ import type { History } from './history.js';
  * meaning-view.ts applies that mapping, so no checker reads it. A report goes the other way, with `ownNameAt` and
  * `ownFieldAt`.
  */
-
-/** Maps the checks' name of a field to the user's, which may be a path. `legs.account` is a field of each leg. */
-export type Rename = Record<string, string>;
-
-export const OUTCOME_WORDS = ['applied', 'refused'] as const;
-export type OutcomeWord = (typeof OUTCOME_WORDS)[number];
-
-export interface OperationMeaning {
-  /** The operation of the vocabulary that this one is. The default is its own name. */
-  means?: string;
-  /** The type of its request, if that is not its name. */
-  request?: string;
-  rename?: Rename;
-  /** Maps the user's values of `result`, written as text. Every operation that moves money has this, if only empty. */
-  results?: Record<string, OutcomeWord>;
-  /** If true, the operation is an HTTP or NATS request to a service, so a result may be `{status, body}`. */
-  isService?: boolean;
-}
-
-/** Lists only what needs a translation. */
-export interface Meanings {
-  operations?: Record<string, OperationMeaning>;
-  /** By type of message between nodes. */
-  messages?: Record<string, Rename>;
-  /** By kind of local event. */
-  events?: Record<string, Rename>;
-}
 
 /** The state that an operation acts on. A `store` is a register, map, set, counter, queue or mutex. */
 export type StateKind = 'money' | 'store' | 'none';
@@ -96,6 +70,9 @@ export function vocabularyEntryOf(name: string): VocabularyEntry | undefined {
   return Object.hasOwn(VOCABULARY, name) ? VOCABULARY[name] : undefined;
 }
 
+/** As `answers` of a reply type: it is shared by several types of request, or a function builds the request. */
+export const ANY_REQUEST = '*';
+
 type WithMeanings = Pick<SystemSpec, 'meanings'>;
 
 export function operationMeaningOf({ meanings }: WithMeanings, operation: string): OperationMeaning | undefined {
@@ -106,6 +83,11 @@ export function operationMeaningOf({ meanings }: WithMeanings, operation: string
 /** Returns the name under which checkers see an operation. It need not be in the vocabulary. */
 export function meaningOf(spec: WithMeanings, operation: string): string {
   return operationMeaningOf(spec, operation)?.means ?? operation;
+}
+
+/** Returns an invocation under the name of its meaning. */
+export function withMeaning(spec: WithMeanings, invocation: Record<string, unknown>): Record<string, unknown> {
+  return spec.meanings === undefined ? invocation : { ...invocation, do: meaningOf(spec, String(invocation.do)) };
 }
 
 /**

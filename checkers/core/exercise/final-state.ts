@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { inCheckWords } from '../../../src/history/meaning-view.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { isOpenBank, openBankOf } from '../../analysis/open-bank/calls.js';
@@ -27,7 +28,7 @@ export function measureFinalReads(history: History, lastFault: number): FinalRea
   const accounts = Object.keys(header.accounts);
   if (isOpenBank(header)) {
     if (healed < 0) return undefined;
-    const { finalReads } = openBankOf(history);
+    const { finalReads } = openBankOf(inCheckWords(history));
     const read = new Set(finalReads.flatMap(({ isFull, balances }) => (isFull ? accounts : balances[0][0])));
     return coverageOf('account', 'harness', accounts, (name) => read.has(name));
   }

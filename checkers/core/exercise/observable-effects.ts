@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { withMeaning } from '../../../src/history/meaning.js';
 import { isEmptyUpdate } from '../../../src/history/updates.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 import { DECLINED, operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
@@ -16,6 +17,6 @@ export const observableEffectsOf = oncePerHistory((history: History): Uint8Array
   return effects.map((effect, i) => {
     const rawReply = findRawReply(history, i);
     if (rawReply !== undefined) return rawReply.result === 'refused' ? DECLINED : TOOK_EFFECT;
-    return effect === TOOK_EFFECT && isEmptyUpdate(args(i)) ? DECLINED : effect;
+    return effect === TOOK_EFFECT && isEmptyUpdate(withMeaning(history.header.spec, args(i))) ? DECLINED : effect;
   });
 });

@@ -4,6 +4,8 @@
  */
 
 import type { History } from '../../../src/history/history.js';
+import { meaningOf } from '../../../src/history/meaning.js';
+import { withOwnFields } from '../../../src/history/meaning-view.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { isOpenBank, updateKindsOf } from '../../analysis/open-bank/calls.js';
 import { operationClassesOf } from '../../analysis/operation-classes.js';
@@ -38,9 +40,9 @@ export function isCheckedRefusal(facts: RunFacts, operation: number): boolean {
 }
 
 function examines(history: History, { request, by }: CheckResult, operations: number[]): boolean {
-  if (by?.isCustom) return examinesRefusals(history, by, operations, request.options);
+  if (by?.isCustom) return examinesRefusals(withOwnFields(history), by, operations, request.options);
   const { args, result } = clientOperationsOf(history);
-  const name = String(args(operations[0]).do);
+  const name = meaningOf(history.header.spec, String(args(operations[0]).do));
   const isBankCheck =
     isOpenBank(history.header) && request.name === 'serializability' && updateKindsOf(history.header.spec).has(name);
   // Built-in checks skip {ok: false}, unless it is a failed comparison.

@@ -1,4 +1,5 @@
 import type { History } from '../../../src/history/history.js';
+import { withCheckFields } from '../../../src/history/meaning-view.js';
 import { splitMessageLines } from '../../../src/support/plain-text.js';
 import { listTrialObligations } from '../../compare/obligations.js';
 import { hasTrials } from '../../compare/trial-results.js';
@@ -20,7 +21,7 @@ import { decide, isNote, type Obligation, obligate, sortObligations } from './ob
 import { listOperationObligations } from './operations.js';
 import { listPropertyObligations } from './properties.js';
 import { listRecoveryObligations } from './recovery.js';
-import { listReplyObligations } from './replies.js';
+import { listReplyObligations, requireKnownResults } from './replies.js';
 import type { RunFacts, ScenarioAuthor } from './run-facts.js';
 import { listServingObligations } from './serving.js';
 import { listUntoleratedHarm } from './untolerated.js';
@@ -56,9 +57,10 @@ export interface RunVerdictOptions {
 export function concludeRun(
   verdicts: readonly Verdict[],
   requests: readonly CheckerRequest[],
-  history: History,
+  recorded: History,
   { promises = [], blackBox = false, isSelection = false, author = 'user', planned, amend }: RunVerdictOptions = {},
 ): RunVerdict {
+  const history = hasTrials(recorded) ? recorded : withCheckFields(recorded);
   const checks = verdicts.map((verdict, i) => ({
     ...countAsPassIfHeld(verdict),
     request: requests[i],
@@ -70,6 +72,7 @@ export function concludeRun(
   const listed = hasTrials(history)
     ? [...listTrialObligations(history), ...noteSupervisedExits(history), ...listCheckObligations(facts)]
     : [
+        ...requireKnownResults(history),
         ...listEvidenceObligations(facts),
         ...listOperationObligations(facts),
         ...listFaultObligations(facts),

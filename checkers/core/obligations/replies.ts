@@ -1,5 +1,8 @@
 import type { History } from '../../../src/history/history.js';
 import { canonicalJson } from '../../../src/history/json/exact-json.js';
+import { meaningOf, operationMeaningOf } from '../../../src/history/meaning.js';
+import { NO_RESULT_WORD } from '../../../src/history/meaning-results.js';
+import { listUnknownResultWords } from '../../../src/history/meaning-view.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { groupByKey } from '../../../src/support/collections.js';
@@ -42,6 +45,26 @@ export function listReplyObligations(facts: RunFacts): Obligation[] {
     ...requireIntactNodes(history),
   ];
 }
+
+/** The checks allow either outcome for such an operation, so they may have missed anything about it. */
+export function requireKnownResults(history: History): Obligation[] {
+  const { spec } = history.header;
+  return [...groupByKey(listUnknownResultWords(history), ({ operation }) => operation)].map(([name, all]) => {
+    const words = [...new Set(all.map(({ word }) => word))].slice(0, MAX_QUOTED_WORDS);
+    const field = operationMeaningOf(spec, name)?.rename?.result ?? 'result';
+    const place = spec.definedAt?.[`operations.${name}`] ?? spec.name;
+    const group = `the outcome of "${name}" is unknown`;
+    const isMissing = words[0] === NO_RESULT_WORD;
+    const observed = isMissing ? `no "${field}"` : `${field}: ${words.join(' and ')}`;
+    const advice = isMissing
+      ? 'Name the field that holds the outcome, as in "rename: {result: FIELD}", and list its values under "results"'
+      : `A result must be applied or refused. Say what yours mean, as in "results: {${words[0].replaceAll('"', '')}: applied}", with applied, refused or unknown`;
+    const why = `${place}: ${group} for ${pluralize(all.length, 'request')}, which returned ${observed} (event ${all[0].row}). ${advice}`;
+    return obligate('check', `the results of "${name}" have a meaning`, systemSourceOf(history)).open(why, { group });
+  });
+}
+
+const MAX_QUOTED_WORDS = 3;
 
 /** A bank's client turns to the next node after an error, so its operations succeed even if one node is broken. */
 function requireIntactNodes(history: History): Obligation[] {
@@ -130,7 +153,8 @@ function requireLastingEffects({ history, checks }: RunFacts): Obligation[] {
   const isDeclined = (i: number) =>
     ending[i] === ENDED_OK ? result(i).ok === false : classes[i].cause === 'data' || classes[i].isDeclared;
   return [...groupByKey([...invoke.keys()], (i) => String(args(i).do))].flatMap(([name, sent]) => {
-    if (name === 'cas' || name === 'dequeue' || !known.has(name)) return [];
+    const means = meaningOf(history.header.spec, name);
+    if (means === 'cas' || means === 'dequeue' || !known.has(means)) return [];
     const lastEffect = sent.findLastIndex((i) => classes[i].class === 'acknowledged');
     const declined = sent.slice(lastEffect + 1).filter((i) => isDeclined(i) && !isExpected(history, i));
     if (lastEffect < 0 || declined.length < MIN_ATTEMPTS) return [];

@@ -3,6 +3,7 @@ import { formatIncarnation, nodeAt } from '../../../checkers/analysis/incarnatio
 import { clientOperationsOf, findGivenFailure, listClientTurns } from '../../../checkers/analysis/operations.js';
 import { formatGaveUp } from '../../../checkers/diagnosis/gave-up.js';
 import type { History } from '../../history/history.js';
+import { withCheckFields } from '../../history/meaning-view.js';
 import { findReshardings } from '../../history/reshardings.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { OperationStep, Scenario } from '../scenario/scenario.js';
@@ -24,7 +25,7 @@ export function findUnmetExpectations(scenario: Scenario, history: History, stop
     ...(stopped ? [] : findUnansweredProbes(scenario, history)),
     ...findUnmetReshardings(scenario, history),
     ...(stopped ? [] : findUnmetPublications(scenario.emits ?? [], history)),
-    ...findUnmetBalances(scenario.finally ?? [], history, stopped),
+    ...findUnmetBalances(scenario.finally ?? [], withCheckFields(history), stopped),
     ...(stopped ? [] : findMissedTargets(scenario.targets ?? [], history)),
   ];
 }

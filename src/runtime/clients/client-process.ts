@@ -75,7 +75,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       memory: {},
       placement: ports.placement,
     }).next();
-    const tx = first.done ? undefined : firstTransactionId(first.value);
+    const tx = first.done ? undefined : firstTransactionId(first.value, operation);
     const invocation = { do: name, at, ...args, ...(tx === undefined ? {} : { tx }) };
     const invoke = ports.record({
       v: 'client',

@@ -1,3 +1,4 @@
+import type { OperationMeaning } from '../../history/meaning-spec.js';
 import type { Body } from '../node-api/message.js';
 import type { PlacementMap } from './placement.js';
 import type { StickyContacts } from './sticky-contacts.js';
@@ -29,6 +30,8 @@ interface OperationBase {
   readOnly?: boolean;
   /** The type of the request, if that is fixed and differs from the operation's name. */
   requestType?: string;
+  /** How its fields map to the checks'. Its arguments have the checks' names, and the history has the user's. */
+  meaning?: OperationMeaning;
   /** Whether an error means that its request had no effect. By default, its code decides. */
   isDefinite?(error: Body): boolean;
   /** Generates random arguments for a workload. */

@@ -1,9 +1,11 @@
 import { isDefiniteError } from '../../history/error-codes.js';
 import type { NewEvent } from '../../history/event.js';
 import { createLazyJson, type LazyJson } from '../../history/json/lazy-json.js';
+import { invocationRenameOf, withCheckNames } from '../../history/meaning-results.js';
 import { RAW_BODY_FIELD } from '../../history/raw-requests.js';
 import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_RAW_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { ReferenceEvent } from '../../history/references.js';
+import { readFieldPath, toOwnFields } from '../../history/rename.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Body, Message } from '../node-api/message.js';
 import type { Timer } from '../node-api/program.js';
@@ -129,7 +131,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     };
     const coroutine = startCoroutine(operation, args, context);
     const first = coroutine.next();
-    const tx = first.done ? undefined : firstTransactionId(first.value);
+    const tx = first.done ? undefined : firstTransactionId(first.value, operation);
     const invocation = { do: name, at, ...args, ...(tx === undefined ? {} : { tx }) };
     const body = invokeEventBody(invocation, request);
     const invoke = ports.record({ v: 'client', k: 'invoke', node: client, life: incarnation, op, tx, body });
@@ -146,7 +148,12 @@ export function createSession(client: string, timeout: number, ports: SessionPor
       after: (ns, action) => ports.schedule(ports.now() + ns, action),
       done: (ending) => (running === open?.running ? end(ending)() : orphaned.delete(running)),
     });
-    open = { op, tx, invoke, timer, running, done };
+    const { meaning } = operation;
+    const finish: typeof done = (completion) =>
+      done(
+        completion?.kind === 'ok' ? { ...completion, result: withCheckNames(completion.result, meaning) } : completion,
+      );
+    open = { op, tx, invoke, timer, running, done: meaning === undefined ? done : finish };
     running.advance(first);
   }
 
@@ -342,13 +349,23 @@ function* singleRequestCoroutine(
 }
 
 /** Returns the body of an invoke event: the invocation and, if the operation is paced, its intended start. */
-export function invokeEventBody(invocation: Record<string, unknown>, { intended }: OperationRequest): LazyJson {
-  return createLazyJson(intended === undefined ? invocation : { ...invocation, intended });
+export function invokeEventBody(
+  invocation: Record<string, unknown>,
+  { intended, operation }: OperationRequest,
+): LazyJson {
+  const own = toOwnFields(invocation, invocationRenameOf(operation.meaning));
+  return createLazyJson(intended === undefined ? own : { ...own, intended });
 }
 
 /** Returns the first transaction ID in a step's requests. */
-export function firstTransactionId({ ask = [] }: CoroutineStep): string | undefined {
-  return ask.map(({ body }) => body.tx).find((tx) => typeof tx === 'string') as string | undefined;
+export function firstTransactionId(
+  { ask = [] }: CoroutineStep,
+  { meaning }: Pick<ClientOperation, 'meaning'> = {},
+): string | undefined {
+  const path = meaning?.rename?.tx;
+  return ask.map(({ body }) => (path && readFieldPath(body, path)) ?? body.tx).find((tx) => typeof tx === 'string') as
+    | string
+    | undefined;
 }
 
 /** Explains from the last reply why an operation has no result. */

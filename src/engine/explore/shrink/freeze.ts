@@ -3,6 +3,7 @@ import { scenarioFieldsOf } from '../../../../checkers/core/obligations/run-fact
 import { harnessOf } from '../../../history/event.js';
 import { isFaultGenerator } from '../../../history/fault-kinds.js';
 import type { History } from '../../../history/history.js';
+import { withCheckFields } from '../../../history/meaning-view.js';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { groupByKey } from '../../../support/collections.js';
@@ -20,7 +21,7 @@ export function extractOperations(history: History, end = history.length): Plann
     if (history.kind[row] !== invoke) continue;
     const client = history.processes[history.process[row]!]!.participant;
     if (client === harnessOf(history.header)) continue;
-    const { do: operation, at, tx: _tx, intended: _intended, ...rest } = history.body(row);
+    const { do: operation, at, tx: _tx, intended: _intended, ...rest } = withCheckFields(history).body(row);
     const after = history.time[row]! - start;
     operations.push({
       client,

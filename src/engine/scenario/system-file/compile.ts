@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { NODE_KINDS } from '../../../history/event.js';
+import { KIND_PATTERN, KIND_SYNTAX, NODE_KINDS } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { defineSystem } from '../../../systems/api/define-system.js';
@@ -14,12 +14,14 @@ import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
+import { applyMeanings, renameRequiredFields } from './meanings.js';
 import { declarePrintedEvents } from './member-terminals.js';
 import { compileMembers } from './members.js';
 import { compileOperations } from './operations.js';
 import { validateRenames } from './renames.js';
 import { compileRequests, fitLimitsToRequests } from './requests.js';
 import { linkSections } from './sections.js';
+import { withSessionField } from './session-field.js';
 import type { SystemFileSource } from './source.js';
 import { declareUsers } from './users.js';
 
@@ -29,21 +31,25 @@ const NO_FAULTS = { loss: false, duplication: false, reordering: false, crashes:
 export function compileSystem(source: SystemFileSource, document: SystemDocument, base: System | undefined): System {
   if (base === undefined && document.operations === undefined)
     source.report({ path: [], message: '"operations" is missing', expected: 'operations, or "extends"' });
-  const definitions = Object.fromEntries(
-    Object.entries(document.operations ?? {}).map(([name, one]) => [name, one ?? {}]),
-  );
+  const { definitions, meanings } = applyMeanings(source, document, base);
   const hasAccounts = base !== undefined || document.accounts !== undefined;
   const operationNames = Object.keys({ ...base?.operations, ...definitions });
-  const own = compileOperations({ source, hasAccounts, operationNames }, definitions);
+  const own = compileOperations({ source, hasAccounts, operationNames }, definitions, base?.operations);
   const operations = { ...base?.operations, ...own.operations };
   declareUsers(source, document, definitions, operations);
   const spec = compileSpec(source, document, base?.spec, own.messages);
+  if (meanings !== undefined) spec.meanings = meanings;
   if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
   linkSections(source, document, spec, Object.keys(operations));
+  renameRequiredFields(document, spec);
   const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
   declareReadOnly(spec, operations, definitions, checks.checks);
+  for (const [name, meaning] of Object.entries(meanings?.operations ?? {}))
+    operations[name] = { ...operations[name]!, meaning };
+  for (const name of document.session === undefined ? [] : operationNames)
+    operations[name] = withSessionField(operations[name]!, document.session!);
   declareErrors(source, document, spec, operations);
 
   const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
@@ -67,10 +73,11 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   validateLimits(source, document.limits);
   // Rules say themselves when the final reads may end.
   const others = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
-  const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const setup = compileSetup(source, document, operations, checks);
   validateGiven(source.report, document.given ?? [], operations);
-  const configuration = compileConfiguration(source, document, base);
+  const configuration = compileConfiguration(source, { ...document, operations: definitions }, base);
+  const finalRead =
+    configuration.finalRead ?? compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const requests = compileRequests(source, document, definitions, operationNames);
   const limits = fitLimitsToRequests(source, document.limits, requests);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base, requests);
@@ -94,6 +101,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...((document.program || JSON.stringify(spec.messages) !== JSON.stringify(base?.spec.messages)) && {
       peers: undefined,
     }),
+    ...(document.session !== undefined && { movesClients: true }),
     ...(limits && { limits }),
     ...(scenarios && { scenarios }),
     // The faults of the reference scenarios would hit only the adapters of an outside system, and are too short for real servers.
@@ -169,9 +177,6 @@ function compileSpec(
   const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.replyType ? [[`replyType.${one.replyType}`, source.locate(['operations', name, 'replyType'])]] : [],
   );
-  const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
-    one?.rename ? [[name, one.rename] as const] : [],
-  );
   const spec: SystemSpec = {
     observation: 'balance-only',
     background: [],
@@ -180,7 +185,6 @@ function compileSpec(
     ...Object.fromEntries(sections),
     name: document.name,
     definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
-    ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
     ...(Array.isArray(document.setup) && { setup: listSetupRequests(document.setup) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },
@@ -205,7 +209,7 @@ function compileSpec(
         message: `${type} belongs to an operation`,
         expected: 'only messages between nodes',
       });
-    spec.messages[type] = { says, from: 'node', to: 'node', body };
+    spec.messages[type] = { says, from: 'node', to: 'node', body: message?.rename ? {} : body };
   }
   const entries = Array.isArray(events) ? events.map((kind) => [kind, null] as const) : Object.entries(events);
   for (const [i, [kind, event]] of entries.entries()) {
@@ -218,7 +222,16 @@ function compileSpec(
         message: `Touchstone itself defines the event "${kind}"`,
         expected: 'another name',
       });
-    spec.events[kind] = { says, fields };
+    // A member's events are not published, so their kinds have no syntax.
+    if (document.members === undefined && !KIND_PATTERN.test(kind))
+      source.report({
+        path: ['events', Array.isArray(events) ? i : kind],
+        key: true,
+        message: `a node cannot report an event of the kind "${kind}"`,
+        expected: KIND_SYNTAX,
+      });
+    // With a `rename`, `renameRequiredFields` adds the fields.
+    spec.events[kind] = { says, fields: event?.rename ? {} : fields };
   }
   return spec;
 }

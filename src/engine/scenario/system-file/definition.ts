@@ -2,7 +2,7 @@ import type { CustomChecker } from '../../../../checkers/core/custom-checker.js'
 import type { AnyRules } from '../../../../checkers/core/rules/types.js';
 import type { ErrorRow } from '../../../history/error-table.js';
 import type { FaultModel, SystemSpec } from '../../../history/header.js';
-import type { OutcomeWord, Rename } from '../../../history/meaning.js';
+import type { OutcomeWord, Rename } from '../../../history/meaning-spec.js';
 import type { CompareSettings } from '../../../history/trials.js';
 import type { ClientProgram, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { MembersSection } from '../../../runtime/members/api/members.js';

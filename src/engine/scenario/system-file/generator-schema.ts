@@ -10,6 +10,7 @@ export const GENERATOR_WORDS = {
   otherNode: 'A node other than the one that the request goes to.',
   account: "An account, chosen by the workload's `keys`.",
   otherAccount: 'An account other than the one that `account` chose for this operation.',
+  legs: 'Two to four `{account, change}` for different accounts, whose changes add up to zero.',
   amount: "An integer in the workload's `amount` range.",
 };
 

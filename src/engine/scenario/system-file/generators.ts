@@ -2,7 +2,7 @@ import { listReferences, REFERENCE_PATTERN, sourceOfReference } from '../../../h
 import type { GenerationContext } from '../../../runtime/clients/operation.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import { integerIn } from '../../../runtime/node-api/random.js';
-import type { GrammarSchema } from '../schema/definitions.js';
+import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { ArgumentContext } from './definition.js';
 import { GENERATOR_SCHEMA } from './generator-schema.js';
@@ -62,6 +62,12 @@ export function startGeneration(context: GenerationContext, stride: number): Gen
 const ACCOUNT_SCHEMA = { type: ['string', 'integer'], format: 'account' };
 const NODE_SCHEMA = { type: 'string', format: 'node' };
 
+const LEGS_SCHEMA = {
+  type: 'array',
+  items: recordSchema({ account: ACCOUNT_SCHEMA, change: { type: 'integer' } }, ['account', 'change']),
+};
+const MAX_LEGS = 4;
+
 const NAMED_GENERATORS: Readonly<Record<string, ValueGenerator>> = {
   unique: { schema: {}, uniques: 1, generate: ({ random }) => random.unique() },
   boolean: { schema: { type: 'boolean' }, uniques: 0, generate: ({ random }) => random.random() < 0.5 },
@@ -78,12 +84,26 @@ const NAMED_GENERATORS: Readonly<Record<string, ValueGenerator>> = {
       return generation.account;
     },
   },
+  legs: { schema: LEGS_SCHEMA, uniques: 0, generate: generateLegs },
   otherAccount: {
     schema: ACCOUNT_SCHEMA,
     uniques: 0,
     generate: ({ random, account }) => pickOther(random, random.accounts, account),
   },
 };
+
+/** One account pays the others, as with a fee, or the others pay it. */
+function generateLegs({ context, random }: Generation): { account: string; change: number }[] {
+  const first = context.sampler?.one(random.random) ?? random.oneOf(context.accounts);
+  const unused = context.accounts.filter((account) => account !== first);
+  const count = Math.min(random.int(1, MAX_LEGS - 1), unused.length);
+  const sign = random.random() < 0.75 ? 1 : -1;
+  const others = Array.from({ length: count }, () => ({
+    account: unused.splice(random.int(0, unused.length - 1), 1)[0]!,
+    change: sign * random.int(...context.amount),
+  }));
+  return [{ account: first, change: others.reduce((sum, { change }) => sum - change, 0) }, ...others];
+}
 
 function pickOther(random: ArgumentContext, names: readonly string[], excluded: string | undefined): string {
   const picked = names[random.int(0, Math.max(0, names.length - 2))]!;
@@ -138,7 +158,7 @@ export function compileGenerator(scope: GeneratorScope, raw: unknown, path: Fiel
     return reject('a list is not a generator', '{oneOf: [...]}, {int: [LOW, HIGH]} or {tuple: [...]}');
   if (!source.validate(GENERATOR_SCHEMA, raw, path)) return constantGenerator(null);
   if (typeof raw === 'string') {
-    const isAccount = NAMED_GENERATORS[raw]!.schema === ACCOUNT_SCHEMA;
+    const isAccount = raw === 'legs' || NAMED_GENERATORS[raw]!.schema === ACCOUNT_SCHEMA;
     return isAccount && !scope.hasAccounts
       ? reject('the system has no accounts', 'an "accounts" section, or "extends: bank"')
       : NAMED_GENERATORS[raw]!;
@@ -173,7 +193,8 @@ export function compileGenerator(scope: GeneratorScope, raw: unknown, path: Fiel
   if (tuple !== undefined) return tupleGenerator(tuple.map((part, i) => nested(part, 'tuple', i)));
   if (map !== undefined) return mapGenerator(Object.entries(map).map(([key, part]) => [key, nested(part, 'map', key)]));
   if (text === undefined) return constantGenerator(constant);
-  const isLiteral = (part: unknown) => typeof part === 'string' && !Object.hasOwn(NAMED_GENERATORS, part);
+  const isLiteral = (part: unknown) =>
+    typeof part === 'string' && (part === 'legs' || !Object.hasOwn(NAMED_GENERATORS, part));
   const parts = tupleGenerator(
     text.map((part, i) => (isLiteral(part) ? constantGenerator(part) : nested(part, 'text', i))),
   );

@@ -1,6 +1,7 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import { CHECKERS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { meaningOf } from '../../../history/meaning.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
@@ -39,13 +40,15 @@ export function compileFinalRead(
         expected: `${needed} in "given"`,
       });
   }
+  const withMeanings = (ended: readonly EndedOperation[]) =>
+    ended.map((one) => ({ ...one, name: meaningOf(spec, one.name) }));
   const isKeyed = names.length === 1 && requiredArgumentsOf(operations[names[0]!]).join() === 'key';
   if (isKeyed) {
     const checks = spec.checks.filter((check) => check === 'set' || check === 'counter');
     return {
       operations: names,
       requestsFor: (ended) => readUsedKeys(names[0]!, ended),
-      ...(checks.length > 0 && { isKeyBehind: (result, ended) => mayLag({ checks }, result, ended) }),
+      ...(checks.length > 0 && { isKeyBehind: (result, ended) => mayLag({ checks }, result, withMeanings(ended)) }),
     };
   }
   for (const [i, name] of names.entries()) {
@@ -63,7 +66,7 @@ export function compileFinalRead(
   return {
     operations: names,
     ...(spec.checks.includes('set') && { comparable: withSortedLists }),
-    mayLag: (result, ended) => mayLag(spec, result, ended),
+    mayLag: (result, ended) => mayLag(spec, result, withMeanings(ended)),
   };
 }
 
@@ -118,7 +121,12 @@ export function compileSetup(
         });
       else source.validate(operations[operation]!.arguments as GrammarSchema, args, [...path, operation]);
     }
-    const misled = findMisledCheck(checks, operation, args, operations[operation]?.readOnly);
+    const misled = findMisledCheck(
+      checks,
+      operations[operation]?.meaning?.means ?? operation,
+      args,
+      operations[operation]?.readOnly,
+    );
     if (misled !== undefined)
       source.report({
         path,

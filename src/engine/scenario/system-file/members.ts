@@ -96,7 +96,9 @@ export function compileMembers(
   spec.roles = { leader: { gained: 'lead', lost: 'resign' }, ...spec.roles };
   spec.events = { ...LEADER_EVENTS, ...spec.events };
   // The setups of an extended system have settings that the servers may not read, unless it is a course bank for members.
-  const setups = (base?.spec.evidence && base.searchSetups) ?? listSizes(source, members);
+  const sizes = (base?.spec.evidence && base.searchSetups) ?? listSizes(source, members);
+  // A session matters only if its client moves between members.
+  const setups = document.session === undefined ? sizes : sizes.map((setup) => ({ ...setup, anyNode: true }));
   return {
     // A console serves one request at a time, so further clients would only wait.
     searchSetups: typesAtConsole(adapterFile) ? setups.map((setup) => ({ clients: count, ...setup })) : setups,

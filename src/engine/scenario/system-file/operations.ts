@@ -1,9 +1,10 @@
 import { HTTP_STATUS } from '../../../history/event.js';
 import type { MessageSpec } from '../../../history/header.js';
+import { ANY_REQUEST } from '../../../history/meaning.js';
 import { sourceOfReference } from '../../../history/references.js';
-import type { ClientOperation, SingleRequestOperation } from '../../../runtime/clients/operation.js';
+import { toOwnFields } from '../../../history/rename.js';
+import type { ClientOperation, ClientProgram, SingleRequestOperation } from '../../../runtime/clients/operation.js';
 import { TX_ARGUMENT } from '../../../runtime/clients/operation-builders.js';
-import { TYPE_ARGUMENT } from '../../../runtime/members/api/requests.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import { recordSchema } from '../schema/definitions.js';
@@ -17,7 +18,7 @@ import {
   mapGenerator,
   startGeneration,
 } from './generators.js';
-import { declaresRequest } from './requests.js';
+import { declaresRequest, serviceRenameOf } from './requests.js';
 import { isPlainMap, type SystemFileSource } from './source.js';
 import { guardUserFunction, isExactJsonValue, JSON_OBJECT, MESSAGE_BODY } from './user-code.js';
 
@@ -29,7 +30,11 @@ const RESERVED_ARGUMENTS = ['type', 'msg_id', 'in_reply_to', 'do', 'at', 'intend
 const RESERVED_TYPES = ['init', 'init_ok', 'error'];
 
 /** Compiles the operations of a system file, and returns them with the specs of their requests and replies. */
-export function compileOperations(scope: GeneratorScope, definitions: Record<string, OperationDefinition>) {
+export function compileOperations(
+  scope: GeneratorScope,
+  definitions: Record<string, OperationDefinition>,
+  inherited: Readonly<Record<string, ClientOperation>> = {},
+) {
   const { source } = scope;
   const compiled = Object.entries(definitions).map(([name, definition]) => ({
     name,
@@ -40,6 +45,13 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
   const operations: Record<string, ClientOperation> = {};
   const messages: Record<string, MessageSpec> = {};
   for (const { name, definition, args } of compiled) {
+    const parent = Object.hasOwn(inherited, name) ? inherited[name] : undefined;
+    const draw: ClientOperation['draw'] = (context) =>
+      args.generator.generate(startGeneration(context, stride)) as Fields;
+    if (parent !== undefined && keepsExchange(definition, parent)) {
+      operations[name] = adjustInherited(parent, definition, draw);
+      continue;
+    }
     const { description: says = `send a ${name} request`, reply = {}, program, http } = definition;
     const { readOnly = /^(GET|HEAD) /.test(http ?? '') || undefined } = definition;
     const [request, replyType] = messageTypesOf(name, definition);
@@ -53,22 +65,16 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
         'letters, digits, "_" and "-"; "request" can be any message type',
       );
     validateFieldSchema(source, reply, ['operations', name, 'reply']);
-    if (Object.hasOwn(messages, replyType) && messages[replyType]!.answers !== request)
-      source.report({
-        path: ['operations', name, 'replyType'],
-        message: `${replyType} is already the reply to ${messages[replyType]!.answers}`,
-        expected: 'a different reply type for each request type',
-      });
     const body = { type: 'object', ...reply };
-    // Operations that share a request type also share its reply type.
     const earlier = Object.hasOwn(messages, replyType) ? messages[replyType]!.body : undefined;
+    const isShared = earlier !== undefined && messages[replyType]!.answers !== request;
     // Nodes may forward a request to each other, and return the reply.
     messages[request] = { says, from: 'any', to: 'node', body: {} };
     messages[replyType] = {
       says: `the reply to ${request}`,
       from: 'node',
       to: 'any',
-      answers: request,
+      answers: isShared || typeof definition.request === 'function' ? ANY_REQUEST : request,
       body: earlier === undefined ? body : { anyOf: [earlier, body] },
     };
     const exchange = compileExchange(source, name, definition, args);
@@ -79,14 +85,62 @@ export function compileOperations(scope: GeneratorScope, definitions: Record<str
       ...(args.references.length > 0 && { references: args.references }),
       ...(readOnly !== undefined && { readOnly }),
       ...(request !== name && { requestType: request }),
-      draw: (context) => args.generator.generate(startGeneration(context, stride)) as Fields,
+      draw,
+      ...(parent && definition.args === undefined && { arguments: parent.arguments, draw: parent.draw }),
       ...(program !== undefined
-        ? { program: guardClientProgram(source.file, `operations.${name}.program`, program) }
+        ? { program: withArguments(guardClientProgram(source.file, `operations.${name}.program`, program), args) }
         : exchange),
     };
   }
   rejectCycle(source, operations);
   return { operations, messages };
+}
+
+/** The keys that say how an operation is sent, and what its reply looks like. */
+const EXCHANGE_KEYS = [
+  'means',
+  'request',
+  'replyType',
+  'reply',
+  'rename',
+  'results',
+  'result',
+  'program',
+  'http',
+  'nats',
+];
+
+/** Whether an operation of the extended system is still sent as that system sends it. */
+export function keepsExchange(definition: OperationDefinition, parent: ClientOperation): boolean {
+  const { properties = {} } = parent.arguments as { properties?: object };
+  const hasOtherArguments = Object.keys(definition.args ?? {}).some((name) => !Object.hasOwn(properties, name));
+  return !hasOtherArguments && !EXCHANGE_KEYS.some((key) => key in definition);
+}
+
+/** An operation of the extended system keeps what the file does not set. */
+function adjustInherited(
+  parent: ClientOperation,
+  { description: says = parent.says, readOnly, args }: OperationDefinition,
+  draw: ClientOperation['draw'],
+): ClientOperation {
+  const overridden: ClientOperation['draw'] = (context) => ({ ...parent.draw(context), ...draw(context) });
+  return {
+    ...parent,
+    says,
+    ...(readOnly !== undefined && { readOnly }),
+    ...(args !== undefined && { draw: overridden }),
+  };
+}
+
+type ImpliedArguments = { txNames: readonly string[]; constants: Fields };
+
+/** Adds the arguments that neither a step nor a workload has to give. */
+function completeArguments(args: Fields, tx: string, { txNames, constants }: ImpliedArguments): Fields {
+  return { ...constants, ...Object.fromEntries(txNames.map((key) => [key, tx])), ...args };
+}
+
+function withArguments(program: ClientProgram['program'], implied: ImpliedArguments): ClientProgram['program'] {
+  return (args, client) => program(completeArguments(args, client.tx, implied), client);
 }
 
 function rejectCycle(source: SystemFileSource, operations: Readonly<Record<string, ClientOperation>>): void {
@@ -160,31 +214,21 @@ function compileExchange(
   { file }: SystemFileSource,
   name: string,
   definition: OperationDefinition,
-  { txNames, constants }: { txNames: readonly string[]; constants: Fields },
+  implied: ImpliedArguments,
 ): Exchange {
   const [type, replyType] = messageTypesOf(name, definition);
-  const toWire = new Map(Object.entries(definition.rename ?? {}));
-  const fromWire = new Map([...toWire].map(([own, wire]) => [wire, own]));
-  if (declaresRequest(definition)) toWire.set('type', TYPE_ARGUMENT);
+  const rename = declaresRequest(definition) ? serviceRenameOf(definition) : definition.rename;
   const buildRequest =
     typeof definition.request === 'function'
       ? guardUserFunction(file, `operations.${name}.request`, definition.request, MESSAGE_BODY)
-      : (args: Fields): Body => ({ ...renameKeys(args, toWire), type });
+      : (args: Fields): Body => ({ ...toOwnFields(args, rename), type });
   const buildResult =
     definition.result === undefined
-      ? (reply: Fields) => renameKeys(reply, fromWire)
+      ? (reply: Fields) => reply
       : guardUserFunction(file, `operations.${name}.result`, definition.result, JSON_OBJECT);
   return {
-    request(args, tx, memory) {
-      const txs = Object.fromEntries(txNames.map((key) => [key, tx]));
-      return buildRequest({ ...constants, ...txs, ...args }, { tx, memory });
-    },
+    request: (args, tx, memory) => buildRequest(completeArguments(args, tx, implied), { tx, memory }),
     outcome: ({ type: actual, msg_id: _msgId, in_reply_to: _inReplyTo, [HTTP_STATUS]: _status, ...fields }, memory) =>
       actual === replyType ? { result: buildResult(fields, { memory }) } : undefined,
   };
-}
-
-function renameKeys(fields: Fields, names: ReadonlyMap<string, string>): Fields {
-  if (names.size === 0) return fields;
-  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [names.get(key) ?? key, value]));
 }

@@ -1,8 +1,11 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import type { SystemSpec } from '../../../history/header.js';
+import { vocabularyEntryOf } from '../../../history/meaning.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { OperationDefinition } from './definition.js';
 import type { SystemFileSource } from './source.js';
+
+const ELEMENT_FIELDS = ['legs.account', 'legs.change', 'balances.account', 'balances.balance'];
 
 /**
  * Reports the keys of `rename` that are neither an argument nor a result. The names of results are free unless only
@@ -14,22 +17,30 @@ export function validateRenames(
   { checks, checkOptions, hasOwnCheckers }: Pick<SystemSpec, 'checks' | 'checkOptions'> & { hasOwnCheckers: boolean },
 ): void {
   const readers = checks.map((name) => operationsReadBy({ name, options: checkOptions?.[name] ?? {} }));
-  for (const [name, { args = {}, rename = {}, reply = {}, errors = {} }] of Object.entries(definitions)) {
+  for (const [name, definition] of Object.entries(definitions)) {
+    const { args = {}, rename = {}, reply = {}, errors = {}, means = name } = definition;
+    const entry = vocabularyEntryOf(means);
     if (typeof args === 'function') continue;
-    const read = readers.flatMap((operations) => operations.get(name) ?? []);
+    const read = readers.flatMap((operations) => operations.get(means) ?? []);
     const results = [
       'ok',
+      ...(entry?.returns ?? []),
+      ...(definition.results ? ['result'] : []),
       ...read.flatMap(({ returns = [] }) => returns),
       ...Object.values(errors).flatMap(Object.keys),
     ];
     const known = [...new Set([...Object.keys(args), ...results])];
     const { required = [], properties = {} } = reply as { required?: string[]; properties?: object };
     for (const [own, wire] of Object.entries(rename)) {
-      if (known.includes(own)) continue;
+      if (own === 'clock' || own === 'vclock' || known.includes(own)) continue;
+      if (ELEMENT_FIELDS.includes(own) || (own.includes('.') && !entry && known.includes(own.split('.')[0]!))) continue;
       const isReversed = known.includes(wire) && !Object.hasOwn(rename, wire);
       const isDeclaredResult = required.includes(wire) || Object.hasOwn(properties, wire);
-      const suggestion = suggestionField(own, known);
-      const isMistake = (read.length > 0 && !hasOwnCheckers) || Object.hasOwn(args, suggestion.nearest ?? wire);
+      const suggestion = suggestionField(own, own.includes('.') ? ELEMENT_FIELDS : known);
+      const isMistake =
+        definition.means !== undefined ||
+        (read.length > 0 && !hasOwnCheckers) ||
+        Object.hasOwn(args, suggestion.nearest ?? wire);
       if (!isMistake || (isDeclaredResult && suggestion.nearest === undefined)) continue;
       source.report({
         path: ['operations', name, 'rename', own],

@@ -1,4 +1,5 @@
 import { canonicalJson } from '../../../history/json/exact-json.js';
+import type { Rename } from '../../../history/meaning-spec.js';
 import { listReferences, readReference, sourceOfReference } from '../../../history/references.js';
 import { isSecretField } from '../../../history/traffic/masking.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../../../runtime/members/api/adapter-protocol.js';
@@ -10,6 +11,7 @@ import {
   listKeyPlaceholders,
   listRequestPlaceholders,
   REQUEST_RETRY_PAUSE_MS,
+  TYPE_ARGUMENT,
   USER_PLACEHOLDER,
 } from '../../../runtime/members/api/requests.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
@@ -51,6 +53,21 @@ interface Scope {
 
 export const declaresRequest = ({ http, nats }: OperationDefinition): boolean => (http ?? nats) !== undefined;
 
+/** Returns the names under which the adapter gets the arguments. One that a placeholder names keeps that name. */
+export function serviceRenameOf({ rename = {}, http, nats, headers, body }: OperationDefinition): Rename {
+  const placeholders = listRequestPlaceholders([http, nats, headers, body]);
+  const ownNames = Object.values(rename);
+  const entries = Object.entries(rename).filter(([name]) => !placeholders.includes(name) || ownNames.includes(name));
+  const escaped = entries.map(([name, own]) => [name, own === 'type' ? TYPE_ARGUMENT : own]);
+  return { type: TYPE_ARGUMENT, ...Object.fromEntries(escaped) };
+}
+
+function listSentArguments(definition: OperationDefinition): string[] {
+  const rename = serviceRenameOf(definition);
+  const names = Object.keys(definition.args ?? {}).map((name) => (Object.hasOwn(rename, name) ? rename[name]! : name));
+  return names.map((name) => (name === TYPE_ARGUMENT ? 'type' : name.split('.')[0]!));
+}
+
 /** Returns undefined if no operation declares its request. */
 export function compileRequests(
   source: SystemFileSource,
@@ -60,7 +77,7 @@ export function compileRequests(
 ): Record<string, DeclaredRequest> | undefined {
   const scopeOf = (path: FieldPath, users: OperationDefinition[]): Scope => {
     const areKnown = users.every(({ args }) => typeof args !== 'function');
-    const names = new Set(users.flatMap(({ args = {} }) => Object.keys(args)));
+    const names = new Set(users.flatMap(listSentArguments));
     return { source, document, path, argumentNames: areKnown ? [...names] : undefined };
   };
   const top = scopeOf([], []);
@@ -105,7 +122,7 @@ function validateKeys(scope: Scope, definition: OperationDefinition): void {
     for (const key of Object.keys(REQUEST_PROPERTIES).filter(isPresent))
       reject(scope, [key], `"${key}" has no effect here`, '"http" or "nats" beside it');
   else
-    for (const key of [...ofOtherKind, 'request', 'replyType', 'rename', 'program'].filter(isPresent))
+    for (const key of [...ofOtherKind, 'request', 'replyType', 'program'].filter(isPresent))
       reject(scope, [key], `"${key}" cannot be combined with "${kind}"`, 'only one of them');
 }
 
@@ -225,7 +242,12 @@ function lookUpPlaceholder({ document, argumentNames }: Scope, name: string) {
   const sources = [...listGivenRequests(document.given ?? []).map(({ operation }) => operation), 'cookie'];
   const settings = Object.keys(document.config ?? {}).map((key) => `config.${key}`);
   const user = listNamedUsers(document).length > 0 ? [USER_PLACEHOLDER] : [];
-  const known = [...(argumentNames ?? [first]), ...settings, ...user];
+  const known = [
+    ...(argumentNames ?? [first]),
+    ...settings,
+    ...user,
+    ...(document.session === undefined ? [] : [document.session]),
+  ];
   return {
     isKnown: known.includes(name) || (first !== name && sources.includes(first)),
     candidates: [...known, ...(first === name ? [] : sources.map((one) => one + name.slice(first.length)))],

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DECLARED_CLASSES } from '../../../history/error-table.js';
-import { OUTCOME_WORDS, VOCABULARY } from '../../../history/meaning.js';
+import { VOCABULARY } from '../../../history/meaning.js';
+import { OUTCOME_WORDS } from '../../../history/meaning-spec.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import type { CompleteRegistries } from '../registries.js';
 import { checkOptionsSchema } from '../schema/checks.js';

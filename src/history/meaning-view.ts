@@ -1,0 +1,290 @@
+import { getOrCreate } from '../support/collections.js';
+import type { SystemSpec } from './header.js';
+import type { History, Kind } from './history.js';
+import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
+import { inOwnWords, meaningOf, operationMeaningOf, type TranslatedHistory } from './meaning.js';
+import { invocationRenameOf, type TranslatedResult, translateResult, withCheckNames } from './meaning-results.js';
+import type { OperationMeaning, Rename } from './meaning-spec.js';
+import { readFieldPath, renameSchemaFields, toCheckFields } from './rename.js';
+
+/**
+ * The one place where the meanings in a header are applied to the events. There are three views, for three kinds of reader:
+ *
+ * | View | Operations | Fields | Read by |
+ * |---|---|---|---|
+ * | `inCheckWords` | the vocabulary's | the checks' | the checkers of consistency |
+ * | `withCheckFields` | the user's | the checks' | obligations and the shrinker, which deal in steps |
+ * | `withOwnFields` | the user's | the user's | the user's checkers, and those that validate what was sent |
+ *
+ * Every event keeps its index, and in all views the `tx` and `clock` columns follow `rename`. Message types and kinds of
+ * events need no translation, because the sections of a spec name them. Bodies are translated when they are read. Without
+ * meanings, each view is the history itself.
+ */
+
+type Fields = Record<string, unknown>;
+type BodyTranslator = (row: number, body: Fields) => Fields;
+
+export function inCheckWords(history: History): History {
+  if ((history as Partial<TranslatedHistory>).translation?.hasMeanings) return history;
+  return viewOf(history, createMeaningView);
+}
+
+export const withCheckFields = (history: History): History => viewOf(history, createFieldView);
+
+export const withOwnFields = (history: History): History => viewOf(history, createOwnView);
+
+function viewOf(history: History, create: (index: MeaningIndex) => History): History {
+  const recorded = inOwnWords(history);
+  if (recorded.header.spec.meanings === undefined) return history;
+  return getOrCreate(recorded.readings, create, () => create(meaningIndexOf(recorded))) as History;
+}
+
+/** An operation whose `result` has a value that `results` does not explain. */
+export interface UnknownResultWord {
+  /** The completion event. */
+  row: number;
+  operation: string;
+  word: string;
+}
+
+export function listUnknownResultWords(history: History): readonly UnknownResultWord[] {
+  const recorded = inOwnWords(history);
+  return recorded.header.spec.meanings === undefined ? [] : meaningIndexOf(recorded).unknownWords;
+}
+
+/** What applies to the events of one operation, message type or kind of local event. */
+interface Subject {
+  role: 'invoke' | 'result' | 'reply' | 'fields' | 'member-event';
+  rename: Rename | undefined;
+  operation?: string;
+  meaning?: OperationMeaning;
+}
+
+interface MeaningIndex {
+  recorded: History;
+  /** By event. It is undefined if the event needs no translation. */
+  subjectAt(row: number): Subject | undefined;
+  columns: Pick<History, 'tx' | 'clock' | 'txName'>;
+  /** The completions whose result is not the end of the matter. */
+  effects: Map<number, TranslatedResult['effect']>;
+  unknownWords: UnknownResultWord[];
+}
+
+function meaningIndexOf(recorded: History): MeaningIndex {
+  return getOrCreate(recorded.readings, meaningIndexOf, () => {
+    const subjectAt = assignSubjects(recorded);
+    const index: MeaningIndex = {
+      ...{ recorded, subjectAt, columns: translateColumns(recorded, subjectAt) },
+      ...{ effects: new Map(), unknownWords: [] },
+    };
+    for (let row = 0; row < recorded.length; row++) {
+      const { role, meaning, operation } = subjectAt(row) ?? {};
+      if (role !== 'result' || (meaning!.results === undefined && !meaning!.isService)) continue;
+      const { effect, unknownWord: word } = readResult(recorded.header.spec, subjectAt(row)!, recorded.body(row));
+      if (effect !== 'as-stated') index.effects.set(row, effect);
+      if (word !== undefined) index.unknownWords.push({ row, operation: operation!, word });
+    }
+    return index;
+  }) as MeaningIndex;
+}
+
+/** A row of `errors` gives its result in the checks' words already. */
+function readResult({ errorResults }: SystemSpec, { operation, meaning }: Subject, result: Fields): TranslatedResult {
+  const rows = Object.values(Object(readFieldPath(errorResults, [operation!]))) as Fields[];
+  const isErrorRow = rows.some((row) => JSON.stringify(row) === JSON.stringify(result));
+  const hasCheckWord = result.result === 'applied' || result.result === 'refused';
+  return isErrorRow && hasCheckWord ? { fields: result, effect: 'as-stated' } : translateResult(result, meaning!);
+}
+
+/** A request belongs to the pending operation of its client, or else to the one with its type. A reply belongs to its request's. */
+function assignSubjects(history: History): MeaningIndex['subjectAt'] {
+  const { operations = {}, messages = {}, events = {} } = history.header.spec.meanings!;
+  const subjects: (Subject | undefined)[] = [undefined];
+  const add = (subject: Subject) => subjects.push(subject) - 1;
+  const byName = new Map(
+    Object.entries(operations).map(([operation, meaning]) => {
+      const common = { operation, meaning, rename: meaning.rename };
+      const ids = {
+        invoke: add({ ...common, role: 'invoke', rename: invocationRenameOf(meaning) }),
+        result: add({ ...common, role: 'result' }),
+        request: add({ ...common, role: 'fields' }),
+        reply: add({ ...common, role: 'reply' }),
+      };
+      return [operation, ids];
+    }),
+  );
+  const idsOf = (id: number) => byName.get(subjects[id]?.operation ?? '');
+  const addRenamed = (renames: Record<string, Rename>, name: string) =>
+    Object.hasOwn(renames, name) ? add({ role: 'fields', rename: renames[name] }) : 0;
+  const byType = history.types.map((type) => {
+    const name = Object.keys(operations).find((one) => (operations[one]!.request ?? one) === type);
+    return addRenamed(messages, type) || (byName.get(name ?? '')?.request ?? 0);
+  });
+  const byKind = history.kinds.map(({ v, k }) => {
+    if (v === 'run' && k === 'member-event') return add({ role: 'member-event', rename: undefined });
+    return v === 'node' ? addRenamed(events, k) : 0;
+  });
+  const [invoke, ok] = [history.kindOf('client', 'invoke'), history.kindOf('client', 'ok')];
+  const [send, error] = [history.kindOf('relay', 'send'), history.typeOf('error')];
+  const ids = new Uint16Array(history.length);
+  const pending = new Uint16Array(history.processes.length);
+  for (let row = 0; row < history.length; row++) {
+    const [kind, process, ref] = [history.kind[row]!, history.process[row]!, history.ref[row]!];
+    if (kind === invoke) {
+      const { do: name, f } = history.body(row);
+      ids[row] = pending[process] = byName.get(String(name ?? f))?.invoke ?? 0;
+    } else if (kind === ok) ids[row] = idsOf(ids[ref]!)?.result ?? 0;
+    else if (kind !== send) ids[row] = byKind[kind]!;
+    else if (history.processes[process]?.role === 'client') ids[row] = idsOf(pending[process]!)?.request ?? 0;
+    else if (history.type[row] !== error) ids[row] = idsOf(ids[ref]!)?.reply ?? byType[history.type[row]!] ?? 0;
+  }
+  return (row) => subjects[ids[row]!];
+}
+
+function translateColumns(history: History, subjectAt: MeaningIndex['subjectAt']): MeaningIndex['columns'] {
+  const [tx, clock] = [history.tx.slice(), history.clock.slice()];
+  const recordedKeys = [...new Set(tx)].filter((key) => key >= 0);
+  const keys = new Map(recordedKeys.map((key) => [history.txName(key), key]));
+  const firstAdded = recordedKeys.reduce((max, key) => Math.max(max, key), 0) + 1;
+  const added: string[] = [];
+  for (let row = 0; row < history.length; row++) {
+    const { role, rename = {} } = subjectAt(row) ?? {};
+    if (role === 'result' || (rename.tx === undefined && rename.clock === undefined)) continue;
+    const body = history.body(row);
+    const [id, time] = [rename.tx, rename.clock].map((path) => path && readFieldPath(body, path));
+    if (typeof id === 'string') tx[row] = getOrCreate(keys, id, () => firstAdded + added.push(id) - 1);
+    if (Number.isSafeInteger(time)) clock[row] = time as number;
+  }
+  return { tx, clock, txName: (key) => added[key - firstAdded] ?? history.txName(key) };
+}
+
+/** `translateOk` is for the result of an operation, and for the reply that carries it. */
+function createTranslator({ recorded, subjectAt }: MeaningIndex, translateOk: (body: Fields, of: Subject) => Fields) {
+  const { messages, events } = recorded.header.spec.meanings!;
+  return (row: number, body: Fields): Fields => {
+    const subject = subjectAt(row)!;
+    const { role, rename } = subject;
+    if (role === 'result') return translateOk(body, subject);
+    if (role === 'reply') {
+      const { type, msg_id, in_reply_to, ...result } = body;
+      return { ...translateOk(result, subject), type, msg_id, in_reply_to };
+    }
+    if (role !== 'member-event') return toCheckFields(body, rename);
+    const event = Object(body.event);
+    const isMessage = event.kind === 'send' || event.kind === 'recv';
+    const own = isMessage ? readFieldPath(messages, [event.type]) : readFieldPath(events, [event.kind]);
+    return own === undefined ? body : { ...body, event: toCheckFields(event, own as Rename) };
+  };
+}
+
+function createFieldView(index: MeaningIndex): History {
+  const translate = createTranslator(index, (body, { meaning }) => withCheckNames(body, meaning));
+  return assembleView(index, translate, false, translateSchemas(index.recorded.header.spec));
+}
+
+/** Checkers that were written for a `rename` without `means` read the checks' names, so such operations have both. */
+function createOwnView(index: MeaningIndex): History {
+  const translate: BodyTranslator = (row, body) => {
+    const { role, rename, meaning } = index.subjectAt(row)!;
+    const hasBoth = (role === 'invoke' || role === 'result') && meaning!.means === undefined && !meaning!.isService;
+    return hasBoth && rename !== undefined ? { ...toCheckFields(body, rename), ...body } : body;
+  };
+  return assembleView(index, translate, false, index.recorded.header.spec);
+}
+
+function createMeaningView(index: MeaningIndex): History {
+  const { recorded, subjectAt, effects } = index;
+  const { spec } = recorded.header;
+  const translateFields = createTranslator(index, (body, subject) => readResult(spec, subject, body).fields);
+  const translate: BodyTranslator = (row, body) => {
+    if (effects.has(row)) return {};
+    const { role, operation } = subjectAt(row)!;
+    const fields = translateFields(row, body);
+    return role === 'invoke' ? { ...fields, ['do' in body ? 'do' : 'f']: nameInView(spec, operation!) } : fields;
+  };
+  const view = assembleView(index, translate, true, translateOperationNames(translateSchemas(spec)));
+  if (effects.size === 0) return view;
+  const missing = ['fail', 'info'].filter((k) => recorded.kindOf('client', k) < 0);
+  const kinds: Kind[] = [...recorded.kinds, ...missing.map((k) => ({ v: 'client' as const, k }))];
+  const kindOf: History['kindOf'] = (v, k) => kinds.findIndex((one) => one.v === v && one.k === k);
+  const kind = recorded.kind.slice();
+  for (const [row, effect] of effects) kind[row] = kindOf('client', effect === 'none' ? 'fail' : 'info');
+  return { ...view, kinds, kind, kindOf };
+}
+
+/** The section `snapshots` uses one name for an operation and for its request, so those operations keep theirs. */
+function nameInView(spec: SystemSpec, operation: string): string {
+  const { begin, collect } = spec.snapshots ?? {};
+  return operation === begin || operation === collect ? operation : meaningOf(spec, operation);
+}
+
+function translateSchemas(spec: SystemSpec): SystemSpec {
+  const { messages, events } = { messages: { ...spec.messages }, events: { ...spec.events } };
+  for (const [type, rename] of Object.entries(spec.meanings!.messages ?? {}))
+    if (Object.hasOwn(messages, type))
+      messages[type] = { ...messages[type]!, body: renameSchemaFields(messages[type]!.body, rename, 'check') };
+  for (const [kind, rename] of Object.entries(spec.meanings!.events ?? {}))
+    if (Object.hasOwn(events, kind))
+      events[kind] = { ...events[kind]!, fields: renameSchemaFields(events[kind]!.fields, rename, 'check') };
+  return { ...spec, messages, events };
+}
+
+function translateOperationNames(spec: SystemSpec): SystemSpec {
+  const { totals, changes, recency, readOnly, setup, snapshots } = spec;
+  const rename = (name: string) => nameInView(spec, name);
+  const renameKeys = <Value>(map: Record<string, Value>) =>
+    Object.fromEntries(Object.entries(map).map(([name, value]) => [rename(name), value]));
+  const renameValues = <Section extends object>(section: Section) =>
+    Object.fromEntries(Object.entries(section).map(([key, name]) => [key, rename(name)])) as Section;
+  const own = Object.keys(spec.meanings!.operations ?? {});
+  // A guarantee holds for a meaning only if every operation with that meaning gives it.
+  const renameList = (names: readonly string[]) =>
+    names
+      .filter((name) => own.every((other) => names.includes(other) || rename(other) !== rename(name)))
+      .map((name) => (operationMeaningOf(spec, name) ? rename(name) : name));
+  return {
+    ...spec,
+    ...(totals && { totals: renameValues(totals) }),
+    ...(changes && { changes: renameKeys(changes) }),
+    ...(readOnly && { readOnly: renameKeys(readOnly) }),
+    ...(recency && {
+      recency: Object.fromEntries(Object.entries(recency).map(([key, all]) => [key, renameList(all)])),
+    }),
+    ...(setup && { setup: setup.map((request) => ({ ...request, operation: rename(request.operation) })) }),
+    ...(snapshots?.script && { snapshots: { ...snapshots, script: renameValues(snapshots.script) } }),
+  };
+}
+
+function assembleView(
+  { recorded, subjectAt, columns }: MeaningIndex,
+  translate: BodyTranslator,
+  hasMeanings: boolean,
+  spec: SystemSpec,
+): TranslatedHistory {
+  const isTranslated = (row: number) => subjectAt(row) !== undefined && recorded.bodyLength(row) > 0;
+  const body = (row: number) => (isTranslated(row) ? translate(row, recorded.body(row)) : recorded.body(row));
+  const bodyText = (row: number) => {
+    if (!isTranslated(row)) return recorded.bodyText(row);
+    // Parsing a body as usual would round the integers above 2^53.
+    const text = recorded.bodyText(row);
+    return unwrapLargeIntegers(JSON.stringify(translate(row, parseExactJson(text) as Fields)));
+  };
+  // A scanner asks for the bytes, the start and the length of one event in a row.
+  let last = { row: -1, bytes: Buffer.alloc(0) };
+  const bytesOf = (row: number) => {
+    if (last.row !== row) last = { row, bytes: Buffer.from(bodyText(row)) };
+    return last.bytes;
+  };
+  return {
+    ...recorded,
+    ...columns,
+    header: { ...recorded.header, spec },
+    readings: new Map(),
+    translation: { recorded, hasMeanings },
+    body,
+    bodyText,
+    bodyBytes: (row) => (isTranslated(row) ? bytesOf(row) : recorded.bodyBytes(row)),
+    bodyStart: (row) => (isTranslated(row) ? 0 : recorded.bodyStart(row)),
+    bodyLength: (row) => (isTranslated(row) ? bytesOf(row).length : recorded.bodyLength(row)),
+  };
+}

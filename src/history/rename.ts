@@ -1,0 +1,152 @@
+import type { Rename } from './meaning-spec.js';
+
+/**
+ * Applies a `rename` to a body, in either direction. A field that a body lacks under its source name is left alone, so a
+ * result that a user's function has already written in the checks' names passes through.
+ */
+
+type Fields = Record<string, unknown>;
+type Path = readonly string[];
+
+interface CompiledRename {
+  fields: { check: Path; own: Path }[];
+  /** The renames within the elements of a list, by the checks' name of the list. */
+  elements: [list: string, rename: Rename][];
+}
+
+const compiledRenames = new WeakMap<Rename, CompiledRename>();
+
+function compileRename(rename: Rename): CompiledRename {
+  let compiled = compiledRenames.get(rename);
+  if (compiled !== undefined) return compiled;
+  const fields: CompiledRename['fields'] = [];
+  const elements = new Map<string, Rename>();
+  for (const [check, own] of Object.entries(rename)) {
+    const [list, ...inner] = check.split('.');
+    if (inner.length === 0) fields.push({ check: [check], own: own.split('.') });
+    else elements.set(list!, { ...elements.get(list!), [inner.join('.')]: own });
+  }
+  compiled = { fields, elements: [...elements] };
+  compiledRenames.set(rename, compiled);
+  return compiled;
+}
+
+export const isFieldMap = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Returns the value at a path such as `money.cents`, or undefined. */
+export function readFieldPath(value: unknown, path: string | Path): unknown {
+  let found = value;
+  for (const key of typeof path === 'string' ? path.split('.') : path)
+    found =
+      typeof found === 'object' && found !== null && Object.hasOwn(found, key) ? (found as Fields)[key] : undefined;
+  return found;
+}
+
+/** Returns a copy with the value at the path. */
+export function withFieldPath(fields: unknown, [key, ...rest]: Path, value: unknown): Fields {
+  const parent = isFieldMap(fields) ? fields : {};
+  return { ...parent, [key!]: rest.length === 0 ? value : withFieldPath(readFieldPath(parent, [key!]), rest, value) };
+}
+
+/** Also removes the maps that this leaves empty. */
+function withoutFieldPath(fields: Fields, [key, ...rest]: Path): Fields {
+  const { [key!]: inner, ...others } = fields;
+  if (rest.length === 0) return others;
+  if (!isFieldMap(inner)) return fields;
+  const remaining = withoutFieldPath(inner, rest);
+  return Object.keys(remaining).length === 0 ? others : { ...fields, [key!]: remaining };
+}
+
+/** All values are read before any is written, because two fields may swap their names. */
+function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'check' | 'own'): Fields {
+  const values = moves.map((move) => readFieldPath(fields, move[from]));
+  let moved = fields;
+  for (const [i, move] of moves.entries()) if (values[i] !== undefined) moved = withoutFieldPath(moved, move[from]);
+  for (const [i, { check, own }] of moves.entries())
+    if (values[i] !== undefined) moved = withFieldPath(moved, from === 'own' ? check : own, values[i]);
+  return moved;
+}
+
+function mapElements(fields: Fields, { elements }: CompiledRename, convert: typeof toOwnFields): Fields {
+  let mapped = fields;
+  for (const [name, rename] of elements) {
+    const list = fields[name];
+    if (Array.isArray(list))
+      mapped = { ...mapped, [name]: list.map((one) => (isFieldMap(one) ? convert(one, rename) : one)) };
+  }
+  return mapped;
+}
+
+/**
+ * @example
+ * toOwnFields({ amount: 5 }, { amount: 'money.cents' }); // { money: { cents: 5 } }
+ */
+export function toOwnFields(fields: Fields, rename: Rename | undefined): Fields {
+  if (rename === undefined) return fields;
+  const compiled = compileRename(rename);
+  return moveFields(mapElements(fields, compiled, toOwnFields), compiled, 'check');
+}
+
+/** The inverse of `toOwnFields`. */
+export function toCheckFields(fields: Fields, rename: Rename | undefined): Fields {
+  if (rename === undefined) return fields;
+  const compiled = compileRename(rename);
+  return mapElements(moveFields(fields, compiled, 'own'), compiled, toCheckFields);
+}
+
+interface ObjectSchema {
+  required?: string[];
+  properties?: Record<string, ObjectSchema>;
+  items?: ObjectSchema;
+}
+
+/** Renames the fields in the JSON Schema of a body, as `toOwnFields` or `toCheckFields` does in the body. */
+export function renameSchemaFields(schema: ObjectSchema, rename: Rename | undefined, into: 'check' | 'own'): object {
+  if (rename === undefined) return schema;
+  const { fields, elements } = compileRename(rename);
+  function renameElements(outer: ObjectSchema): ObjectSchema {
+    const properties = { ...outer.properties };
+    for (const [name, inner] of elements) {
+      const list = properties[name];
+      if (list?.items !== undefined) properties[name] = { ...list, items: renameSchemaFields(list.items, inner, into) };
+    }
+    return { ...outer, properties };
+  }
+  const from = into === 'own' ? 'check' : 'own';
+  const source = into === 'own' ? renameElements(schema) : schema;
+  let moved = fields.reduce((rest, move) => withoutSchemaField(rest, move[from]), source);
+  for (const move of fields) {
+    const field = findSchemaField(source, move[from]);
+    if (field !== undefined) moved = withSchemaField(moved, move[into], field);
+  }
+  return into === 'own' ? moved : renameElements(moved);
+}
+
+interface SchemaField {
+  schema: ObjectSchema;
+  isRequired: boolean;
+}
+
+function findSchemaField({ required = [], properties }: ObjectSchema, [key, ...rest]: Path): SchemaField | undefined {
+  const schema = readFieldPath(properties, [key!]) as ObjectSchema | undefined;
+  if (rest.length > 0) return schema && findSchemaField(schema, rest);
+  const isRequired = required.includes(key!);
+  return schema === undefined && !isRequired ? undefined : { schema: schema ?? {}, isRequired };
+}
+
+/** For a path, this drops what the schema says about the whole outer field. */
+function withoutSchemaField({ required = [], properties = {}, ...schema }: ObjectSchema, [key]: Path): ObjectSchema {
+  const { [key!]: _dropped, ...others } = properties;
+  return { ...schema, required: required.filter((name) => name !== key), properties: others };
+}
+
+function withSchemaField(schema: ObjectSchema, [key, ...rest]: Path, field: SchemaField): ObjectSchema {
+  const { required = [], properties = {} } = schema;
+  const outer = { type: 'object', ...(readFieldPath(properties, [key!]) as ObjectSchema) };
+  return {
+    ...schema,
+    required: field.isRequired ? [...new Set([...required, key!])] : required,
+    properties: { ...properties, [key!]: rest.length === 0 ? field.schema : withSchemaField(outer, rest, field) },
+  };
+}
