@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { createVectorStore } from '../../src/history/vector-store.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
+import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import {
   createFindings,
@@ -36,13 +37,26 @@ export const causalDelivery: Checker = {
   check,
 };
 
-/** The same check under the name of the property. It cannot pass on a system that declares another order. */
+/**
+ * With a section `delivery`, this is the same check under the name of the property, and cannot pass on a system that
+ * declares another order. Without one, it checks causal consistency as clients saw it.
+ */
 export const causalOrder: Checker = {
   ...causalDelivery,
   name: 'causal-order',
-  says: 'no message is delivered before one that causally precedes it',
+  says: 'no message is delivered, and no write is read, without those that causally precede it',
+  rules: {
+    ...causalDelivery.rules,
+    ...safetyRules({
+      'stale-read': 'a read reflects every write that causally precedes it',
+      'write-order': 'a list has its elements in an order that respects causality',
+      'unwritten-value': 'a read returns only values that a client has written',
+      cycle: 'no read returns a write that causally follows it',
+    }),
+  },
   check(history) {
     const { delivery, name } = history.header.spec;
+    if (delivery === undefined && isStoreHistory(history)) return checkStore(history, causalOrder);
     if (delivery === undefined || delivery.order === 'causal') return check(history);
     const why = `${name} declares ${delivery.order} order instead of causal order, and causal-delivery checks that`;
     return unsupportedFindings(causalOrder, why);

@@ -1,6 +1,9 @@
 import type { Interpretation } from '../../src/history/object-log.js';
 import type { Findings } from '../core/checker.js';
 
+/** The rule that a doubt leaves unchecked, and the words that complete "the log ...". */
+const LINEARIZABILITY = { rule: 'no-order', holds: 'is linearizable', fails: 'is not linearizable' };
+
 /**
  * Checks a log that may depend on unstated facts, such as the start value. It passes only under the strictest
  * interpretation, and fails only if it also fails under the weakest. In between, the verdict is unknown. A rival
@@ -12,6 +15,7 @@ import type { Findings } from '../core/checker.js';
 export function checkInterpretations<Log extends Interpretation<Log>>(
   log: Log,
   check: (log: Log) => Findings,
+  { rule, holds, fails } = LINEARIZABILITY,
 ): Findings {
   const { alternatives = [], inconclusive, rival, stricter } = log;
   const strict = check(log);
@@ -19,22 +23,28 @@ export function checkInterpretations<Log extends Interpretation<Log>>(
     const other = check(rival.log());
     if (strict.violations.length > 0 && other.violations.length > 0) return other;
     if (strict.violations.length > 0 || other.violations.length > 0)
-      return asUnknown({ ...strict, violations: [], counts: { ...strict.counts, violations: 0 } }, rival.question);
+      return asUnknown(
+        rule,
+        { ...strict, violations: [], counts: { ...strict.counts, violations: 0 } },
+        rival.question,
+      );
     if (!isPass(other)) return other;
   }
   if (stricter !== undefined && isPass(strict) && check(stricter.log()).violations.length > 0)
-    return asUnknown(strict, stricter.why);
-  if (strict.violations.length === 0) return inconclusive === undefined ? strict : asUnknown(strict, inconclusive);
+    return asUnknown(rule, strict, stricter.why);
+  if (strict.violations.length === 0)
+    return inconclusive === undefined ? strict : asUnknown(rule, strict, inconclusive);
   const weakest = alternatives.at(-1);
   if (weakest === undefined) return strict;
   const weak = check(weakest.log());
   if (weak.violations.length > 0) return weak;
-  if (!isPass(weak)) return asUnknown(weak, `the log is not linearizable unless ${weakest.condition}`);
+  if (!isPass(weak)) return asUnknown(rule, weak, `the log ${fails} unless ${weakest.condition}`);
   // Name only the assumption that matters.
   const { condition } = alternatives.slice(0, -1).find((one) => isPass(check(one.log()))) ?? weakest;
   return asUnknown(
+    rule,
     { ...weak, counts: { ...strict.counts, violations: 0 } },
-    `the log is linearizable only if ${condition}`,
+    `the log ${holds} only if ${condition}`,
   );
 }
 
@@ -43,12 +53,9 @@ function isPass({ violations, unjudged = [] }: Findings): boolean {
 }
 
 /** Drops the certificate, which would prove a pass under an assumption. */
-function asUnknown({ certificate: _, ...findings }: Findings, why: string): Findings {
+function asUnknown(rule: string, { certificate: _, ...findings }: Findings, why: string): Findings {
   return {
     ...findings,
-    unjudged: [
-      ...(findings.unjudged ?? []),
-      { rule: 'no-order', reason: 'ambiguous', why, code: 'unstated-assumption' },
-    ],
+    unjudged: [...(findings.unjudged ?? []), { rule, reason: 'ambiguous', why, code: 'unstated-assumption' }],
   };
 }

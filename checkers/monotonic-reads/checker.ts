@@ -10,6 +10,7 @@ import {
 } from '../analysis/sessions/findings.js';
 import { lastStepObserving, sessionAnalysisOf } from '../analysis/sessions/log.js';
 import { followSessions } from '../analysis/sessions/required-writes.js';
+import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
@@ -28,6 +29,7 @@ export const monotonicReads: Checker = {
 };
 
 function check(history: History): Findings {
+  if (isStoreHistory(history)) return checkStore(history, monotonicReads);
   if (isOpenBank(history.header)) {
     const rules = { read: 'went-back' };
     return checkBankFreshness(history, { scope: 'session', after: ['read'], rules, counter: 'pairs' });

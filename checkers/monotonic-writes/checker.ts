@@ -1,4 +1,5 @@
 import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/sessions/write-order.js';
+import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, safetyRules } from '../core/checker.js';
 
 /**
@@ -16,5 +17,6 @@ export const monotonicWrites: Checker = {
   }),
   needs: { pairs: 'a client that writes twice' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check: (history) => checkSessionWriteOrder(history, 'own'),
+  check: (history) =>
+    isStoreHistory(history) ? checkStore(history, monotonicWrites) : checkSessionWriteOrder(history, 'own'),
 };

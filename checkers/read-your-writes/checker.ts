@@ -13,6 +13,7 @@ import {
 import { type SessionAnalysis, sessionAnalysisOf } from '../analysis/sessions/log.js';
 import { followSessions } from '../analysis/sessions/required-writes.js';
 import type { SessionStep } from '../analysis/sessions/steps.js';
+import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
@@ -33,6 +34,7 @@ export const readYourWrites: Checker = {
 };
 
 function check(history: History): Findings {
+  if (isStoreHistory(history)) return checkStore(history, readYourWrites);
   if (isOpenBank(history.header)) {
     const rules = { read: 'stale-read', refused: 'stale-refusal' };
     return checkBankFreshness(history, { scope: 'session', after: ['applied'], rules, counter: 'pairs' });

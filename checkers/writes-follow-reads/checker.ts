@@ -1,4 +1,5 @@
 import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/sessions/write-order.js';
+import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, safetyRules } from '../core/checker.js';
 
 /**
@@ -14,5 +15,6 @@ export const writesFollowReads: Checker = {
   }),
   needs: { pairs: 'a client that writes after it has read' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check: (history) => checkSessionWriteOrder(history, 'observed'),
+  check: (history) =>
+    isStoreHistory(history) ? checkStore(history, writesFollowReads) : checkSessionWriteOrder(history, 'observed'),
 };

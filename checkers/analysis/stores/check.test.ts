@@ -1,0 +1,82 @@
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { formatWholeVerdict } from '../../../test/support/checkers/format-verdict.js';
+import {
+  checkClientGuarantees,
+  historyOfStoreCalls,
+  parseStoreCalls,
+} from '../../../test/support/checkers/store-histories.js';
+import { expectGolden } from '../../../test/support/golden.js';
+
+/**
+ * Each history has five verdicts: read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads and causal-order.
+ * `.` is a pass, `F` a failure, `-` nothing to check, and `?` unknown for another reason.
+ */
+const HISTORIES: Readonly<Record<string, readonly [verdicts: string, calls: string]>> = {
+  'pass-own-write': ['.---.', 'c1 put x 7; c1@n2 get x 7'],
+  'pass-concurrent-write-wins': ['.---.', 'c2 put x 1; c1 put x 2; c1 get x 1'],
+  'pass-replicas-order-writes-differently': [
+    '-.--.',
+    'c1 put x 1; c2 put x 2; c3 get x 1; c3 get x 2; c4 get x 2; c4 get x 1',
+  ],
+  'pass-others-lag': ['-..-.', 'c1 put x 1; c1 put x 2; c2 get x null; c2 get x 1; c2 get x 2'],
+  'pass-chain': ['---..', 'c1 put x 1; c2 get x 1; c2 put y 1; c3 get y 1; c3 get x 1'],
+  'pass-unknown-write-not-required': [
+    '...-.',
+    'c1 put x 1; c1 put? x 2; c1 get x 1; c2 put y 1; c2 get y 1; c2 get y 1',
+  ],
+  'pass-failed-write-not-required': ['.---.', 'c1 put x 1; c1 put! x 2; c1 get x 1'],
+  'pass-repeated-value': ['.-.-.', 'c2 put x 1; c1 put x 1; c1 put x 2; c1 get x 1'],
+  'pass-deleted-by-another': ['.---.', 'c2 delete x; c1 put x 1; c1 get x null'],
+  'pass-array-in-register': ['.-.-.', 'c1 put x [1,2]; c1 put x [3]; c1 get x [3]'],
+  'pass-set': ['...-.', 'c2 add s 9; c1 add s 1; c1 add s 2; c1 get s [2,1]; c1 get s [1,2,9]'],
+  'pass-set-cleared': ['.-.-.', 'c1 add s 1; c1 delete s; c1 add s 2; c1 get s [2]'],
+  'pass-string-replaced': ['.-.-.', 'c1 append x "a"; c1 put x "b"; c1 append x "c"; c1 get x "bc"'],
+  'pass-concurrent-appends': ['-.--.', 'c1 append x 1; c2 append x 2; c3 get x [2,1]; c3 get x [1,2]'],
+  'fail-own-write-missing': ['F---F', 'c1 put x 7; c1@n2 get x null'],
+  'fail-own-write-overwritten': ['F-.-F', 'c1 put x 1; c1 put x 2; c1 get x 1'],
+  'fail-own-delete-missing': ['F-.-F', 'c1 put x 1; c1 delete x; c1 get x 1'],
+  'fail-own-cas-missing': ['F.-.F', 'c2 put x 1; c1 cas x 1 2; c1 get x 1'],
+  'fail-own-write-in-transaction': ['F---F', 'c1 txn [["w","x",1],["r","x",null]]'],
+  'fail-start-value-after-write': ['F---F', 'c1 put x 7; c1 get x 0'],
+  'fail-went-back': ['-F--F', 'c1 put x 1; c2 get x 1; c2@n2 get x null'],
+  'fail-went-back-from-unknown-write': ['-F--F', 'c1 put? x 1; c2 get x 1; c2 get x null'],
+  'fail-writes-reordered': ['-FF-F', 'c1 put x 1; c1 put x 2; c2 get x 2; c2 get x 1'],
+  'fail-earlier-write-missing': ['--F-F', 'c1 put x 1; c1 put y 1; c2 get y 1; c2 get x null'],
+  'fail-earlier-write-missing-at-other-node': ['--.-F', 'c1 put x 1; c1 put y 1; c2 get y 1; c2@n2 get x null'],
+  'fail-observed-write-missing': ['---FF', 'c1 put x 1; c2 get x 1; c2 put y 1; c3 get y 1; c3 get x null'],
+  'fail-observed-write-applied-later': ['-F-FF', 'c1 put x 1; c2 get x 1; c2 put x 2; c3 get x 2; c3 get x 1'],
+  'fail-long-chain': ['---.F', 'c1 put x 1; c2 get x 1; c2 put y 1; c3 get y 1; c3 put z 1; c4 get z 1; c4 get x null'],
+  'fail-fractured-transaction': ['--.-F', 'c1 txn [["w","x",1],["w","y",1]]; c2 txn [["r","x",null],["r","y",1]]'],
+  'fail-every-repeated-value-is-stale': ['F-.-F', 'c1 put x 1; c1 put x 1; c1 put x 2; c1 get x 1'],
+  'fail-own-element-missing': ['F---F', 'c2 add s 9; c1 add s 1; c1 get s [9]'],
+  'fail-element-disappears': ['-F--F', 'c1 add s 1; c2 get s [1]; c2 get s []'],
+  'fail-set-has-gap': ['--F-F', 'c1 add s 1; c1 add s 2; c2 get s [2]'],
+  'fail-set-lacks-observed-element': ['---FF', 'c1 add s 1; c2 get s [1]; c2 add s 2; c3 get s [2]'],
+  'fail-list-reordered': ['--F-F', 'c1 append x 1; c1 append x 2; c2 get x [2,1]'],
+  'fail-append-missing-after-put': ['F-.-F', 'c1 put x "a"; c1 append x "b"; c1 get x "a"'],
+  'fail-unwritten-value': ['.---F', 'c2 get y 5; c1 put x 1; c1 get x 1'],
+  'fail-value-of-failed-write': ['----F', 'c1 put! x 1; c2 get x 1'],
+  'fail-cycle': ['---?F', 'c1 txn& [["r","x",1],["w","y",1]]; c2 txn [["r","y",1],["w","x",1]]'],
+  'unknown-string-splits-twice': ['?---?', 'c1 append x "1"; c1 append x "11"; c1 get x "111"'],
+  'unknown-update': ['?????', 'c1 put x 7; c1 expire x; c1 get x null'],
+};
+
+const checkCalls = (calls: string) => checkClientGuarantees(historyOfStoreCalls(parseStoreCalls(calls)));
+
+test.each(Object.keys(HISTORIES))('%s', (name) => {
+  const [expected, calls] = HISTORIES[name];
+  const symbols = checkCalls(calls).map(({ verdict, reason }) =>
+    reason === 'vacuous' ? '-' : { pass: '.', fail: 'F', unknown: '?' }[verdict],
+  );
+  expect(symbols.join('')).toBe(expected);
+});
+
+test('a violation names the write, the read and the chain between them', () => {
+  const texts = Object.entries(HISTORIES).flatMap(([name, [, calls]]) =>
+    checkCalls(calls)
+      .filter(({ verdict, reason }) => verdict !== 'pass' && reason !== 'vacuous')
+      .map((verdict) => `${name}: ${verdict.checker}\n${formatWholeVerdict(verdict)}`),
+  );
+  expectGolden(join(PACKAGE_ROOT, 'checkers/analysis/stores/testdata/golden.txt'), texts.join('\n'));
+});

@@ -1,0 +1,169 @@
+/**
+ * Checks the session guarantees and causal consistency of a store, from what its clients saw. One analysis serves all five:
+ * log.ts holds the operations, links.ts finds the write of each read, causal-graph.ts orders them, stale-reads.ts finds the
+ * reads that miss a write, and anomalies.ts decides which guarantees forbid that.
+ */
+
+import type { History } from '../../../src/history/history.js';
+import { type ObjectLog, objectLogOf } from '../../../src/history/object-log.js';
+import { isConvertedLog, transactionsOf } from '../../../src/history/transactions/from-history.js';
+import { hasTxnOperations } from '../../../src/history/transactions/from-txn-operations.js';
+import { describeAmbiguousInitialValue } from '../../../src/history/transactions/preloaded.js';
+import { importedWorkloadLogOf } from '../../../src/history/workload-log.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import type { Checker, Findings } from '../../core/checker.js';
+import { createFindings, MAX_LISTED_VIOLATIONS, unsupportedFindings } from '../../core/findings.js';
+import { checkInterpretations } from '../../linearizability/interpretations.js';
+import { askedMembersOf } from '../asked-members.js';
+import { oncePerHistory } from '../once-per-history.js';
+import { clientOperationsOf } from '../operations.js';
+import type { ClientGuarantee } from './anomalies.js';
+import { firstAboveIn } from './columns.js';
+import { countComparisons, STORE_NEEDS } from './coverage.js';
+import { createStoreExplainer } from './explain.js';
+import { convertObjectLog, convertSetLog, convertTransactionLog } from './imported.js';
+import { linkReads, type StoreLinks } from './links.js';
+import type { StoreLog } from './log.js';
+import { isStoreOperation, readRecordedStore } from './recorded.js';
+import { createResolver } from './resolve.js';
+
+/** The rule of each guarantee for each kind of anomaly. */
+export const CLIENT_RULES: Readonly<Record<ClientGuarantee, { stale: string; reordered?: string }>> = {
+  'read-your-writes': { stale: 'stale-read' },
+  'monotonic-reads': { stale: 'went-back' },
+  'monotonic-writes': { stale: 'elsewhere', reordered: 'order' },
+  'writes-follow-reads': { stale: 'elsewhere', reordered: 'order' },
+  'causal-order': { stale: 'stale-read', reordered: 'write-order' },
+};
+
+/** Whether the history has operations on a store, and no accounts. */
+export const isStoreHistory = oncePerHistory((history): boolean => {
+  const { accounts, spec } = history.header;
+  if (Object.keys(accounts).length > 0 || spec.totals !== undefined) return false;
+  if (isConvertedLog(history)) return true;
+  const { invoke, args } = clientOperationsOf(history);
+  return invoke.some((_, operation) => isStoreOperation(String(args(operation).do)));
+});
+
+/** `checker` must be named after a guarantee. */
+export function checkStore(history: History, checker: Pick<Checker, 'name' | 'rules' | 'needs'>): Findings {
+  const guarantee = checker.name as ClientGuarantee;
+  const objects = objectLogOf(history);
+  if (objects?.kind === 'register' || objects?.kind === 'map') {
+    const check = (log: ObjectLog) =>
+      checkAnalysis(
+        getOrCreate(objectAnalysesOf(history), log, () => analyze(history, convertObjectLog(history, log))),
+        guarantee,
+      );
+    const property = {
+      rule: CLIENT_RULES[guarantee].stale,
+      holds: `satisfies ${guarantee}`,
+      fails: `violates ${guarantee}`,
+    };
+    return checkInterpretations(objects, check, property);
+  }
+  const analysis = analysisOf(history);
+  return 'unsupported' in analysis
+    ? unsupportedFindings(checker, analysis.unsupported)
+    : checkAnalysis(analysis, guarantee);
+}
+
+type StoreAnalysis = ReturnType<typeof analyze>;
+
+const objectAnalysesOf = oncePerHistory(() => new Map<ObjectLog, StoreAnalysis>());
+
+const analysisOf = oncePerHistory((history): StoreAnalysis | { unsupported: string } => {
+  const workload = importedWorkloadLogOf(history);
+  if (workload?.kind === 'set') return analyze(history, convertSetLog(history, workload));
+  const isImported = isConvertedLog(history);
+  const transactions = isImported || hasTxnOperations(history) ? transactionsOf(history) : undefined;
+  if (transactions !== undefined && !('unsupported' in transactions)) {
+    // A recorded run may mix transactions with other operations, which only its own reader sees.
+    if (isImported || transactions.model === 'versioned')
+      return analyze(history, convertTransactionLog(transactions), transactions.assumedInitialValue);
+  } else if (isImported)
+    return {
+      unsupported: `this check requires registers, maps, sets or transactions, but ${transactions!.unsupported}`,
+    };
+  const log = readRecordedStore(history);
+  return 'unsupported' in log ? log : analyze(history, log);
+});
+
+function analyze(history: History, log: StoreLog, assumedInitialValue?: string) {
+  const links = linkReads(log);
+  function nodeOf(operation: number): string | undefined {
+    if (history.header.nodes.length === 0) return undefined;
+    const { invoke, at } = clientOperationsOf(history);
+    const row = log.invoke[operation];
+    return (
+      askedMembersOf(history).get(row) ?? history.participants[at[firstAboveIn(invoke, 0, invoke.length, row - 1)]]
+    );
+  }
+  return {
+    history,
+    links,
+    assumedInitialValue,
+    counts: countComparisons(links),
+    resolve: createResolver(links, nodeOf),
+    explainer: createStoreExplainer(history, links, nodeOf),
+  };
+}
+
+function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Findings {
+  const { history, links, explainer, assumedInitialValue } = analysis;
+  const { log, unclear } = links;
+  const findings = createFindings(history);
+  const rules = CLIENT_RULES[guarantee];
+  const isCausal = guarantee === 'causal-order';
+  const leaveToCausalOrder = (summary: string) =>
+    findings.unjudged(
+      rules.stale,
+      'ambiguous',
+      `${summary} The check causal-order reports that`,
+      'unstated-assumption',
+    );
+  const resolution = analysis.resolve(guarantee, MAX_LISTED_VIOLATIONS);
+  if (resolution.is === 'violated') {
+    const { refutation, isGuessed } = resolution;
+    const note = isGuessed ? ' Values repeat, but every other choice of their writes has a violation too.' : '';
+    if ('cycle' in refutation) {
+      const [summary, ...steps] = explainer.explainCycle(refutation.cycle, refutation.sources);
+      if (isCausal) findings.violation('cycle', summary + note, ...steps);
+      else leaveToCausalOrder(summary);
+    } else
+      for (const anomaly of refutation.anomalies) {
+        const [summary, ...steps] = explainer.explainAnomaly(refutation.graph, guarantee, anomaly);
+        findings.violation(rules[anomaly.is]!, summary + note, ...steps);
+      }
+  } else if (resolution.is === 'ambiguous') {
+    const why = `several writes may explain what ${explainer.formatOwned(links.access[resolution.link])} returned, and there are too many such reads to try every choice. ${UNIQUE_VALUES}, and delete less often`;
+    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
+  } else if (resolution.is === 'too-large') findings.unjudged(rules.stale, 'budget', TOO_STALE, 'memory-limit');
+  for (const one of links.unwritten) {
+    const hasFailed = log.failedWrites.has(one.version);
+    if (log.isStartFree && !hasFailed) continue;
+    if (isCausal) findings.lazyViolation('unwritten-value', () => explainer.explainUnwritten(one));
+    else if (hasFailed) leaveToCausalOrder(explainer.explainUnwritten(one)[0]);
+  }
+  if (unclear !== undefined) {
+    const why = `${explainer.formatOwned(unclear.read)} (event ${log.end[links.owner[unclear.read]]}) ${UNCLEAR_READS[unclear.why]}`;
+    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
+  }
+  if (isCausal && assumedInitialValue !== undefined)
+    findings.unjudged(
+      'unwritten-value',
+      'ambiguous',
+      describeAmbiguousInitialValue(assumedInitialValue),
+      'unstated-assumption',
+    );
+  const counts = { pairs: analysis.counts[guarantee], operations: log.count, sessions: log.sessions };
+  return { ...findings.done(counts), needs: { pairs: STORE_NEEDS[guarantee] } };
+}
+
+const UNIQUE_VALUES = 'Write each value only once, as with "value: unique"';
+const TOO_STALE = 'reads lag too far behind the writes of too many sessions';
+const UNCLEAR_READS: Readonly<Record<NonNullable<StoreLinks['unclear']>['why'], string>> = {
+  text: 'returned a string that cannot be split into its writes in exactly one way. End each written value with a separator, and write none twice',
+  'repeated-append': `may contain a value that was appended twice. ${UNIQUE_VALUES}`,
+  'too-many-missing': 'and the reads before it lack too many elements to trace. Use a shorter history',
+};

@@ -1,0 +1,51 @@
+import type { ClientGuarantee } from './anomalies.js';
+import { sortIntoBuckets } from './columns.js';
+import type { StoreLinks } from './links.js';
+import { ACCESS, FROM_START } from './log.js';
+
+/** What a history must contain, or else no store could have violated the guarantee in it. */
+export const STORE_NEEDS: Readonly<Record<ClientGuarantee, string>> = {
+  'read-your-writes': 'a client that reads a key after it has written it',
+  'monotonic-reads': 'a client that reads a key again after it has seen a write of it',
+  'monotonic-writes': 'a client that writes twice, and a read that returns a write',
+  'writes-follow-reads': 'a client that writes after it has read a write',
+  'causal-order': 'a read that returns a write, or that follows a write of its client',
+};
+
+/** Counts the occurrences of STORE_NEEDS. */
+export function countComparisons(links: StoreLinks): Record<ClientGuarantee, number> {
+  const { log, source, access } = links;
+  const { first, kind, version, keyOf, session } = log;
+  /** For each key: the latest session that wrote it, and that saw a write of it. */
+  const [writtenBy, seenBy] = [0, 1].map(() => new Int32Array(log.keys).fill(-1));
+  let [lastWriter, lastObserver] = [-1, -1];
+  let [ownReads, repeatedReads, secondWrites, writesAfterReads, observations] = [0, 0, 0, 0, 0];
+  for (const operation of sortIntoBuckets(session, log.sessions).members) {
+    const own = session[operation];
+    let link = links.first[operation];
+    for (let i = first[operation]; i < first[operation + 1]; i++) {
+      const key = keyOf[version[i]];
+      if (kind[i] !== ACCESS.read) {
+        if (lastWriter === own) secondWrites++;
+        if (lastObserver === own) writesAfterReads++;
+        lastWriter = writtenBy[key] = own;
+        continue;
+      }
+      if (log.end[operation] < 0) continue;
+      if (writtenBy[key] === own) ownReads++;
+      if (seenBy[key] === own) repeatedReads++;
+      for (; link < links.first[operation + 1] && access[link] <= i; link++) {
+        if (source[link] === FROM_START) continue;
+        lastObserver = seenBy[key] = own;
+        observations++;
+      }
+    }
+  }
+  return {
+    'read-your-writes': ownReads,
+    'monotonic-reads': repeatedReads,
+    'monotonic-writes': observations > 0 ? secondWrites : 0,
+    'writes-follow-reads': writesAfterReads,
+    'causal-order': observations + ownReads,
+  };
+}

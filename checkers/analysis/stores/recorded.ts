@@ -1,0 +1,134 @@
+import type { History } from '../../../src/history/history.js';
+import { ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import { createTokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
+import { tokenOfJson } from '../workloads/recorded.js';
+import { ACCESS, createStoreDraft, type StoreLog } from './log.js';
+
+type Fields = Record<string, unknown>;
+
+/** The kind of access of each simple update, and the argument that it writes. */
+const UPDATES: Readonly<Record<string, readonly [kind: number, argument?: string]>> = {
+  write: [ACCESS.write, 'value'],
+  put: [ACCESS.write, 'value'],
+  cas: [ACCESS.write, 'to'],
+  delete: [ACCESS.write],
+  append: [ACCESS.append, 'value'],
+  add: [ACCESS.add, 'element'],
+  broadcast: [ACCESS.add, 'message'],
+};
+const MICRO_OPERATIONS: Readonly<Record<string, number>> = { r: ACCESS.read, w: ACCESS.write, append: ACCESS.append };
+
+export function isStoreOperation(name: string): boolean {
+  return name === 'read' || name === 'get' || name === 'txn' || Object.hasOwn(UPDATES, name);
+}
+
+/**
+ * Reads the operations on a store from a history in Touchstone's own format. An update that is not understood might
+ * explain any result, so nothing is checked then. The harness's reads belong to no session, and are left out.
+ */
+export function readRecordedStore(history: History): StoreLog | { unsupported: string } {
+  const { count, byEnd, session, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
+  const writer = createAccessWriter();
+  const order = [...byEnd];
+  for (let operation = 0; operation < count; operation++) if (end[operation] < 0) order.push(operation);
+
+  /** Returns what is wrong with the operation, if anything. */
+  function add(operation: number): string | undefined {
+    const request = args(operation);
+    const name = String(request.do);
+    if (!isStoreOperation(name)) {
+      const isHarmless = vocabularyEntryOf(name) !== undefined || history.header.spec.readOnly?.[name] === true;
+      return isHarmless || isHarness(operation) || ending[operation] === ENDED_FAIL ? undefined : UNKNOWN_OPERATION;
+    }
+    const reply = result(operation);
+    const hasFailed = ending[operation] === ENDED_FAIL || reply.ok === false || reply.result === 'refused';
+    const isOk = ending[operation] === ENDED_OK && !hasFailed;
+    const hasResults = isOk && !isHarness(operation);
+    const lacks = (what: string, field: string) => `has no ${what} "${ownFieldAt(history, invoke[operation], field)}"`;
+    const begin = () =>
+      writer.begin(session[operation], invoke[operation], isOk ? end[operation] : -1, hasFailed ? end[operation] : -1);
+    if (name === 'txn') {
+      const { ops } = isOk ? reply : request;
+      if (!Array.isArray(ops)) return lacks(isOk ? 'result' : 'argument', 'ops');
+      begin();
+      for (const op of ops) {
+        if (!Array.isArray(op) || !Object.hasOwn(MICRO_OPERATIONS, op[0])) return UNKNOWN_MICRO_OPERATION;
+        if (op[0] !== 'r' || hasResults) writer.access(MICRO_OPERATIONS[op[0]], op[1], op[2]);
+      }
+    } else if (name === 'read' || name === 'get') {
+      if (!hasResults) return undefined;
+      if (!('value' in reply || 'messages' in reply)) return `${lacks('result', 'value')}; use null if there is none`;
+      begin();
+      writer.access(ACCESS.read, request.key, reply.messages ?? reply.value);
+    } else {
+      const [kind, argument] = UPDATES[name];
+      if (name === 'add' && 'delta' in request) return COUNTER;
+      if (argument !== undefined && !(argument in request)) return lacks('argument', argument);
+      begin();
+      // Maelstrom's `cas` may create a missing key, whatever it expects.
+      if (name === 'cas' && request.create_if_not_exists !== true)
+        writer.access(ACCESS.read, request.key, request.from);
+      writer.access(kind, request.key, argument && request[argument]);
+    }
+    return undefined;
+  }
+
+  for (const operation of order) {
+    const problem = add(operation);
+    if (problem === undefined) continue;
+    const row = invoke[operation];
+    return { unsupported: `the operation "${ownNameAt(history, row)}" (event ${row}) ${problem}` };
+  }
+  return writer.done();
+}
+
+const UNKNOWN_OPERATION =
+  'may have changed the store in an unknown way. Give it "means", as in "means: put", or "readOnly: true"';
+const UNKNOWN_MICRO_OPERATION = 'has a micro-operation other than ["r", key, value], "w" or "append"';
+const COUNTER = 'adds to a counter, whose value does not show which adds it includes. Use the check "counter"';
+
+/** Adds accesses with JSON values to a draft. */
+function createAccessWriter() {
+  const tokens = createTokenTable();
+  const draft = createStoreDraft(tokens);
+  const keyTokens = new Map<unknown, ValueToken>();
+  /** Only the updates of its key show whether an array is a collection or the value of a register. */
+  const arrayReads: [read: number, key: ValueToken, value: unknown[]][] = [];
+  const keysWithArrayValues = new Set<ValueToken>();
+  const keysWithElements = new Set<ValueToken>();
+  let failure = -1;
+  return {
+    /** `failedAt` is the completion of an operation that had no effect, or else -1. */
+    begin(process: number, invocation: number, completion: number, failedAt: number): void {
+      failure = failedAt;
+      if (failure < 0) draft.begin(process, invocation, completion);
+    },
+    access(kind: number, name: unknown, value: Fields[string]): void {
+      let key = keyTokens.get(name);
+      if (key === undefined) keyTokens.set(name, (key = tokenOfJson(tokens, name)));
+      if (failure >= 0) {
+        if (kind !== ACCESS.read) draft.noteFailedWrite(key, tokenOfJson(tokens, value), failure);
+      } else if (kind === ACCESS.read && Array.isArray(value))
+        arrayReads.push([draft.access(kind, key, Number.NaN), key, value]);
+      else {
+        if (kind === ACCESS.write && Array.isArray(value)) keysWithArrayValues.add(key);
+        if (kind === ACCESS.add || kind === ACCESS.append) keysWithElements.add(key);
+        draft.access(kind, key, tokenOfJson(tokens, value));
+      }
+    },
+    done(): StoreLog | { unsupported: string } {
+      if ([...keysWithArrayValues].some((key) => keysWithElements.has(key)))
+        return { unsupported: 'a key is written as a whole list, and also extended by elements' };
+      for (const [read, key, value] of arrayReads) {
+        if (keysWithArrayValues.has(key)) draft.setValue(read, key, tokenOfJson(tokens, value));
+        else
+          draft.setElements(
+            read,
+            value.map((element) => tokenOfJson(tokens, element)),
+          );
+      }
+      return draft.done({ hasRealTime: true, start: Number.NaN });
+    },
+  };
+}
