@@ -8,7 +8,6 @@ const REQUIRED_SECTIONS: Readonly<Record<string, readonly (readonly (keyof Syste
   'mutual-exclusion': [['mutualExclusion']],
   'lamport-clock': [['lamportClock']],
   'causal-delivery': [['delivery']],
-  'causal-order': [['delivery']],
   'snapshot-consistency': [['snapshots'], ['transit']],
   'exactly-once': [['postings', 'hashChain', 'writeSets']],
   'hash-chain': [['hashChain']],
