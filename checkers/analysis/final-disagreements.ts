@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
+import { meaningOf } from '../../src/history/meaning.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { formatDifference } from '../invariants/values.js';
 import { finalReadsOf } from './final-reads.js';
@@ -29,7 +30,10 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
   const resultOf = (i: number) => canonicalJson(result(i));
   const last = finalReadsOf(history).operations.filter(
-    (i) => ending[i] === ENDED_OK && invoke[i] > healed && !isInterpreted(history, String(args(i).do)),
+    (i) =>
+      ending[i] === ENDED_OK &&
+      invoke[i] > healed &&
+      !isInterpreted(history, meaningOf(header.spec, String(args(i).do))),
   );
   found.uninterpreted = last.length;
   const addressedRequestOf = (i: number) => canonicalJson(args(i));

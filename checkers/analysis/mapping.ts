@@ -143,11 +143,11 @@ function findUnknownUpdate({ name }: Checker, header: Header, calls: readonly Ma
   if (name !== 'set' && name !== 'counter') return undefined;
   const isRead = (operation: string) =>
     header.spec.readOnly?.[operation] === true || header.checks.some((check) => operationsReadBy(check).has(operation));
-  const others = calls.filter((call) => call.fields === undefined && !call.isHarness && !isRead(call.name));
+  const others = calls.filter((call) => call.fields === undefined && !call.isHarness && !isRead(call.means));
   const [unknown] =
     [...groupByKey(others, (call) => call.name).values()].find((own) => !isShownReadOnly(name, own, calls)) ?? [];
   return (
     unknown &&
-    `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "readOnly: true" if it does not, or "weight: 0" to leave it out`
+    `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "readOnly: true" if it does not, "means" if it is a known operation, or "weight: 0" to leave it out`
   );
 }

@@ -3,6 +3,7 @@ import { listReplyTexts } from '../../src/history/error-table.js';
 import { findFaultKind } from '../../src/history/fault-kinds.js';
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
+import { meaningOf } from '../../src/history/meaning.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { faultInstancesOf } from '../core/exercise/faults.js';
@@ -41,7 +42,7 @@ export function findSkippedMiss(history: History, names: readonly string[]): num
     classes[i].reply !== undefined &&
     !classes[i].isDeclared &&
     (classes[i].class === 'refused' || (classes[i].class === 'unknown' && classes[i].cause === 'own'));
-  const isModeled = (i: number) => names.includes(String(args(i).do));
+  const isModeled = (i: number) => names.includes(meaningAt(history, i));
   const skipped = [...invoke.keys()].filter((i) => isSkipped(i) && isModeled(i));
   if (!skipped.some((i) => isRead(history, i))) return undefined;
   const byKey = groupByKey([...invoke.keys()].filter(isModeled), (i) => canonicalJson(args(i).key));
@@ -67,10 +68,11 @@ function findLastingMiss(
   declined: ReadonlySet<number | undefined>,
   misses: KeyRead[],
 ): KeyRead | undefined {
-  const { invoke, end, at, args } = clientOperationsOf(history);
+  const { invoke, end, at } = clientOperationsOf(history);
   const classes = operationClassesOf(history);
   const isServed = ({ operation }: KeyRead) => classes[operation].class === 'acknowledged';
-  const isWrite = (i: number) => !isRead(history, i) && args(i).do !== 'cas' && args(i).do !== 'delete';
+  const isWrite = (i: number) =>
+    !isRead(history, i) && meaningAt(history, i) !== 'cas' && meaningAt(history, i) !== 'delete';
   if (invoke.some((_, i) => declined.has(i) && isWrite(i))) return undefined;
   const servers = new Set(reads.filter(isServed).map(({ operation }) => at[operation]));
   const isAfterFault = (i: number) => faultLookupOf(history)(-1, end[i]);
@@ -95,7 +97,7 @@ function findLastingMiss(
 }
 
 function followKey(history: History, operations: readonly number[]): KeyRead[] {
-  const { invoke, end, ending, at, args, result } = clientOperationsOf(history);
+  const { invoke, end, ending, at, result } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
   const holders = new Set<number>();
   const lastReads = new Map<number, number>();
@@ -117,15 +119,15 @@ function followKey(history: History, operations: readonly number[]): KeyRead[] {
         isLast: i === operations.at(-1),
       });
       if (updatesEnd < invoke[i]) lastReads.set(at[i], i);
-      if (args(i).do === 'dequeue' && hasEffect && result(i).value !== null) stored.shift();
+      if (meaningAt(history, i) === 'dequeue' && hasEffect && result(i).value !== null) stored.shift();
     } else if (hasEffect || (ending[i] !== ENDED_OK && ending[i] !== ENDED_FAIL)) {
       lastReads.clear();
       updatesEnd = Math.max(updatesEnd, end[i]);
-      if (args(i).do === 'delete') [stored, deletesEnd] = [[], updatesEnd];
+      if (meaningAt(history, i) === 'delete') [stored, deletesEnd] = [[], updatesEnd];
       else if (hasEffect && deletesEnd < invoke[i]) stored.push(i);
     }
     // A removal may overtake the reads that are still in progress.
-    if (args(i).do === 'delete' || (args(i).do === 'dequeue' && hasEffect))
+    if (meaningAt(history, i) === 'delete' || (meaningAt(history, i) === 'dequeue' && hasEffect))
       for (const read of reads.slice(-history.header.clients.length))
         if (end[read.operation] > invoke[i]) read.value = 'maybe';
   }
@@ -134,5 +136,9 @@ function followKey(history: History, operations: readonly number[]): KeyRead[] {
 
 function isRead(history: History, operation: number): boolean {
   const name = clientOperationsOf(history).args(operation).do;
-  return name === 'dequeue' || !isUpdateIn(history.header.spec, { do: name });
+  return meaningAt(history, operation) === 'dequeue' || !isUpdateIn(history.header.spec, { do: name });
+}
+
+function meaningAt(history: History, operation: number): string {
+  return meaningOf(history.header.spec, String(clientOperationsOf(history).args(operation).do));
 }

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { operationMeaningOf, ownNameAt } from '../../src/history/meaning.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import type { OperationFields } from './operation-fields.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
@@ -7,7 +8,9 @@ type Fields = Record<string, unknown>;
 
 /** An operation of a user's system that may have taken effect. */
 export interface MappedCall {
+  /** The user's name of the operation, and the checks'. */
   name: string;
+  means: string;
   /** The file and line of its definition. */
   place: string;
   /** What the checker reads of it, or undefined if the checker does not know it. */
@@ -34,12 +37,14 @@ export function readMappedCalls(history: History, known: ReadonlyMap<string, Ope
     if (ending[index] === ENDED_FAIL || Math.min(index, count - index) > max / 2) continue;
     // These are the fields that Touchstone adds to an invocation.
     const { do: operation, at: node, intended: _intended, tx: _tx, final: _final, ...own } = args(index);
-    const name = String(operation);
+    const means = String(operation);
+    const name = ownNameAt(history, invoke[index]);
     calls.push({
       name,
+      means,
       place: definedAt[`operations.${name}`] ?? system,
-      fields: known.get(name),
-      rename: renames[name] ?? {},
+      fields: known.get(means),
+      rename: operationMeaningOf(history.header.spec, name)?.rename ?? renames[name] ?? {},
       errors: errorResults[name] ?? {},
       node,
       args: own,
@@ -107,7 +112,7 @@ const MAX_STATUS_VALUES = 4;
 
 /** Whether the checker takes the result `{ok: false}` to mean that an operation had no effect. */
 function readsOk(checker: string, calls: readonly MappedCall[]): boolean {
-  return checker === 'linearizability' && calls[0]?.name !== 'txn';
+  return checker === 'linearizability' && calls[0]?.means !== 'txn';
 }
 
 interface UnreadField {
@@ -179,7 +184,7 @@ function maySignalRefusal(
   field: UnreadField,
   refused: readonly MappedCall[],
 ): boolean {
-  if (refused.every(({ name }) => CONDITIONAL_OPERATIONS.includes(name))) return true;
+  if (refused.every(({ means }) => CONDITIONAL_OPERATIONS.includes(means))) return true;
   // The user has accepted the violation of a kept failure as one.
   if ('kept' in Object(history.header.scenario)) return false;
   const values = all.flatMap(({ name, result }) => (name === refused[0].name && result ? [result[field.name]] : []));

@@ -8,6 +8,7 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
 import { findGivenFailure } from '../analysis/operations.js';
+import { checkWithKnownUpdates } from '../analysis/unknown-updates.js';
 import { adviseOnReportedErrors } from '../diagnosis/error-rows.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
@@ -30,7 +31,9 @@ export function runChecker(
   const history = chooseView(checker, recorded);
   const findings = checkWithMemberEvents(checker, history, (whole) =>
     checkOnSoundEvidence(checker, whole, (sound) =>
-      checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+      checkWithKnownUpdates(checker, sound, () =>
+        checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+      ),
     ),
   );
   const { counts, warnings = [], unjudged = [], facts, certificate, missedHazard } = findings;

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { ownNameAt } from '../../src/history/meaning.js';
 import { createObjectDraft, type ObjectEntry, withErrorsAsResults } from '../../src/history/object-draft.js';
 import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog } from '../../src/history/object-log.js';
 import { createTokenTable } from '../../src/history/transactions/tokens.js';
@@ -45,11 +46,11 @@ export function readRecordedObjects(history: History, kind: ObjectKind): ObjectL
     const reply = result(index);
     const name = String(request.do);
     const reject = (problem: string) => ({
-      unsupported: `the operation "${name}" (event ${invoke[index]}) ${problem}`,
+      unsupported: `the operation "${ownNameAt(history, invoke[index])}" (event ${invoke[index]}) ${problem}`,
     });
     if (!Object.hasOwn(known, name)) {
       if (isHarness(index) || history.header.spec.readOnly?.[name] === true) continue;
-      const advice = `. If it changes nothing, give it "readOnly: true" in the system file`;
+      const advice = `. If it changes nothing, give it "readOnly: true" in the system file. Otherwise say what it "means"`;
       return reject(
         `is not one of a ${kind}'s: ${Object.keys(known).join(', ')}${history.header.custom ? advice : ''}`,
       );

@@ -12,6 +12,7 @@ import { qualifyImportedChecks } from '../engine/run/imported-checks.js';
 import { type CheckedProgram, checkProgramRun } from '../engine/run/program/check-program.js';
 import type { History } from '../history/history.js';
 import { comparedValuesOf } from '../history/import/warnings.js';
+import { operationMeaningOf } from '../history/meaning.js';
 import { traitsOf } from '../history/traits.js';
 import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
@@ -31,7 +32,12 @@ export function runSelectedChecks(
 ): Verdict[] {
   const ofProgram = checkRecordedProgram(history, selection, budget);
   if (ofProgram !== undefined) return ofProgram.checks;
-  const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
+  const checks = runCheckers(
+    withResultsOfSystem(history, selection),
+    selectChecks(history, selection),
+    onProgress,
+    budget,
+  );
   return qualifyImportedChecks(history, checks);
 }
 
@@ -51,6 +57,22 @@ function checkRecordedProgram(history: History, selection: CheckSelection, budge
   return checkedPrograms.get(history);
 }
 
+/** A history has the nodes' own words, so a system file may explain them after the run. */
+function withResultsOfSystem(history: History, { system }: CheckSelection): History {
+  const { header } = history;
+  const { meanings } = header.spec;
+  if (system === undefined || meanings?.operations === undefined) return history;
+  const operations = Object.fromEntries(
+    Object.entries(meanings.operations).map(([name, meaning]) => {
+      const { results = meaning.results } = operationMeaningOf(system.spec, name) ?? {};
+      return [name, { ...meaning, ...(results && { results }) }];
+    }),
+  );
+  if (JSON.stringify(operations) === JSON.stringify(meanings.operations)) return history;
+  const spec = { ...header.spec, meanings: { ...meanings, operations } };
+  return { ...history, header: { ...header, spec }, readings: new Map() };
+}
+
 /** Combines the verdicts for an existing history into a report. */
 export function buildHistoryReport(
   history: History,
@@ -66,7 +88,7 @@ export function buildHistoryReport(
   const stopped = earlyStopReason(history) ?? warning;
   const requests = selectChecks(history, selection);
   const { verdict: decided, unmet } = decideVerdict(
-    { history, requests, checks, scenario, stopped, isSelection },
+    { history: withResultsOfSystem(history, selection), requests, checks, scenario, stopped, isSelection },
     selection,
   );
   const { verdict, because, obligations, notExercised, remarks, onTrust, exercise } = noteTruncation(

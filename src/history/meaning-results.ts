@@ -21,6 +21,11 @@ export function invocationRenameOf({ rename }: OperationMeaning = {}): Rename | 
   return invocationRenames.get(rename);
 }
 
+/** Rules that were written for a `rename` without `means` read the checks' names, so they get those beside the user's. */
+export function hasBothNames({ means, rename, isService }: OperationMeaning = {}): boolean {
+  return rename !== undefined && means === undefined && !isService;
+}
+
 export interface TranslatedResult {
   /** The result in the checks' names. `result` is `applied` or `refused` only if the reply says so. */
   fields: Fields;

@@ -2,8 +2,14 @@ import { getOrCreate } from '../support/collections.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
 import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
-import { inOwnWords, meaningOf, operationMeaningOf, type TranslatedHistory } from './meaning.js';
-import { invocationRenameOf, type TranslatedResult, translateResult, withCheckNames } from './meaning-results.js';
+import { inOwnWords, meaningOf, operationMeaningOf, type TranslatedHistory, vocabularyEntryOf } from './meaning.js';
+import {
+  hasBothNames,
+  invocationRenameOf,
+  type TranslatedResult,
+  translateResult,
+  withCheckNames,
+} from './meaning-results.js';
 import type { OperationMeaning, Rename } from './meaning-spec.js';
 import { readFieldPath, renameSchemaFields, toCheckFields } from './rename.js';
 
@@ -90,10 +96,18 @@ function meaningIndexOf(recorded: History): MeaningIndex {
 
 /** A row of `errors` gives its result in the checks' words already. */
 function readResult({ errorResults }: SystemSpec, { operation, meaning }: Subject, result: Fields): TranslatedResult {
+  const { means = operation! } = meaning!;
+  const movesMoney = vocabularyEntryOf(means)?.state === 'money';
   const rows = Object.values(Object(readFieldPath(errorResults, [operation!]))) as Fields[];
   const isErrorRow = rows.some((row) => JSON.stringify(row) === JSON.stringify(result));
   const hasCheckWord = result.result === 'applied' || result.result === 'refused';
-  return isErrorRow && hasCheckWord ? { fields: result, effect: 'as-stated' } : translateResult(result, meaning!);
+  if (isErrorRow && (hasCheckWord || !movesMoney)) return { fields: result, effect: 'as-stated' };
+  const translated = translateResult(result, meaning!);
+  if (movesMoney || meaning!.results === undefined || translated.effect !== 'as-stated') return translated;
+  // The checks of a store read `ok`. Only a refused comparison says something about the state.
+  const { result: outcome, ...fields } = translated.fields;
+  if (outcome === 'applied') return { ...translated, fields };
+  return { fields: { ...fields, ok: false }, effect: means === 'cas' ? 'as-stated' : 'none' };
 }
 
 /** A request belongs to the pending operation of its client, or else to the one with its type. A reply belongs to its request's. */
@@ -182,12 +196,11 @@ function createFieldView(index: MeaningIndex): History {
   return assembleView(index, translate, false, translateSchemas(index.recorded.header.spec));
 }
 
-/** Checkers that were written for a `rename` without `means` read the checks' names, so such operations have both. */
 function createOwnView(index: MeaningIndex): History {
   const translate: BodyTranslator = (row, body) => {
     const { role, rename, meaning } = index.subjectAt(row)!;
-    const hasBoth = (role === 'invoke' || role === 'result') && meaning!.means === undefined && !meaning!.isService;
-    return hasBoth && rename !== undefined ? { ...toCheckFields(body, rename), ...body } : body;
+    const hasBoth = (role === 'invoke' || role === 'result') && hasBothNames(meaning);
+    return hasBoth ? { ...toCheckFields(body, rename), ...body } : body;
   };
   return assembleView(index, translate, false, index.recorded.header.spec);
 }

@@ -1,4 +1,6 @@
 import type { History } from '../../../src/history/history.js';
+import { meaningOf } from '../../../src/history/meaning.js';
+import { inCheckWords, withCheckFields } from '../../../src/history/meaning-view.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
@@ -49,7 +51,8 @@ export interface KindExercise {
 export type AnsweredCounts = Record<'operations' | 'finalReads', number>;
 
 /** `planned` is the number of operations that the clients had to perform, if the history does not record it. */
-export function measureExercise(history: History, planned?: number): RunExercise {
+export function measureExercise(recorded: History, planned?: number): RunExercise {
+  const history = withCheckFields(recorded);
   const { invoke, args, isHarness, isGiven } = clientOperationsOf(history);
   const effects = observableEffectsOf(history);
   const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i) && !isGiven(i));
@@ -68,8 +71,8 @@ export function measureExercise(history: History, planned?: number): RunExercise
   const leaderChanges = countLeaderChanges(history);
   const kinds = countKinds(history);
   const unseenWrites = findUnseenWrites(
-    history,
-    kinds.map(({ kind }) => kind),
+    inCheckWords(history),
+    kinds.map(({ kind }) => meaningOf(history.header.spec, kind)),
   );
   return {
     operations: { due, tookEffect, declined, unanswered, neverStarted: due - started },

@@ -1,4 +1,5 @@
 import { findErrorRow, listReplyTexts } from '../../../src/history/error-table.js';
+import { ownNameFor } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
@@ -71,7 +72,12 @@ function requireAcceptedStatus(facts: RunFacts): Obligation[] {
 function requireMappedMisses({ history, checks }: RunFacts): Obligation[] {
   const request = checks.find(({ checker }) => checker === 'linearizability')?.request;
   const sourceOf = (name: unknown) => history.header.spec.definedAt?.[`operations.${name}`];
-  const miss = request && findSkippedMiss(history, [...operationsReadBy(request).keys()].filter(sourceOf));
+  const miss =
+    request &&
+    findSkippedMiss(
+      history,
+      [...operationsReadBy(request).keys()].filter((means) => sourceOf(ownNameFor(history.header.spec, means))),
+    );
   if (miss === undefined) return [];
   const name = clientOperationsOf(history).args(miss).do;
   const { code, reply } = operationClassesOf(history)[miss];

@@ -1,5 +1,6 @@
 import type { PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
+import { meaningOf } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { memberEventsOf } from '../../analysis/member-events.js';
 import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
@@ -226,6 +227,8 @@ function countAttempts(history: History, promises: readonly PromiseSpec[]) {
   for (let i = 0; i < operations.count && attempts.some(({ isExercised }) => !isExercised); i++) {
     if (operations.isHarness(i)) continue;
     const name = String(operations.args(i).do);
+    const isAmong = (names: readonly string[]) =>
+      names.includes(name) || names.includes(meaningOf(history.header.spec, name));
     const session = operations.session[i];
     const isRefused = operations.result(i).result === 'refused';
     const succeeded = effects[i] === TOOK_EFFECT;
@@ -233,7 +236,7 @@ function countAttempts(history: History, promises: readonly PromiseSpec[]) {
     for (const attempt of attempts) {
       const { by, after, betweenGroups } = attempt.property;
       if (betweenGroups && !isBetweenGroups(history, operations.args(i))) continue;
-      if (by.includes(name) && (after === undefined || attempt.prepared.has(session))) {
+      if (isAmong(by) && (after === undefined || attempt.prepared.has(session))) {
         attempt.attempted += Number(!hasRawReply);
         attempt.hasRawReply ||= hasRawReply;
         attempt.refused += Number(isRefused);

@@ -58,9 +58,13 @@ export function requireKnownResults(history: History): Obligation[] {
     const observed = isMissing ? `no "${field}"` : `${field}: ${words.join(' and ')}`;
     const advice = isMissing
       ? 'Name the field that holds the outcome, as in "rename: {result: FIELD}", and list its values under "results"'
-      : `A result must be applied or refused. Say what yours mean, as in "results: {${words[0].replaceAll('"', '')}: applied}", with applied, refused or unknown`;
+      : `A result must be applied or refused. Say what yours mean, as in "results: {${words[0].replaceAll('"', '')}: OUTCOME}", where OUTCOME is applied, refused or unknown`;
     const why = `${place}: ${group} for ${pluralize(all.length, 'request')}, which returned ${observed} (event ${all[0].row}). ${advice}`;
-    return obligate('check', `the results of "${name}" have a meaning`, systemSourceOf(history)).open(why, { group });
+    return obligate(
+      'check',
+      `the results of "${name}" have a meaning`,
+      systemSourceOf(history, `operations.${name}`),
+    ).open(why, { group, isRootCause: true, cause: 'defect' });
   });
 }
 

@@ -11,6 +11,8 @@ export interface RecordedOperation extends Pick<RuleOperation, 'client' | 'at' |
   arguments: Fields;
   kind: RuleOperation['outcome'];
   result: Fields;
+  /** The result in the user's words, if the runner has translated `result`. */
+  ownResult?: Fields;
 }
 
 /** Returns the operations of a history, indexed like `clientOperationsOf`. */

@@ -64,7 +64,10 @@ export interface OperationRequest {
 /** The result of an operation. `fail` means that it provably had no effect, and `info` that its outcome is unknown. */
 export interface OperationCompletion {
   kind: 'ok' | 'fail' | 'info';
+  /** If the operation has a meaning, this has the checks' names too. */
   result: Record<string, unknown>;
+  /** The result as the history has it, if that differs. */
+  ownResult?: Record<string, unknown>;
   /** The indices of the invoke event and the completion event. */
   invoke: number;
   row: number;
@@ -151,7 +154,9 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     const { meaning } = operation;
     const finish: typeof done = (completion) =>
       done(
-        completion?.kind === 'ok' ? { ...completion, result: withCheckNames(completion.result, meaning) } : completion,
+        completion?.kind === 'ok'
+          ? { ...completion, ownResult: completion.result, result: withCheckNames(completion.result, meaning) }
+          : completion,
       );
     open = { op, tx, invoke, timer, running, done: meaning === undefined ? done : finish };
     running.advance(first);

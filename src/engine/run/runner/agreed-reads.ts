@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { RecordedOperation } from '../../../../checkers/core/rules/operations.js';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
+import { hasBothNames, invocationRenameOf } from '../../../history/meaning-results.js';
+import { toOwnFields } from '../../../history/rename.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { groupByKey } from '../../../support/collections.js';
@@ -51,7 +54,11 @@ export function createRoundReader(
   const maxStandstill = isSettled ? (limits.patience ?? MAX_STANDSTILL * limits.quiet) : 0;
   const createReader = () => createSystemReader(run, components, finalRead, maxStandstill);
   // The scenario's own list of checks must not change the run, because shrinking shortens it.
-  const tests = [...ownCheckersOf(run.system).values()].flatMap(({ acceptsFinalReads }) => acceptsFinalReads ?? []);
+  const rules = [...ownCheckersOf(run.system).values()].flatMap(({ acceptsFinalReads }) => acceptsFinalReads ?? []);
+  const inOwnWords = (operations: readonly RecordedOperation[]) => operations.map((one) => toOwnOperation(run, one));
+  const tests = rules.map((accepts): typeof accepts =>
+    run.system.spec.meanings === undefined ? accepts : (round, all) => accepts(inOwnWords(round), inOwnWords(all)),
+  );
   const { isKeyBehind } = finalRead;
   if (isKeyBehind !== undefined && revisionOf(run.scenario).keyReadsAwaitReplicas) {
     const keyOf = (operation: EndedOperation) => canonicalJson(operation.arguments.key);
@@ -68,6 +75,15 @@ export function createRoundReader(
     timeout: MAX_PATIENT_WAITS * maxStandstill,
     pause: limits.quiet,
   });
+}
+
+/** Returns an operation as the user's rules will find it in the history. */
+function toOwnOperation({ system }: RunContext, operation: RecordedOperation): RecordedOperation {
+  const { meaning } = system.operations[operation.name] ?? {};
+  const { arguments: args, result, ownResult = result } = operation;
+  const own = { arguments: toOwnFields(args, invocationRenameOf(meaning)), result: ownResult };
+  if (!hasBothNames(meaning)) return { ...operation, ...own };
+  return { ...operation, arguments: { ...args, ...own.arguments }, result: { ...result, ...own.result } };
 }
 
 function createSystemReader(

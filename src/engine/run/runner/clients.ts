@@ -153,6 +153,7 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
               arguments: completion.tx === undefined ? request.arguments : { ...request.arguments, tx: completion.tx },
               kind: completion.kind,
               result: completion.result,
+              ...(completion.ownResult && { ownResult: completion.ownResult }),
             });
           if (completion?.kind === 'ok') migrations.onSuccess(client, request);
           if (completion?.result.result === 'applied') noteAcknowledged(request, completion.result.legs);

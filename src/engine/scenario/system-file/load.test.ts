@@ -145,7 +145,7 @@ test('an operation may use other names on the wire', () => {
   const fields = 'args: {id: tx, key: 1, value: unique}, request: SET, replyType: DONE, rename: {value: v}';
   const { request, outcome } = load(withOperation(fields)).operations.work as SingleRequestOperation;
   expect(request({ value: 5 }, 'c1-1', {})).toEqual({ type: 'SET', id: 'c1-1', key: 1, v: 5 });
-  expect(outcome({ type: 'DONE', in_reply_to: 1, v: 4 }, {})).toEqual({ result: { value: 4 } });
+  expect(outcome({ type: 'DONE', in_reply_to: 1, v: 4 }, {})).toEqual({ result: { v: 4 } });
   expect(outcome({ type: 'SET_ok' }, {})).toBeUndefined();
 });
 

@@ -1,0 +1,65 @@
+import type { SystemSpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { ownNameAt, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { isUpdateIn } from '../../src/history/updates.js';
+import type { Checker, Findings } from '../core/checker.js';
+import { uncheckedFindings } from '../core/findings.js';
+import { oncePerHistory } from './once-per-history.js';
+import { isOpenBank } from './open-bank/calls.js';
+import { clientOperationsOf, ENDED_FAIL } from './operations.js';
+
+/** These explain each balance by the updates before it, so an update that they do not know might explain any balance. */
+const CHECKS_OF_BALANCES = [
+  ...['money-conservation', 'linearizability', 'serializability', 'snapshot-consistency', 'recency'],
+  ...['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads', 'causal-order'],
+];
+
+/** The harness's own requests, which a system file may list to give them a weight. */
+const BUILT_IN_READS = ['journal', 'dump', 'outcome'];
+
+/** Leaves a check of a ledger undecided if a client has sent an update without a meaning. */
+export function checkWithKnownUpdates(checker: Checker, history: History, check: () => Findings): Findings {
+  const { spec, accounts } = history.header;
+  const readsMessages = checker.name === 'causal-order' && spec.delivery !== undefined;
+  const readsBalances = CHECKS_OF_BALANCES.includes(checker.name) && !readsMessages && Object.keys(accounts).length > 0;
+  if (!readsBalances || spec.definedAt === undefined || !spec.open) return check();
+  const { ofClients, ofGiven, hasKnownUpdate } = unknownUpdatesOf(history);
+  const leaveUndecided = (row: number) => uncheckedFindings(checker, 'bad-evidence', describeUpdate(history, row));
+  const isLedger = isOpenBank(history.header) && spec.transit === undefined;
+  if (isLedger && ofClients !== undefined) return leaveUndecided(ofClients);
+  // A login in `given` rarely moves money, and with `transit` the messages show what an operation did.
+  const findings = check();
+  const suspect =
+    isLedger || (hasKnownUpdate && checker.name === 'money-conservation') ? (ofClients ?? ofGiven) : undefined;
+  return findings.violations.length > 0 && suspect !== undefined ? leaveUndecided(suspect) : findings;
+}
+
+function describeUpdate(history: History, row: number): string {
+  const name = ownNameAt(history, row);
+  const place = history.header.spec.definedAt![`operations.${name}`];
+  return `${place}: no check knows the operation "${name}" (event ${row}), which may have moved money. Say what it "means", as in "means: post", or give it "readOnly: true" if it moves none`;
+}
+
+/** Finds the first invocation of an unknown update among the clients' operations, and among those of `given`. */
+const unknownUpdatesOf = oncePerHistory((history) => {
+  const { spec } = history.header;
+  const { count, invoke, ending, args, isHarness, isGiven } = clientOperationsOf(history);
+  const named = listOperationsOfSections(spec);
+  const found: { ofClients?: number; ofGiven?: number; hasKnownUpdate?: boolean } = {};
+  for (let i = 0; i < count; i++) {
+    if (ending[i] === ENDED_FAIL || isHarness(i)) continue;
+    const request = args(i);
+    const name = String(request.do);
+    const entry = vocabularyEntryOf(name);
+    if (entry?.state === 'money') found.hasKnownUpdate ||= !entry.readOnly;
+    else if (named.includes(name) || !isUpdateIn(spec, request)) continue;
+    else if (spec.definedAt![`operations.${ownNameAt(history, invoke[i])}`] !== undefined)
+      found[isGiven(i) ? 'ofGiven' : 'ofClients'] ??= invoke[i];
+  }
+  return found;
+});
+
+function listOperationsOfSections({ totals, changes, snapshots }: SystemSpec): unknown[] {
+  const { begin, collect, script } = snapshots ?? {};
+  return [...BUILT_IN_READS, ...Object.values({ ...totals, ...script }), ...Object.keys(changes ?? {}), begin, collect];
+}
