@@ -24,7 +24,7 @@ export interface CheckingBenchmark {
 /**
  * Times parsing a history and running each checker on it, with JSON.parse of each line as the baseline. Prints each
  * checker's coverage counts, each step's events per second and time relative to the baseline (best of three interleaved
- * rounds in one process), and the peak memory of the process.
+ * rounds in one process), and the peak memory of the process. Returns the best total in seconds.
  */
 export async function benchChecking({
   bytes,
@@ -33,7 +33,7 @@ export async function benchChecking({
   shared,
   targets,
   beside,
-}: CheckingBenchmark): Promise<void> {
+}: CheckingBenchmark): Promise<number> {
   const best = new Map<string, number>();
   const recordTime = (name: string, seconds: number) => best.set(name, Math.min(seconds, best.get(name) ?? seconds));
   const observed: string[] = [];
@@ -79,4 +79,5 @@ export async function benchChecking({
   console.log(`  peak memory ${peak.toFixed(0)} MiB, including history generation${atMost(targets?.memory)}`);
   const names = checkers.map(({ name }) => name);
   if (beside !== undefined) await benchAgainstCheckout(beside, bytes, names);
+  return total;
 }

@@ -4,6 +4,7 @@ import { benchComparing, COMPARING_ROWS, type ComparingOptions } from './compari
 import { benchConforming } from './conforming.js';
 import { benchDistributed } from './distributed.js';
 import { benchFinding, type FindingOptions } from './finding.js';
+import { benchLedgers } from './ledgers.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchNodeLibrary } from './node-library.js';
 import { benchOutputs } from './outputs.js';
@@ -41,6 +42,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   conforming: ({ only, beside }) => benchConforming(only, beside),
   distributed: ({ seeds }) => benchDistributed(seeds),
   finding: benchFinding,
+  ledgers: ({ beside }) => benchLedgers(50_000, beside),
   linearizability: benchLinearizability,
   'node-library': ({ rounds }) => benchNodeLibrary(rounds),
   outputs: ({ only }) => benchOutputs(only),
@@ -114,7 +116,7 @@ await new Command('npm run bench --')
   )
   .option(
     '--beside <folder>',
-    'comparing, runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for comparing, searching, services, sharded, shrinking and waiting, with the same source layout)',
+    'comparing, ledgers, runs, searching, services, sessions, sharded, shrinking, simulating, snapshots, waiting: compare with another built checkout (except for comparing, searching, services, sharded, shrinking and waiting, with the same source layout)',
   )
   .option(
     '--seed <n>',

@@ -68,7 +68,7 @@ export function explainBankAnomaly(history: History): Diagnosis | undefined {
   const [finding, cause] =
     overdrawn.length > 0
       ? [
-          `The acknowledged transfers together would overdraw ${overdrawn.map(([account]) => account).join(' and ')}, so the same money was spent twice.`,
+          `The acknowledged ${openBankOf(history).noun}s together would overdraw ${overdrawn.map(([account]) => account).join(' and ')}, so the same money was spent twice.`,
           'they were applied to different copies of the state',
         ]
       : [`Expected ${formatBalanceList(expected)}.`, mistakes.map(({ description }) => description).join('; and ')];
@@ -97,14 +97,15 @@ function explainWithoutCause(history: History, call: BankCall): Explanation {
     ({ account, min, max }) => expectedFor(account) < min || expectedFor(account) > max,
   );
   const accounts = wrong.map(({ account }) => account);
-  const related = openBankOf(history).transfers.filter(
+  const { transfers, noun } = openBankOf(history);
+  const related = transfers.filter(
     ({ invoke, legs }) => invoke < call.end && legs.some(({ account }) => accounts.includes(account)),
   );
   const open = related.filter(({ end }) => end > call.invoke).length;
-  const others = open === 0 ? '' : ` The ${pluralize(open, 'transfer')} in progress cannot account for this result.`;
+  const others = open === 0 ? '' : ` The ${pluralize(open, noun)} in progress cannot account for this result.`;
   const expected = formatBalanceList(accounts.map((account) => [account, expectedFor(account)]));
   return [
-    `${formatCallResult(call, accounts)}, but the transfers acknowledged before that request give ${expected}.${others}`,
+    `${formatCallResult(call, accounts)}, but the ${noun}s acknowledged before that request give ${expected}.${others}`,
     ...related.slice(-MAX_TRANSFERS_SHOWN).map((transfer) => callStep(transfer)),
     callStep(call),
   ];
@@ -213,7 +214,8 @@ function findRepeatsApplied({ history, read, allowance }: Anomaly): Mistake[] | 
   const concurrent = transfers.filter(({ invoke, end }) => invoke < read.end && end > read.invoke);
   if (typeof findMovements(limitsOf(read), balanceOf, concurrent, allowance) === 'string') return undefined;
   const [first] = repeated;
-  const others = repeated.length > 1 ? `, and so on for ${pluralize(repeated.length - 1, 'other transfer')}` : '';
+  const others =
+    repeated.length > 1 ? `, and so on for ${pluralize(repeated.length - 1, `other ${openBankOf(history).noun}`)}` : '';
   const description = `${formatTransferCall(first)} was requested ${repeatsOf(first).length + 1} times and applied each time${others}`;
   const steps = repeated
     .slice(0, MAX_TRANSFERS_SHOWN)

@@ -1,5 +1,6 @@
 import { BANK_LEVELS, type BankLevel, declaredLevelOf, hasAccountPerNode } from '../../src/history/bank-consistency.js';
 import type { History } from '../../src/history/history.js';
+import { ownFieldAt, ownNameAt } from '../../src/history/meaning.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { hasEndedUnsettled } from '../analysis/final-reads.js';
@@ -35,13 +36,18 @@ import { checkReadTotals, formatTotals } from './read-total.js';
  */
 export function checkOpenBankMoney(bank: MoneyContext): void {
   const { history } = bank;
-  const { calls } = openBankOf(history);
+  const { calls, unreadable } = openBankOf(history);
   const level = declaredLevelOf(history.header);
   checkAtLevel(bank, level);
+  for (const { invoke, end, field } of unreadable.slice(0, 1)) {
+    const expected = field === 'balance' ? 'a number' : 'a map from accounts to numbers';
+    const why = `the result of ${ownNameAt(history, invoke)} (event ${end}) lacks ${expected} in "${ownFieldAt(history, invoke, field)}". If the field has another name, set "rename: {${field}: NAME}"`;
+    bank.unjudged('balance', 'bad-evidence', why);
+  }
   const mayBeSaga = level === undefined || (level !== 'saga' && !BANK_LEVELS[level].hasOneOrder);
   if (mayBeSaga && listViolatedRules(bank).some((rule) => rule !== 'refusal') && fitsSaga(history))
     bank.warn(
-      'the results fit the level saga. If a transfer takes effect in steps, which are undone if it fails, set "config: {consistency: saga}"',
+      'the results fit the level saga. If a transaction takes effect in steps, which are undone if it fails, set "config: {consistency: saga}"',
     );
   const countOf = (kind: BankCall['is']) => calls.filter(({ is }) => is === kind).length;
   Object.assign(bank.counts, {
@@ -62,7 +68,7 @@ function fitsSaga(history: History): boolean {
 
 function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
   const { history } = bank;
-  const { initial, calls, observations, impossible, finalReads } = openBankOf(history);
+  const { initial, calls, observations, impossible, finalReads, noun } = openBankOf(history);
   const hasOneOrder = level !== undefined && BANK_LEVELS[level].hasOneOrder;
   const sums = level === 'saga' ? sagaSumsOf(history) : accountSumsOf(history);
   const mayOverdraw = createOverdraftTest(history, level);
@@ -76,7 +82,7 @@ function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
   for (const transfer of impossible) {
     const why = isUnbalanced(transfer)
       ? `Its legs add up to ${totalChangeBy(transfer)}, and must add up to 0`
-      : 'A transfer must move a positive amount between existing accounts';
+      : `A ${noun} must move a positive amount between existing accounts`;
     bank.violation('impossible-transfer', `${formatCallResult(transfer)}. ${why}.`, callStep(transfer));
   }
   for (const call of calls) if (call.is === 'applied') checkFunds(bank, sums, call);
@@ -93,7 +99,7 @@ function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
     if (match === 'undecided') bank.unjudged('balance', 'budget', TOO_MANY_DOUBTS);
     if (match !== 'none') continue;
     bank.lazyViolation(ruleFor(call), () => [
-      `${formatCallResult(call)}, but the bank never had such a state. At the level ${level}, a result may be stale, but it must reflect a prefix of the transfers.`,
+      `${formatCallResult(call)}, but the bank never had such a state. At the level ${level}, a result may be stale, but it must reflect a prefix of the ${noun}s.`,
       callStep(call),
     ]);
   }
@@ -109,9 +115,9 @@ function createOverdraftTest(history: History, level: BankLevel | undefined): (a
   const { header } = history;
   if (header.config.negativeBalances === true) return () => true;
   if (level === 'saga') {
-    // A post that fails may take back a credit that has been spent.
+    // A saga that fails may take back a credit that has been spent.
     const undone = openBankOf(history).calls.flatMap((call) =>
-      call.is !== 'read' && call.is !== 'applied' && call.kind === 'post' ? call.requested : [],
+      call.is !== 'read' && call.is !== 'applied' ? call.requested : [],
     );
     const credited = new Set(undone.filter(({ change }) => change > 0).map(({ account }) => account));
     return (account) => credited.has(account);
@@ -163,7 +169,7 @@ function checkReachable(
   return report(
     ruleFor(call),
     accounts,
-    `, but by the transfers so far, ${reasons.map(({ clause }) => clause).join(', and ')}`,
+    `, but by the ${openBankOf(bank.history).noun}s so far, ${reasons.map(({ clause }) => clause).join(', and ')}`,
   );
 }
 

@@ -1,5 +1,6 @@
+import { ownNameAt } from '../../src/history/meaning.js';
 import { sum } from '../../src/support/numbers.js';
-import { isReadOfAll } from '../analysis/open-bank/calls.js';
+import { isBalanceMap, isReadOfAll } from '../analysis/open-bank/calls.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type Explanation, nameLikelyCause, step } from '../core/findings.js';
 import type { MoneyContext } from './context.js';
@@ -23,7 +24,8 @@ export function checkReadTotals(bank: MoneyContext, known?: KnownBank): void {
   const reads: number[] = [];
   for (let i = 0; i < operations.count; i++) {
     const { do: what, from, to } = operations.args(i);
-    if (isReadOfAll(spec, what) && operations.ending[i] === ENDED_OK) reads.push(i);
+    const isRead = isReadOfAll(spec, what) && operations.ending[i] === ENDED_OK;
+    if (isRead && (known === undefined || isBalanceMap(operations.result(i).balances))) reads.push(i);
     if (what !== spec.totals!.transfer) continue;
     bank.count('transfers');
     accounts.add(String(from)).add(String(to));
@@ -146,9 +148,13 @@ function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: num
   const legOf = (i: number) => `account ${args(i).from} → ${args(i).to}`;
   const amount = Math.abs(surplus);
   return [
-    `it saw only the ${surplus < 0 ? 'debit' : 'credit'} of a concurrent transfer of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again`,
+    `it saw only the ${surplus < 0 ? 'debit' : 'credit'} of a concurrent ${ownNameAt(history, invoke[suspects[0]])} of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again`,
     ...suspects.map((i) =>
-      step(`${client(i)} transfers ${amount} (${legOf(i)}) while ${read.client} reads`, invoke[i], end[i]),
+      step(
+        `${client(i)} ${history.header.spec.meanings ? 'moves' : 'transfers'} ${amount} (${legOf(i)}) while ${read.client} reads`,
+        invoke[i],
+        end[i],
+      ),
     ),
   ];
 }

@@ -94,7 +94,7 @@ function findImpossibleResult(history: History): Diagnosis | undefined {
         : findUnreachableBalance(accountSumsOf(history), limit, history.length),
     ).length > 0;
   const call = bank.observations.find(isImpossible);
-  return call && [`${formatCallResult(call)}. No serial order of the transfers gives that result.`, callStep(call)];
+  return call && [`${formatCallResult(call)}. No serial order of the ${bank.noun}s gives that result.`, callStep(call)];
 }
 
 function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'found' | 'undecided' {
@@ -121,7 +121,7 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
   if (outcome !== 'violation') return outcome === 'linearizable' ? 'found' : 'undecided';
   const [, ...suspects] = (calls.length > MAX_CALLS_SHOWN && explainBankAnomaly(history)) || [''];
   return [
-    `no serial order of the ${calls.length} transfers and reads explains all their results, even if real time is ignored.`,
+    `no serial order of the ${calls.length} ${openBankOf(history).noun}s and reads explains all their results, even if real time is ignored.`,
     ...(suspects.length > 0 ? suspects : calls.slice(-MAX_CALLS_SHOWN).map((call) => callStep(call))),
   ];
 }

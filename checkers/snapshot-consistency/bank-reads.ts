@@ -47,11 +47,14 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
   const fullReads = listReadsOfTransfers(bank).filter(({ isFull }) => isFull);
   if (!fullReads.some((read) => listConcurrentTransfers(bank, read).length > 0))
     findings.miss({
-      why: 'no read of all accounts overlapped a transfer',
+      why: `no read of all accounts overlapped a ${bank.noun}`,
       settings: { workload: { clients: 5, think: '0ms' } },
     });
   const snapshots = fullReads.length;
-  return { ...findings.done({ snapshots }), needs: { snapshots: 'a read of all accounts after an applied transfer' } };
+  return {
+    ...findings.done({ snapshots }),
+    needs: { snapshots: `a read of all accounts after an applied ${bank.noun}` },
+  };
 }
 
 function createCutMatcher(

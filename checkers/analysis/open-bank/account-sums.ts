@@ -60,10 +60,7 @@ export type AccountSums = ReturnType<typeof wholeSumsOf>;
 export const sagaSumsOf = oncePerHistory((history): AccountSums => {
   const steps = openBankOf(history).calls.flatMap((call) => {
     if (call.is === 'read') return [];
-    // The credit is the last step of a transfer, so one that failed has made none.
-    const isUndone = call.is === 'failed' || call.is === 'refused';
-    const taken = call.requested.filter(({ change }) => !isUndone || call.kind === 'post' || change < 0);
-    return taken.map((step) => ({ ...call, legs: mergeLegs([step]) }));
+    return call.requested.map((step) => ({ ...call, legs: mergeLegs([step]) }));
   });
   return { ...wholeSumsOf(history), requested: indexByAccount(steps, 'invoke') };
 });

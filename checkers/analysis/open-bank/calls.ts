@@ -1,6 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { ownNameAt } from '../../../src/history/meaning.js';
+import { ownFieldAt, ownNameAt } from '../../../src/history/meaning.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { askedMembersOf } from '../asked-members.js';
@@ -29,6 +29,13 @@ interface Call {
   /** The event that decided the result. Infinity for a transfer in doubt. */
   end: number;
   stamps: Stamps;
+  fields: OwnFields;
+}
+
+/** The user's names of the fields that reports quote. */
+export interface OwnFields {
+  amount: string;
+  position: string;
 }
 
 /** Any update: the checks treat a post, a deposit and a withdrawal as transfers with other legs. */
@@ -70,14 +77,25 @@ export interface OpenBank {
   hasOpenTotal: boolean;
   /** Applied transfers with an unknown account, an amount that is not positive, or legs that do not add up to zero. */
   impossible: readonly TransferCall[];
+  /** What reports call the updates in general. */
+  noun: 'transfer' | 'transaction';
+  /** Successful reads whose `field` does not have the form that the checks expect. */
+  unreadable: readonly UnreadableResult[];
   /** The successful reads of the harness's last round. */
   finalReads: readonly ReadCall[];
+}
+
+interface UnreadableResult {
+  invoke: number;
+  end: number;
+  field: 'balance' | 'balances';
 }
 
 /** O(events). */
 export const openBankOf = oncePerHistory((history): OpenBank => {
   const initial = new Map(Object.entries(history.header.accounts));
-  const all = mergeAttempts(collectCalls(history, initial));
+  const { requests, unreadable } = collectCalls(history, initial);
+  const all = mergeAttempts(requests);
   const isValid = (call: BankCall) => call.is === 'read' || (isExecutable(call, initial) && !isUnbalanced(call));
   // An unbalanced post has a clear effect, so the reads that show it need not be blamed too.
   const mayHaveRun = (call: BankCall) => hasEffect(call) && isExecutable(call, initial);
@@ -89,6 +107,8 @@ export const openBankOf = oncePerHistory((history): OpenBank => {
     initial,
     calls,
     transfers,
+    unreadable,
+    noun: all.every((call) => call.is === 'read' || call.name === 'transfer') ? 'transfer' : 'transaction',
     hasOpenTotal: transfers.some((transfer) => totalChangeBy(transfer) !== 0),
     observations: calls.filter(({ is }) => is === 'read' || is === 'refused'),
     impossible: all.filter((call): call is TransferCall => call.is === 'applied' && !isValid(call)),
@@ -147,19 +167,27 @@ export function stampedAccountsOf(legs: readonly Leg[], isRefused = false): stri
   return legs.filter(({ change, needs }) => needs > 0 || (change !== 0 && !isRefused)).map(({ account }) => account);
 }
 
-function collectCalls(history: History, accounts: ReadonlyMap<string, number>): BankCall[] {
+function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
   const operations = clientOperationsOf(history);
   const { spec } = history.header;
   const kinds = updateKindsOf(spec);
   const onlyAccount = accounts.size === 1 ? [...accounts.keys()][0] : undefined;
   const resolveDoubt = createDoubtResolver(history);
   const calls: BankCall[] = [];
+  const unreadable: UnreadableResult[] = [];
+  const fieldsAt = createFieldLookup(history);
   for (let operation = 0; operation < operations.count; operation++) {
     const args = operations.args(operation);
     const [invoke, end, ending] = [operations.invoke, operations.end, operations.ending].map((all) => all[operation]);
     const result = operations.result(operation);
     const node = askedMembersOf(history).get(invoke) ?? lastRepliesOf(history).get(end)?.node ?? String(args.at);
-    const call = { operation, client: operations.client(operation), session: operations.session[operation], node };
+    const call = {
+      operation,
+      client: operations.client(operation),
+      session: operations.session[operation],
+      node,
+      fields: fieldsAt(invoke),
+    };
     // Where there is one account, or each node has its own, a request need not name it.
     const own = onlyAccount ?? String(args.at);
     const account = args.account ?? (args.do === 'balance' ? (result.account ?? own) : undefined);
@@ -186,6 +214,11 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
         stamps,
       });
     } else if (ending === ENDED_OK && (isFull || account !== undefined)) {
+      const isReadable = isFull ? isBalanceMap(result.balances) : typeof result.balance === 'number';
+      const isDeclined = result.ok === false || Number(result.status) >= 400;
+      if (!isReadable && !isDeclined && (isFull || (args.do === 'balance' && accounts.has(String(account)))))
+        unreadable.push({ invoke, end, field: isFull ? 'balances' : 'balance' });
+      if (!isReadable) continue;
       const returned: [string, unknown][] = isFull
         ? Object.entries(result.balances ?? {})
         : [[String(account), result.balance]];
@@ -197,7 +230,25 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
         calls.push({ is: 'read', ...call, balances, isFull, invoke, end, stamps: stampsIn(result, names) });
     }
   }
-  return calls;
+  return { requests: calls, unreadable };
+}
+
+/** A null is readable: it says that the account has no balance. */
+export function isBalanceMap(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  return Object.values(value).every((balance) => balance === null || typeof balance === 'number');
+}
+
+const DEFAULT_FIELDS: OwnFields = { amount: 'amount', position: 'position' };
+
+function createFieldLookup(history: History): (invoke: number) => OwnFields {
+  if (history.header.spec.meanings === undefined) return () => DEFAULT_FIELDS;
+  const byOperation = new Map<string, OwnFields>();
+  return (invoke) =>
+    getOrCreate(byOperation, ownNameAt(history, invoke), () => ({
+      amount: ownFieldAt(history, invoke, 'amount'),
+      position: ownFieldAt(history, invoke, 'position'),
+    }));
 }
 
 interface Outcome {

@@ -35,7 +35,8 @@ export function describeFinalError(history: History, read: ReadCall, place = ` a
   const expectedFor = (account: string) => acknowledgedBalance(accountSumsOf(history), account, read.invoke);
   const wrong = read.balances.filter(([account, balance]) => balance !== expectedFor(account));
   const expected = formatBalanceList(wrong.map(([account]) => [account, expectedFor(account)]));
-  const open = openBankOf(history).transfers.filter(({ end }) => end > read.invoke).length;
-  const doubts = open === 0 ? '' : ` The difference is not explained by the ${pluralize(open, 'transfer')} in doubt.`;
-  return `the final balances${place} are ${formatBalanceList(wrong)}, but the acknowledged transfers give ${expected}.${doubts}`;
+  const { transfers, noun } = openBankOf(history);
+  const open = transfers.filter(({ end }) => end > read.invoke).length;
+  const doubts = open === 0 ? '' : ` The difference is not explained by the ${pluralize(open, noun)} in doubt.`;
+  return `the final balances${place} are ${formatBalanceList(wrong)}, but the acknowledged ${noun}s give ${expected}.${doubts}`;
 }

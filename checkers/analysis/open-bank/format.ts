@@ -11,8 +11,8 @@ export function formatBalanceList(balances: readonly (readonly [string, number])
   return `${shown.join(', ')}${balances.length > MAX_BALANCES_SHOWN ? ', ...' : ''}`;
 }
 
-export function formatTransferCall({ name, tx, kind, legs, requested }: TransferCall): string {
-  return `${name} ${tx} (${kind === 'post' ? formatChanges(requested) : formatLegs(legs)})`;
+export function formatTransferCall({ name, tx, kind, legs, requested, fields }: TransferCall): string {
+  return `${name} ${tx} (${kind === 'post' ? formatChanges(requested) : formatLegs(legs, fields)})`;
 }
 
 /** States a result in the past tense. For a read, it lists only `accounts` if they are given. */
@@ -35,6 +35,6 @@ export function callStep(call: BankCall, hasStamps = false): ViolationStep {
     call.is === 'read'
       ? `reads ${formatBalanceList(call.balances)} at ${call.node}`
       : `requests ${formatTransferCall(call)}, ${OUTCOMES[call.is]}`;
-  const stamps = hasStamps && call.stamps.length > 0 ? ` (${formatStamps(call.stamps)})` : '';
+  const stamps = hasStamps && call.stamps.length > 0 ? ` (${formatStamps(call)})` : '';
   return step(`${call.client} ${action}${stamps}`, call.invoke, call.end < Infinity ? call.end : undefined);
 }

@@ -106,7 +106,7 @@ function findStaleStamp({ stamps }: Past, call: BankCall): Explanation | undefin
   for (const [counter, value] of call.stamps) {
     const newest = stamps.get(counter);
     if (newest === undefined || newest.value <= value) continue;
-    const [stale, known] = [value, newest.value].map((one) => formatStamps([[counter, one]]));
+    const [stale, known] = [value, newest.value].map((one) => formatStamps({ ...call, stamps: [[counter, one]] }));
     return [
       `${formatCallResult(call)}, as of ${stale}. That is stale: ${newest.call.client} had already seen ${known}.`,
       callStep(newest.call, true),
@@ -139,7 +139,7 @@ function findMissingAmount(
   const { account, expected } = stale;
   const last = sums.acknowledged.list(account, call.invoke).findLast(has)!;
   return [
-    `${formatCallResult(call, [account])}. With the transfers that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
+    `${formatCallResult(call, [account])}. With the ${openBankOf(history).noun}s that it must reflect, up to ${last.client}'s ${formatTransferCall(last)}, the balance of ${account} is ${expected}.`,
     callStep(last),
     callStep(call),
   ];
@@ -165,8 +165,10 @@ function createUnmatchedReporter(findings: FindingsBuilder) {
     // Replicas that accept transfers independently may hold any subset of them, so nothing is proved. But if every
     // other result suggests a single order, the read is too suspicious for a pass.
     if (!suggestsOneOrder(history) && after.includes('applied'))
-      return findings.warn('the replicas apply transfers in different orders, so only gross omissions can be detected');
-    const why = `${formatCallResult(call)} (event ${call.end}), which seems older than ${earlier}. Balances prove that only if transfers have one order; if they do, set "consistency: sequential"`;
+      return findings.warn(
+        `the replicas apply ${openBankOf(history).noun}s in different orders, so only gross omissions can be detected`,
+      );
+    const why = `${formatCallResult(call)} (event ${call.end}), which seems older than ${earlier}. Balances prove that only if ${openBankOf(history).noun}s have one order; if they do, set "consistency: sequential"`;
     findings.unjudged(rule, 'ambiguous', why);
   };
 }

@@ -58,13 +58,16 @@ export function debitsOf<Account>({ legs }: { legs: readonly Leg<Account>[] }): 
 }
 
 /** Formats as `amount 5, a → b`, `amount 5, to a`, `amount 5, from a` or `a -3, b +2, fees +1`. `noun` precedes an account. */
-export function formatLegs(legs: readonly Leg[], nameOf = (account: string) => account, noun = ''): string {
+export function formatLegs(
+  legs: readonly Leg[],
+  { nameOf = (account: string) => account, noun = '', amount = 'amount' },
+): string {
   const [first, second = first] = legs;
   const [from, to] = [first, second].map(({ account }) => nameOf(account));
   if (legs.length === 1 && first.change !== 0)
-    return `amount ${Math.abs(first.change)}, ${first.change > 0 ? 'to' : 'from'} ${noun}${from}`;
+    return `${amount} ${Math.abs(first.change)}, ${first.change > 0 ? 'to' : 'from'} ${noun}${from}`;
   if (legs.length === 1 || (legs.length === 2 && first.change === -second.change && second.needs === 0))
-    return `amount ${second.change || first.needs}, ${noun}${from} → ${to}`;
+    return `${amount} ${second.change || first.needs}, ${noun}${from} → ${to}`;
   return formatChanges(legs, nameOf);
 }
 

@@ -58,7 +58,7 @@ function createLayers(calls: readonly BankCall[]): Map<BankCall, Layer[]> | Expl
     for (const { value, call } of all) {
       if (layer?.value === value && isWrite(call)) {
         const both = [layer.calls[0], call].map((one) => `${formatCall(one)} at ${one.node}`).join(' and ');
-        const summary = `two applied transfers have ${formatStamps([[counter, value]])}: ${both}. Each must have its own.`;
+        const summary = `two applied transfers have ${formatStamps({ ...call, stamps: [[counter, value]] })}: ${both}. Each must have its own.`;
         return [summary, callStep(layer.calls[0], true), callStep(call, true)];
       }
       if (layer === undefined || layer.value !== value || isWrite(layer.calls[0])) {
@@ -99,7 +99,7 @@ function explainCycle(
   const late = call.is === 'in-doubt' ? `the journal lists ${formatTransferCall(call)}` : formatCallResult(call);
   const verdict = call.is === 'read' ? 'The read is stale' : 'That is out of order';
   return [
-    `${late}, at ${formatStamps(call.stamps)}. ${verdict}: ${formatCall(urgent)} had completed at ${formatStamps(urgent.stamps)} before it began.`,
+    `${late}, at ${formatStamps(call)}. ${verdict}: ${formatCall(urgent)} had completed at ${formatStamps(urgent)} before it began.`,
     ...[...chain]
       .slice(0, -1)
       .slice(0, MAX_CALLS_SHOWN)
@@ -150,7 +150,7 @@ export function explainReplayError(error: NonNullable<ReturnType<typeof replayCa
   const observed =
     call.is === 'in-doubt' ? `the journal lists ${formatTransferCall(call)}` : formatCallResult(call, [account]);
   return [
-    `${observed}, at ${formatStamps(call.stamps)}. In the order that the bank reported, the balance of ${account} was ${balance} at that point.`,
+    `${observed}, at ${formatStamps(call)}. In the order that the bank reported, the balance of ${account} was ${balance} at that point.`,
     ...(lastTransfer ? [callStep(lastTransfer, true)] : []),
     callStep(call, true),
   ];

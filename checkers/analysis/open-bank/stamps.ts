@@ -24,9 +24,9 @@ function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-export function formatStamps(stamps: Stamps): string {
+export function formatStamps({ stamps, fields }: { stamps: Stamps; fields: { position: string } }): string {
   const format = ([counter, value]: Stamps[number]) =>
-    counter === WHOLE_BANK ? `position ${value}` : `version ${value} of account ${counter}`;
+    counter === WHOLE_BANK ? `${fields.position} ${value}` : `version ${value} of account ${counter}`;
   return stamps.map(format).join(', ');
 }
 

@@ -26,6 +26,7 @@ import type { BankRefutation } from './search-bank.js';
 /** Explains a violation that the bounds or the search from read to read have found. */
 export function explainBankRefutation(refutation: BankRefutation, group: AccountGroup, history: History): Diagnosis {
   const { accounts, tasks } = group;
+  const noun = nounOf(tasks);
   const stepOf = ({ op, invoke, end, line }: BankTask) =>
     step(
       `${nodeAt(history, invoke)} ${formatBankOp(history, op)}${end === undefined ? ', with an unknown result' : ''}${formatLine(line)}`,
@@ -35,7 +36,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
   const observation = refutation.is === 'violation' ? refutation.stuck : refutation.observation;
   if (observation === undefined) {
     const last = tasks.filter(({ op, end }) => op.is === 'transfer' && end !== undefined).slice(-MAX_TRANSFERS_SHOWN);
-    const summary = 'every order of the acknowledged transfers that explains the reads overdraws an account.';
+    const summary = `every order of the acknowledged ${noun}s that explains the reads overdraws an account.`;
     return [summary + citeLines(last.at(-1)), ...last.map(stepOf)];
   }
   const task = tasks[observation.task];
@@ -73,7 +74,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
       op.is === 'read'
         ? `a read returned ${formatBalances(history, op.balances)}`
         : `${formatTransferOp(history, op)} was refused`;
-    return conclude(`no order of the transfers explains this result together with the earlier ones: ${result}.`);
+    return conclude(`no order of the ${noun}s explains this result together with the earlier ones: ${result}.`);
   }
   const [account] = involved;
   const balanceIn = (read: BankOp) => read.is === 'read' && read.balances.find(([name]) => name === account)![1];
@@ -82,10 +83,16 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
       ? `a read of account ${formatAccount(history, account)} returned ${balanceIn(op)}, but the balance`
       : `${formatTransferOp(history, op)} was refused, but the balance of account ${formatAccount(history, account)}`;
   const origin = base === undefined ? 'the initial balance' : `an earlier read of ${balanceIn(base.op)}`;
-  const since = pluralize(transfers.length, 'transfer');
+  const since = pluralize(transfers.length, noun);
   return conclude(
     `${observed} was ${formatRange(refutation.min, refutation.max)}. That follows from ${origin} and the ${since} that may have changed it since.`,
   );
+}
+
+function nounOf(tasks: readonly TimedOp<BankOp>[]): string {
+  return tasks.every(({ op }) => op.is === 'read' || (op.name ?? 'transfer') === 'transfer')
+    ? 'transfer'
+    : 'transaction';
 }
 
 function formatLine(line: number | undefined): string {
@@ -222,7 +229,8 @@ function guessCause(
   }
   if (relevant.length === 0) return 'No transfer had involved the account.';
   const last = relevant.find(({ result }) => result !== 'refused');
-  if (last === undefined) return 'The account never changed, because every transfer that involved it was refused.';
+  if (last === undefined)
+    return `The account never changed, because every ${nounOf(tasks)} that involved it was refused.`;
   return last.result === 'applied'
     ? `The last change to the account was ${formatTransferOp(history, last)}.`
     : `The last change to the account may have been ${formatTransferOp(history, last)}, whose outcome is unknown.`;
@@ -243,7 +251,7 @@ export function formatBankOp(history: History, op: BankOp): string {
 /** A form of `formatBankOp` that fits on a bar in a picture. */
 export function formatBankOpBriefly(history: History, op: BankOp): string {
   if (op.is === 'read') return formatBankOp(history, op);
-  const legs = formatLegs(op.legs, (account) => formatAccount(history, account));
+  const legs = formatLegs(op.legs, { nameOf: (account) => formatAccount(history, account) });
   return `${op.name ?? 'transfer'} (${legs})${op.result === 'refused' ? ', refused' : ''}`;
 }
 
@@ -257,7 +265,7 @@ function formatBalances(history: History, balances: readonly (readonly [string, 
 
 function formatTransferOp(history: History, { name = 'transfer', legs }: TransferOp): string {
   const article = /^[aeiou]/i.test(name) ? 'an' : 'a';
-  return `${article} ${name} (${formatLegs(legs, (account) => formatAccount(history, account), 'account ')})`;
+  return `${article} ${name} (${formatLegs(legs, { nameOf: (account) => formatAccount(history, account), noun: 'account ' })})`;
 }
 
 function formatAlternatives(balances: readonly Balance[]): string {

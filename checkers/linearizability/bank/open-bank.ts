@@ -58,7 +58,7 @@ export function toAccountGroup({ header }: History, calls: readonly BankCall[]):
 
 function decideOrder(history: History, timeLimit?: TimeBudget): Findings {
   const findings = createFindings(history);
-  const { initial, observations } = openBankOf(history);
+  const { initial, observations, noun } = openBankOf(history);
   const { calls, completed, stamped, isComplete } = bankEvidenceOf(history);
   const group = toAccountGroup(history, calls);
   if (stamped > 0 && !isComplete)
@@ -79,7 +79,7 @@ function decideOrder(history: History, timeLimit?: TimeBudget): Findings {
     Infinity,
   );
   if (!observations.some(({ is, invoke }) => is === 'read' && invoke > firstApplied))
-    findings.unjudged('no-order', 'vacuous', 'no successful read followed an applied transfer');
+    findings.unjudged('no-order', 'vacuous', `no successful read followed an applied ${noun}`);
   const counts = { operations: completed.length, 'in doubt': calls.length - completed.length };
   return findings.done({ ...counts, 'with evidence': stamped });
 }

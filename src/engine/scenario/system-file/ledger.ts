@@ -14,16 +14,23 @@ function findOperation(document: SystemDocument, meaning: string): string | unde
   return Object.keys(document.operations ?? {}).find((name) => meaningIn(document, name) === meaning);
 }
 
-/** With `transit`, the messages between nodes show where the money is, and other rules apply. */
 export function describesLedger(document: SystemDocument): boolean {
-  const { accounts, operations = {}, transit } = document;
+  const { accounts, operations = {}, transit, finalRead } = document;
+  if (accounts === undefined || document.extends !== undefined) return false;
+  // Nodes that report their debits and credits are checked by those events, unless they end with a read of balances.
+  if (transit !== undefined && finalRead === undefined && transit.debit !== undefined) return false;
+  if (transit !== undefined) return findBalancesRead(document) !== undefined;
   const isOnMoney = (name: string) => vocabularyEntryOf(meaningIn(document, name))?.state === 'money';
-  return (
-    accounts !== undefined &&
-    document.extends === undefined &&
-    transit === undefined &&
-    Object.keys(operations).some(isOnMoney)
-  );
+  return Object.keys(operations).some(isOnMoney);
+}
+
+/** Returns the operation for the final read, unless `finalRead` names some that do not read balances. */
+function findBalancesRead(document: SystemDocument): string | undefined {
+  const { finalRead, operations = {} } = document;
+  if (finalRead === undefined) return findOperation(document, 'balances') ?? findOperation(document, 'balance');
+  const [name = '', ...others] = [finalRead].flat();
+  const readsBalances = Object.hasOwn(operations, name) && ['balance', 'balances'].includes(meaningIn(document, name));
+  return readsBalances && others.length === 0 ? name : undefined;
 }
 
 /** Returns the part of the spec that a ledger would otherwise inherit from `bank`. */
@@ -50,25 +57,18 @@ export function selectChecksByLevel(document: SystemDocument): NonNullable<Syste
   return (name, config) => listsCheck(document, name) || isCheckOfLevel(name, config);
 }
 
-/** Returns the final read of a system with accounts, unless `finalRead` names operations that do not read balances. */
 export function compileBalancesRead(document: SystemDocument): FinalRead | undefined {
-  const { accounts, finalRead } = document;
-  if (accounts === undefined || document.extends !== undefined) return undefined;
-  const byDefault = describesLedger(document)
-    ? (findOperation(document, 'balances') ?? findOperation(document, 'balance'))
-    : undefined;
-  const [name, ...others] = [finalRead ?? byDefault ?? []].flat();
-  if (name === undefined || others.length > 0 || !Object.hasOwn(document.operations ?? {}, name)) return undefined;
+  const name = findBalancesRead(document);
+  if (name === undefined || !describesLedger(document)) return undefined;
   const meaning = meaningIn(document, name);
-  if (meaning !== 'balance' && meaning !== 'balances') return undefined;
+  const hasAccountPerNode = document.accounts!.perNode !== undefined;
   // A node that has its own account needs no argument to find it.
   const { args } = document.operations![name] ?? {};
-  const namesAccount =
-    args === undefined ? accounts.perNode === undefined : typeof args === 'function' || 'account' in args;
+  const namesAccount = args === undefined ? !hasAccountPerNode : typeof args === 'function' || 'account' in args;
   return {
     operations: [name],
     ...(meaning === 'balance' && { byAccount: name }),
-    ...(accounts.perNode !== undefined && { readersOf: (account) => [account] }),
+    ...(hasAccountPerNode && { readersOf: (account) => [account] }),
     ...(!namesAccount && { argumentsFor: () => ({}) }),
     comparable: (result) => result[meaning] ?? result,
   };
