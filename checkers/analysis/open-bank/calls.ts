@@ -173,21 +173,21 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
   const kinds = updateKindsOf(spec);
   const onlyAccount = accounts.size === 1 ? [...accounts.keys()][0] : undefined;
   const resolveDoubt = createDoubtResolver(history);
+  const askedMembers = askedMembersOf(history);
+  const lastReplies = lastRepliesOf(history);
   const calls: BankCall[] = [];
   const unreadable: UnreadableResult[] = [];
   const fieldsAt = createFieldLookup(history);
   for (let operation = 0; operation < operations.count; operation++) {
     const args = operations.args(operation);
-    const [invoke, end, ending] = [operations.invoke, operations.end, operations.ending].map((all) => all[operation]);
+    const invoke = operations.invoke[operation];
+    const end = operations.end[operation];
+    const ending = operations.ending[operation];
     const result = operations.result(operation);
-    const node = askedMembersOf(history).get(invoke) ?? lastRepliesOf(history).get(end)?.node ?? String(args.at);
-    const call = {
-      operation,
-      client: operations.client(operation),
-      session: operations.session[operation],
-      node,
-      fields: fieldsAt(invoke),
-    };
+    const client = operations.client(operation);
+    const session = operations.session[operation];
+    const node = askedMembers.get(invoke) ?? lastReplies.get(end)?.node ?? String(args.at);
+    const fields = fieldsAt(invoke);
     // Where there is one account, or each node has its own, a request need not name it.
     const own = onlyAccount ?? String(args.at);
     const account = args.account ?? (args.do === 'balance' ? (result.account ?? own) : undefined);
@@ -202,7 +202,11 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
       const name = operationNoun(spec.meanings === undefined ? kind : ownNameAt(history, invoke));
       calls.push({
         is: outcome.is,
-        ...call,
+        operation,
+        client,
+        session,
+        node,
+        fields,
         tx,
         kind,
         name,
@@ -227,7 +231,19 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>) {
       );
       const names = balances.map(([name]) => name);
       if (names.length > 0)
-        calls.push({ is: 'read', ...call, balances, isFull, invoke, end, stamps: stampsIn(result, names) });
+        calls.push({
+          is: 'read',
+          operation,
+          client,
+          session,
+          node,
+          fields,
+          balances,
+          isFull,
+          invoke,
+          end,
+          stamps: stampsIn(result, names),
+        });
     }
   }
   return { requests: calls, unreadable };

@@ -62,7 +62,7 @@ export function createWeakLedgerRun(seed: number, consistency: 'sequential' | 's
     }
     const update = drawUpdate(pick);
     const isCovered = listShortAccounts(states.at(-1)!, update).length === 0;
-    const outcome = (['in-doubt', 'failed', 'failed'] as const)[pick(0, 7)] ?? (isCovered ? 'applied' : 'refused');
+    const outcome = (['in-doubt', 'failed', 'failed'] as const).at(pick(0, 7)) ?? (isCovered ? 'applied' : 'refused');
     if (outcome === 'applied' || (outcome === 'in-doubt' && isCovered && pick(0, 1) === 0))
       states.push(applyUpdate(states.at(-1)!, update));
     // A client that gave up continues in a new session.
