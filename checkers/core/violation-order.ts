@@ -64,12 +64,15 @@ function occurrenceOf({ violation }: Found): number {
   return violation.events.at(-1) ?? Number.MAX_SAFE_INTEGER;
 }
 
-/** The order of a user's checks says nothing about causes. But a violation cannot follow from one that happened later. */
-function withEarliestFirst<Entry extends Found>(ranked: Entry[]): Entry[] {
+/**
+ * The order of a user's checks says nothing about causes. But a violation cannot follow from one that happened later.
+ * The checks of a bank's results describe the same wrong reads, so among them the best description still leads.
+ */
+function withEarliestFirst<Entry extends Found & { name: string }>(ranked: Entry[]): Entry[] {
   const [leader] = ranked;
   if (leader === undefined || rankOf(leader) !== RANKS.other) return ranked;
   const [earliest] = sortByOccurrence(ranked);
-  if (earliest.checker === leader.checker) return ranked;
+  if (earliest.checker === leader.checker || [earliest, leader].every((one) => bankPlaceOf(one) >= 0)) return ranked;
   return [earliest, ...ranked.filter((entry) => entry !== earliest)];
 }
 
@@ -77,13 +80,16 @@ function withEarliestFirst<Entry extends Found>(ranked: Entry[]): Entry[] {
 const BANK_CAUSES = ['snapshot-consistency/torn-read', 'serializability/no-order'];
 const BANK_EFFECTS = ['money-conservation/', 'read-your-writes/', 'monotonic-reads/', 'linearizability/'];
 
+function bankPlaceOf({ name }: { name: string }): number {
+  return [...BANK_CAUSES, ...BANK_EFFECTS].findIndex((start) => name.startsWith(start));
+}
+
 /** Sorts those violations among their own places, if a check that users add behind a bank's defaults has failed. */
 function withBankCausesFirst<Entry extends { name: string }>(all: Entry[]): Entry[] {
   const has = (start: string) => all.some(({ name }) => name.startsWith(start));
   if (!BANK_CAUSES.some(has) && !(has('read-your-writes/') && has('linearizability/'))) return all;
-  const placeOf = ({ name }: Entry) => [...BANK_CAUSES, ...BANK_EFFECTS].findIndex((start) => name.startsWith(start));
-  const sorted = all.filter((entry) => placeOf(entry) >= 0).sort((a, b) => placeOf(a) - placeOf(b));
-  return all.map((entry) => (placeOf(entry) < 0 ? entry : sorted.shift()!));
+  const sorted = all.filter((entry) => bankPlaceOf(entry) >= 0).sort((a, b) => bankPlaceOf(a) - bankPlaceOf(b));
+  return all.map((entry) => (bankPlaceOf(entry) < 0 ? entry : sorted.shift()!));
 }
 
 /** Sorts violations by the event at which each became certain. Cosmetic ones and timeouts still come last. */

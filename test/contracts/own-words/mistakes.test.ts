@@ -69,3 +69,17 @@ test('conform leaves out the inherited scenarios whose faults the system does no
   expect(out).toMatch(/Not tested.*with a fault that the system does not tolerate/s);
   expect(code).toBe(0);
 });
+
+test('refuses a check that cannot apply, and names the operations that lack a meaning', async () => {
+  const { code, err } = await simulate('advice-for-own-names');
+  expect(code).toBe(2);
+  expect(err).toMatch(/read-your-writes cannot check this system.*Add "means" to pay or statement/s);
+  expect(err).toContain('money-conservation cannot check this system');
+});
+
+test('refuses such a check in a scenario too, unless it is optional', async () => {
+  const steps = [{ do: { submit: {} }, expect: 'ok' }];
+  const run = (check) => simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps, checks: [check] });
+  expect(await run('mutual-exclusion')).toMatchObject({ code: 2, err: expect.stringContaining('"mutualExclusion"') });
+  expect((await run({ 'mutual-exclusion': { optional: true } })).code).not.toBe(2);
+});

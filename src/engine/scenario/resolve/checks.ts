@@ -3,6 +3,7 @@ import type { SystemSpec } from '../../../history/header.js';
 import type { System } from '../../../systems/api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { Scenario, ScenarioExpectation } from '../scenario.js';
+import { findUnmetRequirement } from '../system-file/requirements.js';
 import { describeChoices } from '../validate/phrases.js';
 
 type Checks = Scenario['checks'];
@@ -24,7 +25,7 @@ export function parseCheckEntry(entry: CheckEntry) {
  */
 export function resolveChecks(
   document: ScenarioDocument,
-  system: Pick<System, 'spec' | 'checkers'> | undefined,
+  system: Pick<System, 'spec' | 'checkers' | 'operations'> | undefined,
   isRelevant: (check: string) => boolean,
   configuredOptions: SystemSpec['checkOptions'] = {},
 ): Checks {
@@ -42,7 +43,15 @@ export function resolveChecks(
         expected: 'each check once',
       });
     seen.add(name);
-    return { name, options: { ...defaultOptions(name), ...options }, named: true, ...(optional && { optional }) };
+    const merged = { ...defaultOptions(name), ...options };
+    const unmet = optional || system === undefined ? undefined : findUnmetInOwnSystem(name, merged, system);
+    if (unmet !== undefined)
+      document.report({
+        path: ['checks', i],
+        message: `${name} cannot check the system ${system!.spec.name}`,
+        expected: `a system file with ${unmet}`,
+      });
+    return { name, options: merged, named: true, ...(optional && { optional }) };
   });
   const { checks = [], optionalChecks = [], definedAt = {} } = system?.spec ?? {};
   const defaults = checks
@@ -61,6 +70,16 @@ export function resolveChecks(
       system?.checkers?.some((own) => own.name === name)) &&
     (!Array.isArray(fail) || fail.some((rule) => String(rule).startsWith(`${name}/`)));
   return [...listed, ...defaults.filter(({ name }) => isKept(name))];
+}
+
+/** Only a system file can add what a check lacks. A checker of its own may have the name of a built-in one. */
+function findUnmetInOwnSystem(
+  name: string,
+  options: Record<string, unknown>,
+  system: Pick<System, 'spec' | 'checkers' | 'operations'>,
+): string | undefined {
+  const isBuiltIn = !system.checkers?.some((own) => own.name === name);
+  return isBuiltIn && system.spec.definedAt !== undefined ? findUnmetRequirement(name, options, system) : undefined;
 }
 
 /** Resolves `expect`. Every expected violation must belong to one of the scenario's checks. */
