@@ -4,6 +4,7 @@ import type { History } from '../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
@@ -12,6 +13,7 @@ import { clientOperationsOf } from '../analysis/operations.js';
 import { formatTransferTerms } from '../analysis/transfer-requests.js';
 import type { Diagnosis, FindingsBuilder } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { snapshotNamesOf } from './names.js';
 
 /** The snapshots of a history and the transfers that they cut. An absent event is -1, and an unknown number is NaN. */
 export type SnapshotAnalysis = ReturnType<typeof createSnapshotAnalysis>;
@@ -75,6 +77,7 @@ function createChannel(from: SnapshotNode, to: SnapshotNode) {
     sent: [] as number[],
     amounts: [] as number[],
     consumedAt: [] as number[],
+    hasMarkers: false,
     /** All transfers before this index are consumed. */
     done: 0,
     /** One more than the highest index that was delivered. */
@@ -100,6 +103,8 @@ export interface SnapshotPart {
   /** When the node consumed a request to begin that it did not reject, and when it consumed its first marker. */
   requested?: SnapshotMoment;
   firstMarker?: SnapshotMoment;
+  /** Where the node recorded its state. A user's node has done so by its first marker, even if it reports that later. */
+  cut?: SnapshotMoment & { expected: number };
   /** The balance that the node recorded, and the balance that its transfers up to then imply. */
   record?: SnapshotMoment & { balance: number; expected: number };
   /**
@@ -190,17 +195,22 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
   const isNode = history.processes.map(({ role }) => role === 'node');
   const { ended, done } = runMilestonesOf(history);
   const crashes = ended.filter((row, process) => isNode[process] && row >= 0 && (done < 0 || row < done));
+  const { prescribesProtocol, recordsPeerMessages } = traitsOf(history.header.spec);
   const find = (name: string) => nodes.find((node) => node.name === name);
   return {
     history,
     spec,
+    /** Whether the system is a user's, whose nodes need not follow our specification of the algorithm. */
+    isOwn: !prescribesProtocol,
+    /** The same, but not for members, which need not report their messages, nor in their true order. */
+    isOwnNodes: !prescribesProtocol && recordsPeerMessages,
     nodes,
     /** Nodes by process id and by participant id. */
     nodeOf: history.processes.map(({ participant }) => find(participant)),
     nodeOfParticipant: history.participants.map(find),
     /** Indexed by `from.at * nodes.length + to.at`. */
     channels: nodes.flatMap((from) => nodes.map((to) => createChannel(from, to))),
-    /** Snapshots in order of appearance, which matches their ids in `names`. */
+    /** Snapshots in order of appearance. */
     snapshots: [] as ObservedSnapshot[],
     byName: new Map<unknown, ObservedSnapshot>(),
     /**
@@ -243,14 +253,18 @@ export function snapshotNamedAt(
   row: number,
   fields: FieldScanner,
 ): ObservedSnapshot | undefined {
-  const { snapshots, byName, names, nodes, channels } = analysis;
+  const { history, snapshots, byName, names, nodes, channels } = analysis;
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
-  const number = offset < 0 ? -1 : names.at(fields.bytes(), offset);
-  if (number < 0) return undefined;
-  const snapshot = (snapshots[number] ??= createSnapshot(names.list[number], number, nodes, channels));
-  if (snapshot.first < 0) {
+  const name = analysis.isOwn
+    ? snapshotNamesOf(history).nameAt(row)
+    : names.list[offset < 0 ? -1 : names.at(fields.bytes(), offset)];
+  if (name === undefined) return undefined;
+  let snapshot = byName.get(name);
+  if (snapshot === undefined) {
+    snapshot = createSnapshot(name, snapshots.length, nodes, channels);
     snapshot.first = row;
-    byName.set(snapshot.name, snapshot);
+    snapshots.push(snapshot);
+    byName.set(name, snapshot);
   }
   return snapshot;
 }
@@ -301,8 +315,10 @@ export function createSnapshotContext(
 ) {
   const { members, unclear } = membersOf(analysis, snapshot);
   const includesAllNodes = members.length === snapshot.parts.length;
-  const isMember = ({ from, to }: ChannelState) =>
-    from !== to && (includesAllNodes || (members.includes(from) && members.includes(to)));
+  // A user's nodes need not all be connected, as in a ring.
+  const exists = ({ sent, hasMarkers }: SnapshotChannel) => hasMarkers || sent.length > 0 || !analysis.isOwnNodes;
+  const isMember = ({ from, to, channel }: ChannelState) =>
+    from !== to && exists(channel) && (includesAllNodes || (members.includes(from) && members.includes(to)));
   const channelStates = snapshot.channelStates.filter(isMember);
   const problems: { rule: string; summary: Diagnosis[0]; steps: ViolationStep[] }[] = [];
   return {

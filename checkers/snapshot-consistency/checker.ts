@@ -2,6 +2,7 @@ import type { Conditions, TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { listAllMembers } from '../../src/history/member-lists.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { type Checker, type Findings, livenessRules, safetyRules, type TimeBudget } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, unsupportedFindings } from '../core/findings.js';
@@ -19,6 +20,7 @@ import {
 import { areReadsSnapshots, checkBankReads } from './bank-reads.js';
 import { checkCollected, checkSnapshotTotal, readCollected } from './collected.js';
 import { checkMemberSnapshots, setAsideUncertainProblems } from './members.js';
+import { checkNodeSnapshots } from './nodes.js';
 import { readSnapshots } from './read-snapshots.js';
 import { checkChannelStates, checkRecordedStates, checkRecordTiming, checkSnapshotCompletes } from './recorded.js';
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
@@ -69,6 +71,8 @@ function check(history: History, _options: unknown, timeLimit?: TimeBudget): Fin
   }
   if (listAllMembers(history.header).length > 0)
     return checkMemberSnapshots(history, () => checkSnapshots(history, snapshots, transit));
+  if (!traitsOf(history.header.spec).prescribesProtocol && history.kindOf('relay', 'send') >= 0)
+    return checkNodeSnapshots(history, () => checkSnapshots(history, snapshots, transit));
   // Without message events, as in an assignment output, only the results of a script's commands can be checked.
   const findings = createFindings(history);
   const counts = history.kindOf('relay', 'send') < 0 ? checkSnapshotScript(history, findings) : undefined;

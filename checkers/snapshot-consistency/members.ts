@@ -7,6 +7,7 @@ import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL } from '../analysis/operations.js';
 import type { Findings } from '../core/checker.js';
 import type { SnapshotContext } from './analysis.js';
+import { isSnapshotRequest } from './names.js';
 import { readReportedSnapshots, readReturnedSnapshots } from './shown-snapshots.js';
 import { checkShownTotals } from './shown-totals.js';
 
@@ -18,10 +19,11 @@ export function checkMemberSnapshots(history: History, checkSteps: () => Finding
   const { snapshots: spec, transit } = history.header.spec;
   const returned = readReturnedSnapshots(history);
   const reported = readReportedSnapshots(history);
-  const { ending, args } = clientOperationsOf(history);
+  const { ending } = clientOperationsOf(history);
   // If no snapshot has begun, the members had nothing to report.
   const hasBegun =
-    ending.some((one, i) => one !== ENDED_FAIL && args(i).do === spec!.begin) || history.types.includes(spec!.marker);
+    ending.some((one, i) => one !== ENDED_FAIL && isSnapshotRequest(history, i)) ||
+    history.types.includes(spec!.marker);
   if (returned.length + reported.length === 0 && hasBegun) return checkSteps();
   const totals = checkShownTotals(history, returned.length > 0 ? returned : reported);
   const states = reported.flatMap((snapshot) => snapshot.states);

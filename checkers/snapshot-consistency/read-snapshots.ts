@@ -15,6 +15,7 @@ import {
   type SnapshotPart,
   snapshotNamedAt,
 } from './analysis.js';
+import { addUp } from './shown-snapshots.js';
 
 /** Reads a history's snapshots and the transfers between its nodes in one pass, without checking any rule. */
 export function readSnapshots(history: History, spec: SnapshotSpec, transit: TransitSpec): SnapshotAnalysis {
@@ -101,7 +102,10 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
     return;
   }
   counts.markers++;
+  channel!.hasMarkers = true;
   const channelState = channelStateOf(snapshot, channel!);
+  // A user's node may report its state later, such as together with its channels.
+  if (analysis.isOwnNodes) channelState.from.cut ??= placeCut(analysis, snapshot, channel!.from, row);
   if (channelState.marker < 0) channelState.marker = row;
   else {
     const from = channelState.from.node.name;
@@ -124,7 +128,7 @@ function onBeginReply({ history, indexOfSend, snapshots, nodeOf, error }: Snapsh
   const node = nodeOf[history.process[row]];
   if (snapshot === undefined || node === undefined) return;
   const part = snapshot.parts[node.at];
-  if (history.type[row] !== error) snapshot.isAccepted = true;
+  if (history.type[row] !== error && history.body(row).result !== 'refused') snapshot.isAccepted = true;
   else if (part.record === undefined) part.requested = undefined;
 }
 
@@ -204,7 +208,7 @@ function onMarkerConsumed(
 }
 
 function onRecord(analysis: SnapshotAnalysis, row: number): void {
-  const { channels, recorded, nodes } = analysis;
+  const { recorded } = analysis;
   const node = analysis.nodeOf[analysis.history.process[row]];
   if (node === undefined) return;
   const snapshot = snapshotNamedAt(analysis, row, recorded);
@@ -223,8 +227,18 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
     });
   }
   const balance = parseIntegerAt(recorded.bytes(), recorded.offsets[1]);
-  part.record = { row, transferCount: node.transferCount, balance, expected: node.balance };
+  part.cut ??= placeCut(analysis, snapshot, node, row);
+  part.record = { ...part.cut, balance };
   notePart(snapshot, part, row);
+}
+
+/** Notes which transfers are before the node's cut, which is at the event `row`. */
+function placeCut(
+  { channels, nodes }: SnapshotAnalysis,
+  snapshot: ObservedSnapshot,
+  node: SnapshotNode,
+  row: number,
+): NonNullable<SnapshotPart['cut']> {
   for (let other = 0; other < nodes.length; other++) {
     if (other === node.at) continue;
     const outward = node.at * nodes.length + other;
@@ -233,6 +247,7 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
     snapshot.channelStates[inward].consumed = channels[inward].done;
     snapshot.channelStates[inward].delivered = channels[inward].delivered;
   }
+  return { row, transferCount: node.transferCount, expected: node.balance };
 }
 
 /** The byte `]`. */
@@ -254,7 +269,9 @@ function onChannel(analysis: SnapshotAnalysis, row: number): void {
     return void snapshot.duplicates.push({ rule: 'once', summary, action, first: channelState.closed, row });
   }
   channelState.closed = row;
-  channelState.amount = parseIntegerAt(closed.bytes(), closed.offsets[2]);
+  channelState.amount = analysis.isOwn
+    ? addUp(analysis.history.body(row).amount)
+    : parseIntegerAt(closed.bytes(), closed.offsets[2]);
   const list = closed.offsets[3];
   channelState.isEmpty = list >= 0 && closed.bytes()[list + 1] === END_OF_LIST;
   notePart(snapshot, channelState.to, row);

@@ -13,7 +13,7 @@ import { formatChannelTransfer, mayNotHaveJoined, transfersCrossingCut } from '.
 
 /** Rule `cut`: the receiver must not consume, before recording, a transfer that was sent after the sender recorded. */
 function checkCut({ analysis, snapshot, report }: SnapshotContext, channelState: ChannelState): void {
-  if (channelState.sent < 0 || channelState.sent >= channelState.delivered) return;
+  if (channelState.sent < 0 || channelState.sent >= channelState.delivered || !hasBothRecords(channelState)) return;
   const { from, to, channel } = channelState;
   const { sent, consumedAt } = channel;
   const { row } = to.record!;
@@ -30,6 +30,8 @@ function checkCut({ analysis, snapshot, report }: SnapshotContext, channelState:
     );
   }
 }
+
+const hasBothRecords = ({ from, to }: ChannelState) => from.record !== undefined && to.record !== undefined;
 
 function recordStep({ node, record }: Pick<SnapshotPart, 'node' | 'record'>): ViolationStep {
   return step(`${node.name} records its state`, record!.row);
@@ -155,7 +157,7 @@ function checkChannelContent(context: SnapshotContext, channelState: ChannelStat
   const { analysis, snapshot } = context;
   const { history, closed } = analysis;
   const { channel, amount, from, to } = channelState;
-  if (channelState.sent < 0 || channelState.consumed < 0 || isAmbiguous(channelState)) return;
+  if (channelState.sent < 0 || !hasBothRecords(channelState) || isAmbiguous(channelState)) return;
   // Fast path: most channels are empty.
   if (channelState.sent <= channelState.consumed && amount === 0 && channelState.isEmpty) return;
   const { sent, amounts, consumedAt } = channel;
@@ -173,7 +175,8 @@ function checkChannelContent(context: SnapshotContext, channelState: ChannelStat
   const expected = sum(indices.map((index) => amounts[index]));
   closed.scan(channelState.closed);
   const list = parseValueAt(closed.bytes(), closed.offsets[3]);
-  if (!Array.isArray(list)) {
+  // A list can be compared only if the transfers have IDs.
+  if (!Array.isArray(list) || (analysis.isOwn && !sent.slice(0, 1).some((row) => history.tx[row] >= 0))) {
     if (amount !== expected)
       reportChannel(`has amount ${amount}. Expected ${expected}, the sum of the transfers in flight`);
     return;
@@ -232,7 +235,7 @@ function whyNotInChannel(
  * marker arrives, and must not send or consume a transfer in between.
  */
 export function checkRecordTiming(
-  { analysis: { history }, snapshot, report }: SnapshotContext,
+  { analysis: { history, isOwn }, snapshot, report }: SnapshotContext,
   { node, record, requested, firstMarker }: SnapshotPart,
 ): void {
   const { row, transferCount } = record!;
@@ -240,9 +243,9 @@ export function checkRecordTiming(
   const what = `recorded its state for snapshot ${name}`;
   const recorded = recordStep({ node, record });
   const isMember = memberEvidenceOf(history) !== undefined;
-  // Members may name snapshots themselves. One that records without a marker is then taken for the initiator.
-  if (isMember && begun < 0 && !(firstMarker !== undefined && firstMarker.row <= row)) return;
-  if (begun < 0 ? !isMember : begun > row) {
+  // A user's system may name snapshots itself. A node that records without a marker is then taken for the initiator.
+  if (isOwn && begun < 0 && !(firstMarker !== undefined && firstMarker.row <= row)) return;
+  if (begun < 0 ? !isOwn : begun > row) {
     const summary = `${node.name} ${what} before any client had requested that snapshot.`;
     return report('initiation', summary, recorded);
   }
@@ -344,8 +347,8 @@ export function checkSnapshotCompletes({
   report,
 }: SnapshotContext): void {
   const { name, parts, begun, first } = snapshot;
-  // Members may know the snapshot that a client requested by another name.
-  const mustHaveBegun = snapshot.isAccepted && memberEvidenceOf(analysis.history) === undefined;
+  // A user's system may know the snapshot that a client requested by another name, or merge it with one in progress.
+  const mustHaveBegun = snapshot.isAccepted && !analysis.isOwn;
   if (parts.every(({ record }) => record === undefined) && !mustHaveBegun) return;
   const { settled } = runMilestonesOf(analysis.history);
   if (settled < 0) {

@@ -2,11 +2,15 @@ import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { nodeAt } from '../analysis/incarnations.js';
+import type { MemberEvent } from '../analysis/member-events.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { isSnapshotRequest } from './names.js';
 
 /**
- * Assembles the snapshots that members show: each prints its own part, one prints all parts, or the adapter returns them. A
+ * Assembles the snapshots that members or nodes show: each reports its own part, one reports all parts, or a reply has them. A
  * program may give its snapshots no names, or reuse them, so the nth state of each account under one name belongs to the nth snapshot.
  */
 
@@ -35,8 +39,8 @@ export interface ShownSnapshot {
 export function readReturnedSnapshots(history: History): ShownSnapshot[] {
   const { end, ending, args, result } = clientOperationsOf(history);
   return [...end].flatMap((row, i) => {
-    if (ending[i] !== ENDED_OK || args(i).do !== history.header.spec.snapshots!.begin) return [];
-    const { states, channels = 0 } = result(i);
+    if (ending[i] !== ENDED_OK || !isSnapshotRequest(history, i)) return [];
+    const { balances, states = balances, channels = 0 } = result(i);
     if (states === undefined) return [];
     const part = ([place, value]: [string, unknown]) => ({
       row,
@@ -62,7 +66,7 @@ export function readReturnedSnapshots(history: History): ShownSnapshot[] {
 const LIST_KEY = /\bmap(?=\[)|(?<=(?:^|[{[\]])[\s,]*['"]?)(?:\w*\d|[A-Z])['"]?\s*[:=]\s*(?=\[)/g;
 
 /** Returns the money in a number, a list or a map of them, or in the text of a list or of a map of lists. */
-function addUp(value: unknown): number {
+export function addUp(value: unknown): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'object' && value !== null)
     return 'amount' in value ? addUp(value.amount) : sum(Object.values(value).map(addUp));
@@ -78,7 +82,15 @@ function addUp(value: unknown): number {
 
 export function readReportedSnapshots(history: History): ShownSnapshot[] {
   const { record, channel } = history.header.spec.snapshots!;
-  const events = [...(memberEvidenceOf(history)?.events.values() ?? [])];
+  const ofNodes = (kind: string) =>
+    Array.from(rowsOfKind(history, 'node', kind), (row) => ({
+      row,
+      member: nodeAt(history, row),
+      body: { ...history.body(row), kind },
+    }));
+  const events: Pick<MemberEvent, 'row' | 'member' | 'body'>[] = [
+    ...(memberEvidenceOf(history)?.events.values() ?? [record, channel].flatMap(ofNodes)),
+  ];
   const nameOf = createMemberNamer(history.header);
   const readParts = (kind: string) =>
     events.flatMap(({ row, member, body }): ShownPart | [] => {
@@ -86,7 +98,14 @@ export function readReportedSnapshots(history: History): ShownSnapshot[] {
       const { snapshot = '', account = member, to = account, from = `event ${row}`, balance, amount = 0 } = body!;
       const place = (kind === record ? [account] : [from, to]).map((end) => nameOf(end) ?? end).join(' ');
       const value = kind === record ? balance : amount;
-      return { row, member, name: String(snapshot), place, value, amount: addUp(value) };
+      return {
+        row,
+        member,
+        name: typeof snapshot === 'string' ? snapshot : JSON.stringify(snapshot),
+        place,
+        value,
+        amount: addUp(value),
+      };
     });
   const snapshots = groupStates(readParts(record));
   attachChannels(history, snapshots, readParts(channel));

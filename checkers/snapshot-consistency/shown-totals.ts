@@ -1,12 +1,15 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { sum } from '../../src/support/numbers.js';
+import { runMilestonesOf } from '../analysis/incarnations.js';
 import { warnStillActive } from '../analysis/member-order.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import type { Findings } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step } from '../core/findings.js';
 import { findNearMiss } from '../core/member-output.js';
-import { findUntoleratedFault } from '../core/preconditions.js';
+import { findUntoleratedFault, NOT_SETTLED } from '../core/preconditions.js';
+import { isSnapshotRequest } from './names.js';
 import type { ShownPart, ShownSnapshot } from './shown-snapshots.js';
 
 const totalOf = (parts: readonly ShownPart[]) => sum(parts.map(({ amount }) => amount));
@@ -40,7 +43,7 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
     const isWhole = states.length === nodes.length;
     const mayGrow =
       !isReturned && (isWhole ? total < initial && mayStillRecord(history, snapshot) : states.length < nodes.length);
-    const unfinished = mayGrow ? warnStillActive(history, history.length - 1, 'a snapshot was incomplete') : undefined;
+    const unfinished = mayGrow ? whyMayBeUnfinished(history) : undefined;
     const doubt = findDoubt(history, snapshot, snapshots, total - initial);
     if (untolerated !== undefined && (untolerated.row < last || total < initial))
       findings.unjudged('total', 'precondition', untolerated.why);
@@ -79,6 +82,13 @@ export function checkShownTotals(history: History, snapshots: readonly ShownSnap
   return findings.done({ snapshots: checked, records: sum(snapshots.map(({ states }) => states.length)), crossed });
 }
 
+function whyMayBeUnfinished(history: History): string | undefined {
+  const incomplete = 'a snapshot was incomplete';
+  if (!traitsOf(history.header.spec).recordsPeerMessages)
+    return warnStillActive(history, history.length - 1, incomplete);
+  return runMilestonesOf(history).settled < 0 ? `${incomplete}, and ${NOT_SETTLED}` : undefined;
+}
+
 /** The keys of a scenario that keep transfers in flight. */
 export const BUSY_CHANNELS = { nodes: 2, workload: { clients: 3, think: '0ms' }, network: { delay: '100ms' } };
 
@@ -107,14 +117,17 @@ function mayStillRecord({ time, length }: History, snapshot: ShownSnapshot): boo
 function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly ShownSnapshot[], excess: number) {
   const { nodes, spec } = history.header;
   const { states, isGuessed, isReturned } = snapshot;
+  const isOfNodes = traitsOf(spec).recordsPeerMessages;
+  if (states.length !== nodes.length && isOfNodes)
+    return `shows the states of ${states.length} of ${nodes.length} nodes`;
   if (states.length !== nodes.length)
     return `shows the states of ${states.length} of ${nodes.length} members. If one member prints them all, add the group "account" to the pattern`;
   const unread = [...states, ...snapshot.channels].find(({ amount }) => Number.isNaN(amount));
   if (unread !== undefined)
     return `cannot be added up: ${unread.member} showed ${truncateText(JSON.stringify(unread.value) ?? 'no value', 80)} (event ${unread.row}). Each 'balance' must be a number, and each 'amount' a number, a list of numbers or a map of such lists`;
   const { first, last } = spanOf(snapshot);
-  const { invoke, args } = clientOperationsOf(history);
-  const requested = invoke.filter((row, i) => row < last && args(i).do === spec.snapshots!.begin).length;
+  const { invoke } = clientOperationsOf(history);
+  const requested = invoke.filter((row, i) => row < last && isSnapshotRequest(history, i)).length;
   const others = all.filter((other) => other !== snapshot).map(spanOf);
   const isAlone =
     others.every((other) => other.last < first || other.first > last) &&
@@ -123,16 +136,19 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
   const initial = sum(nodes.map((node) => history.header.accounts[node]));
   const cancelsOut = sum(all.map((one) => totalOf([...one.states, ...one.channels]) - initial)) === 0;
   if (isGuessed && (cancelsOut || (!isAlone && all.some((one) => one.states.length !== nodes.length))))
-    return 'has a wrong total, but its lines may belong to another snapshot. Give each pattern a group "snapshot" that distinguishes them, or let the adapter take one snapshot at a time';
+    return isOfNodes
+      ? 'has a wrong total, but its events may belong to another snapshot. Give each a field "snapshot" that distinguishes them'
+      : 'has a wrong total, but its lines may belong to another snapshot. Give each pattern a group "snapshot" that distinguishes them, or let the adapter take one snapshot at a time';
   const showsEmptyChannels = all.some(({ channels }) => channels.some(({ amount }) => amount === 0));
   if (
+    !isOfNodes &&
     excess < 0 &&
     showsEmptyChannels &&
     all.some((other) => countChannels(other) === nodes.length * (nodes.length - 1)) &&
     countChannels(snapshot) < nodes.length * (nodes.length - 1)
   )
     return `lacks ${-excess}, but unlike others it has no line for some channels. They were never closed, or the pattern misses their lines`;
-  const missed = excess < 0 && !isReturned ? findNearMiss(history, spec.snapshots!.channel) : undefined;
+  const missed = excess < 0 && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel) : undefined;
   return (
     missed &&
     `lacks ${-excess}, but the pattern for its channels never matched. Let it match "${missed}", if that line shows one`
@@ -141,11 +157,11 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
 
 /** The initial balances always have the right total. */
 function showsOnlyInitialState(history: History, snapshots: readonly ShownSnapshot[]): boolean {
-  const { nodes, accounts, spec } = history.header;
+  const { nodes, accounts } = history.header;
   const isInitial = ({ place, amount }: ShownPart, i: number) => amount === (accounts[place] ?? accounts[nodes[i]]);
   if (snapshots.length === 0 || !snapshots.every(({ states }) => states.every(isInitial))) return false;
   const { invoke, end, args, result } = clientOperationsOf(history);
-  const request = invoke.filter((_, i) => args(i).do === spec.snapshots!.begin)[snapshots.length - 1];
+  const request = invoke.filter((_, i) => isSnapshotRequest(history, i))[snapshots.length - 1];
   const earlier = [...invoke.keys()]
     .filter((i) => end[i] < request && end[i] >= 0 && result(i).result === 'applied')
     .map((i) => args(i));

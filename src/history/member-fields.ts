@@ -4,14 +4,14 @@ const fields = (required: string[], properties: object) => ({ type: 'object', re
 const CHANGE = { tx: TEXT, account: TEXT, change: INTEGER, version: INTEGER, balance: INTEGER };
 
 /**
- * The fields of the events and messages that each key of a section names, if members report them. A member was not written
- * for Touchstone, so a field is required only if no rule works without it.
+ * The fields of the events and messages that each key of a section names, if members report them. Those of `transit` and
+ * `snapshots` also apply to a user's nodes. Neither was written for Touchstone, so a field is required only if no rule works without it.
  */
 export const MEMBER_FIELDS = {
   'transit.message': fields(['amount'], { amount: INTEGER }),
-  'snapshots.marker': fields(['snapshot'], { snapshot: TEXT }),
-  'snapshots.record': fields(['balance'], { snapshot: TEXT, account: {}, balance: INTEGER }),
-  'snapshots.channel': fields(['amount'], { snapshot: TEXT, from: {}, to: {}, amount: {} }),
+  'snapshots.marker': fields([], { snapshot: {} }),
+  'snapshots.record': fields(['balance'], { snapshot: {}, account: {}, balance: INTEGER }),
+  'snapshots.channel': fields(['amount'], { snapshot: {}, from: {}, to: {}, amount: {} }),
   'postings.post': fields(['change'], CHANGE),
   'postings.hold': fields([], CHANGE),
   'postings.release': fields([], CHANGE),

@@ -90,9 +90,6 @@ export function linkSections(
       message: 'money in transit needs one account per node',
       expected: 'accounts: {perNode: BALANCE}',
     });
-  for (const key of document.transit && !document.members ? (['debit', 'credit'] as const) : [])
-    if (document.transit![key] === undefined)
-      source.report({ path: ['transit'], message: `"${key}" is missing`, expected: `the event that reports a ${key}` });
   linkDelivery(source, document, spec);
   if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
 }
@@ -143,13 +140,14 @@ function requireFields(
   if (system === undefined || noun === 'operation' || key === 'begin') return;
   const template = readSystemSpec(system);
   const original = (template as unknown as Record<string, Record<string, string>>)[section!]![key!]!;
-  const ofMembers = isOfMembers ? ((MEMBER_FIELDS as Record<string, object>)[`${section}.${key}`] ?? {}) : undefined;
+  const needsFew = isOfMembers || section === 'transit' || section === 'snapshots';
+  const fewest = needsFew ? ((MEMBER_FIELDS as Record<string, object>)[`${section}.${key}`] ?? {}) : undefined;
   if (noun === 'event') {
     const { says, fields } = spec.events[name]!;
-    spec.events[name] = { says, fields: mergeFieldSchemas(ofMembers ?? template.events[original]!.fields, fields) };
+    spec.events[name] = { says, fields: mergeFieldSchemas(fewest ?? template.events[original]!.fields, fields) };
   } else {
     const message = template.messages[original]!;
     const own = Object.hasOwn(spec.messages, name) ? spec.messages[name] : undefined;
-    spec.messages[name] = { ...message, ...own, body: mergeFieldSchemas(ofMembers ?? message.body, own?.body) };
+    spec.messages[name] = { ...message, ...own, body: mergeFieldSchemas(fewest ?? message.body, own?.body) };
   }
 }

@@ -1,0 +1,50 @@
+import type { History } from '../../src/history/history.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { nodeAt } from '../analysis/incarnations.js';
+import type { Findings } from '../core/checker.js';
+import type { UnknownReason } from '../core/verdict.js';
+import { listMarkers, snapshotNamesOf } from './names.js';
+import { readReportedSnapshots, readReturnedSnapshots } from './shown-snapshots.js';
+import { checkShownTotals } from './shown-totals.js';
+
+/** The rules that a correct node seems to violate if it reuses names, or reports each message of a channel on its own. */
+const STYLE_RULES = ['closing', 'once'];
+const LACK_OF_EVIDENCE: readonly UnknownReason[] = ['ambiguous', 'bad-evidence'];
+
+/**
+ * Checks the snapshots of a user's nodes. `checkSteps` checks every step of the algorithm, which takes one event for each
+ * recording. If the nodes report in another way, or use another algorithm, the totals decide, as they do for members.
+ */
+export function checkNodeSnapshots(history: History, checkSteps: () => Findings): Findings {
+  const returned = readReturnedSnapshots(history);
+  if (returned.length > 0) return checkShownTotals(history, returned);
+  const checkTotals = () => checkShownTotals(history, readReportedSnapshots(history));
+  // Without any channel event, a wrong total may only mean that the nodes do not report them.
+  if (history.kindOf('node', history.header.spec.snapshots!.channel) < 0) return checkSteps();
+  if (!showsSteps(history)) return checkTotals();
+  const steps = checkSteps();
+  const { violations, unjudged = [] } = steps;
+  if (violations.some(({ rule }) => STYLE_RULES.includes(rule))) {
+    const totals = checkTotals();
+    return totals.violations.length > 0 ? steps : totals;
+  }
+  if (violations.length > 0 || !unjudged.some(({ reason }) => LACK_OF_EVIDENCE.includes(reason))) return steps;
+  const totals = checkTotals();
+  return totals.violations.length > 0 || !totals.unjudged?.length ? totals : steps;
+}
+
+function showsSteps(history: History): boolean {
+  const { snapshots, tolerates } = history.header.spec;
+  // The algorithm needs reliable FIFO channels, so a system that does without them has steps of its own.
+  if (tolerates.loss || tolerates.reordering || snapshotNamesOf(history).isAmbiguous) return false;
+  const [records, channels] = [snapshots!.record, snapshots!.channel].map((kind) => rowsOfKind(history, 'node', kind));
+  const markers = new Set(listMarkers(history));
+  const arrived = new Set(rowsOfKind(history, 'relay', 'deliver').map((row) => history.ref[row]));
+  const isOwn = (row: number, field: string) =>
+    [undefined, nodeAt(history, row)].includes(history.body(row)[field] as string);
+  return (
+    channels.length === [...markers].filter((row) => arrived.has(row)).length &&
+    records.every((row) => isOwn(row, 'account')) &&
+    channels.every((row) => isOwn(row, 'to') && 'from' in history.body(row))
+  );
+}
