@@ -5,7 +5,7 @@ import { isUpdateIn } from '../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { faultImpactOf } from '../core/exercise/faults.js';
-import { askedMembersOf } from './asked-members.js';
+import { addressedMemberOf, askedMembersOf } from './asked-members.js';
 import { interpretClass, type ReplyMeaning } from './classify-reply.js';
 import { faultLookupOf } from './fault-lookup.js';
 import { memberEventsOf } from './member-events.js';
@@ -24,9 +24,15 @@ import { MIN_ATTEMPTS, MIN_PATIENCE_SHARE, MIN_RECOVERY_ATTEMPTS, MIN_SIMILAR_FO
 /** The completed operations of each node. */
 export const requestsByNodeOf = oncePerHistory((history) => {
   const { invoke, end, at } = clientOperationsOf(history);
-  const redirected = askedMembersOf(history);
   const completed = [...invoke.keys()].filter((i) => end[i] >= 0);
-  return groupByKey(completed, (i) => redirected.get(invoke[i]) ?? history.participants[at[i]]);
+  return groupByKey(completed, (i) => addressedMemberOf(history, invoke[i]) ?? history.participants[at[i]]);
+});
+
+/** The same operations, by the node that served them. That differs if a broker chose it. */
+export const requestsByServerOf = oncePerHistory((history) => {
+  const { invoke, end, at } = clientOperationsOf(history);
+  const completed = [...invoke.keys()].filter((i) => end[i] >= 0);
+  return groupByKey(completed, (i) => askedMembersOf(history).get(invoke[i]) ?? history.participants[at[i]]);
 });
 
 /** The same, split by kind of operation. */

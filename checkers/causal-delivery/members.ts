@@ -3,7 +3,7 @@ import { groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { memberEvidenceOf } from '../analysis/member-order.js';
-import { requestsByNodeOf } from '../analysis/node-answers.js';
+import { requestsByServerOf } from '../analysis/node-answers.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import type { ApplicationDeliveries } from './deliveries.js';
@@ -63,7 +63,7 @@ export function findRequestedSends(
     ({ row, isPrinted }) => isPrinted && messageOf[row] === row,
   );
   const pairs = [...groupByKey(sends, ({ member }) => member)].flatMap(([member, own]) => {
-    const requests = (requestsByNodeOf(history).get(member) ?? []).filter((i) => isUpdateIn(spec, args(i)));
+    const requests = (requestsByServerOf(history).get(member) ?? []).filter((i) => isUpdateIn(spec, args(i)));
     const requested = own.toReversed().flatMap(({ row, body }): [number, number][] => {
       // Random sleeps may reorder the lines, so a request that has the message's text is the better guess.
       const texts = (spec.delivery!.id ?? []).map((field) => String(body![field]));

@@ -3,6 +3,7 @@ import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History, Process } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { actorAt, UNKNOWN_MEMBER } from '../analysis/asked-members.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
@@ -13,7 +14,7 @@ import { createFindings, extendFindings, step, unsupportedFindings } from '../co
 import { whyNoFinalState } from '../core/preconditions.js';
 import { findMissedContention } from './contention.js';
 import { checkLeases } from './leases.js';
-import { mayHaveEntered, mayNeedNoLock, showsAllCausality } from './members.js';
+import { mayHaveEntered, mayNeedNoLock, showsAllCausality, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, requestSteps } from './physical-overlap.js';
 import { describeUnreadLeave, findRepeatedLines, mayHaveFinishedUnread, type SectionOverlap } from './printed.js';
 import { createReplyTracker } from './replies.js';
@@ -213,14 +214,16 @@ function checkExclusion(state: State, second: CriticalSection, holders: Readonly
 function checkGuardedWork(state: State, row: number): void {
   const { history, reader, latest, requestedAt, lazyViolation } = state;
   const process = history.process[row];
-  const { role, participant } = history.processes[process];
+  const { role } = history.processes[process];
   const tx = history.tx[row];
   if (role !== 'node') return void (tx >= 0 && getOrCreate(requestedAt, tx, () => row));
   const type = history.type[row] < 0 ? undefined : history.types[history.type[row]];
   const purpose = state.roles.get(type ?? history.kinds[history.kind[row]].k);
   if (purpose === undefined || isFencedEvent(history, row)) return;
+  const participant = actorAt(history, row);
+  if (participant === UNKNOWN_MEMBER) return state.qualify(UNKNOWN_SERVER);
   if (!state.reporting.has(participant)) return void state.silent.add(participant);
-  const name = formatIncarnation(history, process);
+  const name = participant === nodeAt(history, row) ? formatIncarnation(history, process) : participant;
   // A user's operations have no tx. In a built-in system, a request without one could repeat any earlier transfer.
   const request =
     traitsOf(history.header.spec).hasOwnOperations && history.ref[row] >= 0 ? history.ref[row] : undefined;
@@ -317,8 +320,8 @@ function whySectionsAreHidden(
   const replies = clientRepliesOf(history).filter(
     ({ row, operation }) => history.types[history.type[row]] !== 'error' && !mayNeedNoLock(history, operation),
   );
-  const serving = new Set(replies.map(({ row }) => nodeAt(history, row)));
-  const hidden = [...serving].filter((node) => !reporting.has(node)).sort();
+  const serving = new Set(replies.map(({ row }) => actorAt(history, row)));
+  const hidden = [...serving].filter((node) => !reporting.has(node) && node !== UNKNOWN_MEMBER).sort();
   return hidden.length === 0
     ? undefined
     : `${hidden.join(', ')} served clients but never reported the local event "${spec.enter}"`;

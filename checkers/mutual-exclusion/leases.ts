@@ -2,6 +2,7 @@ import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
+import { actorAt, UNKNOWN_MEMBER } from '../analysis/asked-members.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { isAdapterEvent, isPrintedEvent, mayBeReordered } from '../analysis/member-order.js';
 import { nodesNeverReporting } from '../analysis/omitted-events.js';
@@ -17,7 +18,7 @@ import {
   wasPausedPastLease,
   whyTimesAreUncertain,
 } from './lease-terms.js';
-import { mayHaveEntered } from './members.js';
+import { mayHaveEntered, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, explainOverlap } from './physical-overlap.js';
 import { formatLock, lockAt, noteUnusedSettings } from './sections.js';
 import { checkTokens, isFencedEvent, tokenAt } from './tokens.js';
@@ -149,7 +150,8 @@ function checkGuardedWork(state: State, row: number): void {
   const isAnswer = answers.includes(type) && history.ref[row] >= 0;
   if (!(isAnswer || messages.includes(type) || (v === 'node' && events.includes(k))) || isFencedEvent(history, row))
     return;
-  const node = nodeAt(history, row);
+  const node = actorAt(history, row);
+  if (node === UNKNOWN_MEMBER) return state.qualify(UNKNOWN_SERVER);
   if (state.silent.has(node))
     return state.lacksEvent('outside', spec.enter, `${node} used the critical section but did not report entering it`);
   const named = spec.key !== undefined && spec.key in history.body(row) ? lockAt(history, spec, row) : undefined;
@@ -174,7 +176,8 @@ function mayHavePreceded(history: History, work: number, enter: number): boolean
 }
 
 function explainLateWork(history: History, row: number, lease: Lease | undefined): Diagnosis {
-  const name = formatIncarnation(history, history.process[row]);
+  const actor = actorAt(history, row);
+  const name = actor === nodeAt(history, row) ? formatIncarnation(history, history.process[row]) : actor;
   const type: string | undefined = history.types[history.type[row]];
   const kind = `"${history.kinds[history.kind[row]].k}"`;
   const [did, does] = type === undefined ? [`reported ${kind}`, `reports ${kind}`] : [`sent ${type}`, `sends ${type}`];

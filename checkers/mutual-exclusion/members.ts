@@ -3,6 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
+import { actorAt } from '../analysis/asked-members.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { isPrintedEvent, mayBeReordered, memberEvidenceOf } from '../analysis/member-order.js';
@@ -69,7 +70,7 @@ const eventsByMemberOf = oncePerHistory((history) => {
 
 /** Returns the first event of that kind after `row`, at the member of `row`. */
 function findNext(history: History, kind: keyof ReturnType<typeof eventsByMemberOf>, row: number): number | undefined {
-  const rows = eventsByMemberOf(history)[kind].get(nodeAt(history, row)) ?? [];
+  const rows = eventsByMemberOf(history)[kind].get(actorAt(history, row)) ?? [];
   return rows[firstAbove(rows, row)];
 }
 
@@ -99,10 +100,13 @@ function hasLateEvent(history: History, kind: 'enters' | 'receipts', row: number
   return next !== undefined && mayBeReordered(history, row, next);
 }
 
+export const UNKNOWN_SERVER =
+  'some replies were not checked against the critical section, because the member that served them is unknown';
+
 /** Whether a member may have entered before its adapter's reply: it reported that afterward, or the adapter asked another. */
 export function mayHaveEntered(history: History, reply: number): boolean {
   if (memberEvidenceOf(history) === undefined) return false;
-  return ASKED_MEMBER in history.body(reply) || hasLateEvent(history, 'enters', reply);
+  return typeof history.body(reply)[ASKED_MEMBER] === 'string' || hasLateEvent(history, 'enters', reply);
 }
 
 /** Whether a member may have received more than it had reported when it entered. */

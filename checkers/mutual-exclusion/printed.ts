@@ -5,7 +5,7 @@ import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import type { MemberEvent } from '../analysis/member-events.js';
 import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
-import { requestsByNodeOf } from '../analysis/node-answers.js';
+import { requestsByServerOf } from '../analysis/node-answers.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import type { CriticalSection } from './sections.js';
@@ -161,7 +161,7 @@ function measureWaits(history: History, sections: readonly CriticalSection[]): M
   const { invoke } = clientOperationsOf(history);
   const waits = new Map<CriticalSection, number>();
   for (const [node, own] of groupByKey(sections, ({ node }) => node)) {
-    const requests = (requestsByNodeOf(history).get(node) ?? []).map((i) => invoke[i]);
+    const requests = (requestsByServerOf(history).get(node) ?? []).map((i) => invoke[i]);
     for (const [i, section] of own.entries()) {
       const { entered, requested } = section;
       if (entered === undefined) continue;

@@ -3,7 +3,7 @@ import { TIMED_OUT } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
-import { askedNodeOf } from '../analysis/asked-members.js';
+import { addressedNodeOf } from '../analysis/asked-members.js';
 import { faultLookupOf } from '../analysis/fault-lookup.js';
 import { lastErrorsOf } from '../analysis/last-errors.js';
 import { operationClassesOf } from '../analysis/operation-classes.js';
@@ -65,7 +65,7 @@ export function checkSilentMembers({ history, unjudged }: FindingsBuilder, error
   const bodies = lastErrorsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const undisturbed = [...invoke.keys()].filter((i) => invoke[i] > lastEnd && end[i] >= 0);
-  for (const [member, operations] of groupByKey(undisturbed, (i) => askedNodeOf(history, invoke[i]))) {
+  for (const [member, operations] of groupByKey(undisturbed, (i) => addressedNodeOf(history, invoke[i]))) {
     const timeouts = operations.slice(operations.findLastIndex((i) => bodies.get(i)?.[TIMED_OUT] !== true) + 1);
     // With a long timeout, the final reads have no time for a second attempt.
     if (timeouts.length < MIN_RECOVERY_ATTEMPTS && !timeouts.some(isHarness)) continue;

@@ -1,5 +1,5 @@
 import { pluralize } from '../../src/support/pluralize.js';
-import { askedNodeOf } from '../analysis/asked-members.js';
+import { addressedNodeOf } from '../analysis/asked-members.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type LastingOutage, lastingOutagesOf } from '../analysis/recovery.js';
@@ -26,7 +26,7 @@ function report({ history, violation }: FindingsBuilder, outage: LastingOutage):
   const what =
     silentNode === undefined ? `no node serves "${name}" any more` : `${silentNode} does not reply to "${name}"`;
   const length = formatWait(history.time[end[last]] - history.time[since]);
-  const describe = (i: number) => `${nodeAt(history, invoke[i])}'s "${name}" at ${askedNodeOf(history, invoke[i])}`;
+  const describe = (i: number) => `${nodeAt(history, invoke[i])}'s "${name}" at ${addressedNodeOf(history, invoke[i])}`;
   const failure = (i: number, verb: string) =>
     step(`${describe(i)} ${verb}: ${history.why(end[i])}`, invoke[i], end[i]);
   const before = [

@@ -40,7 +40,9 @@ export function readReturnedSnapshots(history: History): ShownSnapshot[] {
   const { end, ending, args, result } = clientOperationsOf(history);
   return [...end].flatMap((row, i) => {
     if (ending[i] !== ENDED_OK || !isSnapshotRequest(history, i)) return [];
-    const { balances, states = balances, channels = 0 } = result(i);
+    const { balances, channels } = result(i);
+    // Balances without channels may be only a part of the snapshot.
+    const { states = channels === undefined ? undefined : balances } = result(i);
     if (states === undefined) return [];
     const part = ([place, value]: [string, unknown]) => ({
       row,
@@ -52,7 +54,7 @@ export function readReturnedSnapshots(history: History): ShownSnapshot[] {
     });
     return {
       states: Object.entries(Object(states)).map(part),
-      channels: [part(['', channels])],
+      channels: [part(['', channels ?? 0])],
       isGuessed: false,
       isReturned: true,
     };

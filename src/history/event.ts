@@ -53,6 +53,7 @@ export const EVENT_KINDS = {
     'exit',
     'member-ready',
     'member-event',
+    'member-reply',
     'member-output',
     'member-stall',
     'member-loss',
@@ -193,6 +194,11 @@ export const ADAPTER_NAME = 'adapter';
 
 /** The field of an adapter's reply that names the member it asked, if that is not its own. */
 export const ASKED_MEMBER = 'asked_member';
+/**
+ * The value of that field. On NATS the broker chooses the member, so the field only has the subject on which the reply arrived, if
+ * one did. A `member-reply` event with the same `inbox` names the member.
+ */
+export type AskedMember = string | { inbox?: string };
 
 /** The field of a reply with what an adapter returned, if the reply's own fields cannot express it, as for a list. */
 export const WHOLE_RESULT = '$result';

@@ -6,7 +6,7 @@ import { readPendingWork } from '../../../src/history/pending-work.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { isUpdateIn } from '../../../src/history/updates.js';
 import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
-import { askedNodeOf } from '../../analysis/asked-members.js';
+import { addressedNodeOf } from '../../analysis/asked-members.js';
 import { finalDisagreementsOf } from '../../analysis/final-disagreements.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
@@ -172,7 +172,7 @@ function requireEveryReplica({ history, isSelection, author }: RunFacts): Obliga
       node,
       () =>
         ending.findLast(
-          (_, i) => askedNodeOf(history, invoke[i]) === node && !isHarness(i) && isUpdateIn(spec, args(i)),
+          (_, i) => addressedNodeOf(history, invoke[i]) === node && !isHarness(i) && isUpdateIn(spec, args(i)),
         ) === ENDED_OK,
     );
   const failed = [...reads, ...listReplicatedKeyReads(history)].filter((i) => {

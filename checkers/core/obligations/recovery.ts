@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import { pluralize } from '../../../src/support/pluralize.js';
-import { askedNodeOf } from '../../analysis/asked-members.js';
+import { addressedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { isSentElsewhere } from '../../analysis/node-answers.js';
@@ -60,7 +60,7 @@ function requireAnswerAfterFaults({ history, exercise, author, isSelection }: Ru
 /** The clients of followers may finish last. That is no outage if the node that served after the last fault has not failed since. */
 function wasLeftToFollowers(history: History, { lastSuccess, attempts }: LastingOutage): boolean {
   const { invoke } = clientOperationsOf(history);
-  const nodeOf = (i: number) => askedNodeOf(history, invoke[i]);
+  const nodeOf = (i: number) => addressedNodeOf(history, invoke[i]);
   return (
     lastSuccess !== undefined &&
     invoke[lastSuccess] > faultImpactOf(history).lastEnd &&

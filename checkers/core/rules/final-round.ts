@@ -1,7 +1,7 @@
 import { ERROR_CODES, isUnavailableCode } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
-import { askedNodeOf } from '../../analysis/asked-members.js';
+import { addressedNodeOf } from '../../analysis/asked-members.js';
 import { finalReadsOf } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { lastErrorsOf } from '../../analysis/last-errors.js';
@@ -56,7 +56,7 @@ function isBrokenRead(history: History, operations: readonly RecordedOperation[]
   const { invoke } = clientOperationsOf(history);
   const { lastEnd } = faultImpactOf(history);
   const others = [...invoke.keys()].filter(
-    (i) => invoke[i] > lastEnd && operations[i].name !== read.name && askedNodeOf(history, invoke[i]) === read.at,
+    (i) => invoke[i] > lastEnd && operations[i].name !== read.name && addressedNodeOf(history, invoke[i]) === read.at,
   );
   return (
     others.some((i) => operations[i].kind === 'ok') &&

@@ -3,7 +3,7 @@ import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
 import { firstAbove, sum } from '../../../src/support/numbers.js';
 import type { MemberEvent } from '../../analysis/member-events.js';
 import { memberEvidenceOf } from '../../analysis/member-order.js';
-import { requestsByNodeOf } from '../../analysis/node-answers.js';
+import { requestsByServerOf } from '../../analysis/node-answers.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { faultInstancesOf } from '../../core/exercise/faults.js';
 
@@ -101,7 +101,7 @@ function relateLines({ header: { spec, nodes } }: History, own: readonly ClockLi
 function measureLateness(history: History, lines: readonly ClockLine[]): void {
   const { invoke } = clientOperationsOf(history);
   const sends = [...groupByKey(lines, ({ member }) => member)].flatMap(([member, own]) => {
-    const rows = (requestsByNodeOf(history).get(member) ?? []).map((i) => invoke[i]);
+    const rows = (requestsByServerOf(history).get(member) ?? []).map((i) => invoke[i]);
     const requests = rows.map((row) => ({ row, time: history.time[row], line: undefined }));
     const work = [...requests, ...own.map((line) => ({ row: line.row, time: line.time, line }))];
     work.sort((a, b) => a.row - b.row);

@@ -76,6 +76,7 @@ const RUN_LABELS = new Map([
   ['healed', 'all faults end'],
   ['catch-up', 'the wait for the replicas ends,'],
   ['member-output', "the members' output has gaps or errors,"],
+  ['member-reply', 'a member replies on NATS,'],
   ['member-disk-error', 'a disk reports an error,'],
   ['done', 'the run ends'],
 ]);

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { ADAPTER_NAME } from '../../../history/event.js';
 import type { DeliverySpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { CapturedMessage } from '../../../history/member-messages.js';
@@ -21,6 +22,18 @@ export function captureMessage(
   return {
     member: hasArrived ? to : from,
     event: { kind: hasArrived ? 'recv' : 'send', type, id: readId(nats, id), digest: digest.slice(0, DIGEST_LENGTH) },
+  };
+}
+
+/** Returns a function that recognizes a member's reply to a request that the adapter has published on NATS. */
+export function createReplyCapture(): (
+  message: Pick<WireMessage, 'from' | 'nats'>,
+) => { member: string; inbox: string } | undefined {
+  const inboxes = new Set<string>();
+  return ({ from, nats }) => {
+    if (nats === undefined || nats.isDelivery) return undefined;
+    if (from === ADAPTER_NAME && nats.replyTo !== undefined) inboxes.add(nats.replyTo);
+    return inboxes.has(nats.subject) ? { member: from, inbox: nats.subject } : undefined;
   };
 }
 

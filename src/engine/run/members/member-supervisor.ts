@@ -9,7 +9,7 @@ import { isPhaseBefore } from '../runner/phase.js';
 import type { RunContext } from '../runner/run-context.js';
 import { tracksBackgroundWork } from '../traffic.js';
 import { type AdapterCalls, createAdapterCalls } from './adapter-calls.js';
-import { captureMessage } from './captured-messages.js';
+import { captureMessage, createReplyCapture } from './captured-messages.js';
 import { createEventOrder } from './event-order.js';
 import { createEventTiming, type EventTiming } from './event-timing.js';
 import { createFirstAnswerWatch, type FirstAnswerWatch } from './first-answer.js';
@@ -124,6 +124,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   const watchStart = () => createStartWatch(plan, host, now, isRealTime, run.scenario.trials !== undefined);
   let starts = watchStart();
   const wire = createWireWatch();
+  const captureReply = createReplyCapture();
   const tracksWork = tracksBackgroundWork(run.scenario);
   const work = createWorkTracker(now);
   const { quiet, settle, patience = settle } = run.scenario.limits;
@@ -303,6 +304,8 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
       if (run.scenario.trials && !hasArrived) wire.observe(message);
+      const reply = hasArrived ? undefined : captureReply(message);
+      if (reply !== undefined) run.record({ v: 'run', k: 'member-reply', body: JSON.stringify(reply) });
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
       if (captured !== undefined) host.addCapturedEvent?.(captured.member, JSON.stringify(captured.event));
     },

@@ -4,6 +4,7 @@ import { inspect } from 'node:util';
 import { ERROR_CODES } from '../../../history/error-codes.js';
 import {
   ASKED_MEMBER,
+  type AskedMember,
   PAUSE_AFTER_EXCEPTION_MS,
   THROWN,
   TIMED_OUT,
@@ -88,6 +89,12 @@ export interface AdapterRoute {
   asks(member: AdapterMember | string): void;
 }
 
+/** The route as the built-in adapter of declared requests sees it. */
+export interface BrokerRoute extends AdapterRoute {
+  /** States that a broker chooses the member. `inbox` is the subject on which the reply has arrived. */
+  asksBroker?(inbox?: string): void;
+}
+
 const NAMED_ERRORS = new Map<unknown, number>([
   ['failed', ERROR_CODES.temporarilyUnavailable.code],
   ['unknown', ERROR_CODES.crash.code],
@@ -167,7 +174,7 @@ export function createRequestHandler(
 ) {
   let connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
-  const asked = new Map<string, string>();
+  const asked = new Map<string, AskedMember>();
   const served = new Set<string>();
   const onMistake = (text: string) => notify({ adapter: 'mistake', text });
   const close = (opening: Promise<unknown>) =>
@@ -195,7 +202,11 @@ export function createRequestHandler(
       { do: type, ops: request.txn },
       Object.hasOwn(readOnly, type) ? readOnly[type] : undefined,
     );
-    const route: AdapterRoute = { client, asks: (other) => void asked.set(client, nameMember(other, cluster)) };
+    const route: BrokerRoute = {
+      client,
+      asks: (other) => void asked.set(client, nameMember(other, cluster)),
+      asksBroker: (inbox) => void asked.set(client, { inbox }),
+    };
     if (!connections.has(client)) asked.set(client, member.name);
     const withRoute = (reply: Fields) =>
       asked.get(client) === member.name ? reply : { ...reply, [ASKED_MEMBER]: asked.get(client) };

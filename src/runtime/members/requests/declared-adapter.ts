@@ -4,7 +4,14 @@ import { isRefusedResult } from '../../../../checkers/analysis/classify-reply.js
 import { findReportedError, listErrorsIn } from '../../../history/error-table.js';
 import { GIVEN_CLIENT, userOfArguments } from '../../../history/event.js';
 import { unwrapResult } from '../../../history/references.js';
-import type { Adapter, AdapterCluster, AdapterMember, AdapterRequest, AdapterRoute } from '../adapter/adapter.js';
+import type {
+  Adapter,
+  AdapterCluster,
+  AdapterMember,
+  AdapterRequest,
+  AdapterRoute,
+  BrokerRoute,
+} from '../adapter/adapter.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { DeclaredRequest, RequestConventions } from '../api/requests.js';
 import { sendWithRetries } from './attempts.js';
@@ -28,8 +35,8 @@ interface Connection {
   /** What the user's adapter has opened. */
   userConnection: unknown;
   /**
-   * Whether the latest request went to a member of another group, so that `route.asks` has announced that member
-   * instead of this one.
+   * Whether the latest request went to a broker or to a member of another group, so that the route has announced that
+   * instead of this member.
    */
   isDiverted?: boolean;
 }
@@ -49,7 +56,7 @@ export function createDeclaredAdapter(
   { requests, sessions, timeoutMs, conventions, notify }: DeclaredAdapterOptions,
   userAdapter?: Adapter,
 ): Adapter<Connection> {
-  async function send(connection: Connection, request: AdapterRequest, cluster: AdapterCluster, route: AdapterRoute) {
+  async function send(connection: Connection, request: AdapterRequest, cluster: AdapterCluster, route: BrokerRoute) {
     const { client } = route;
     const declared = requests[request.type];
     const { method, envelope } = declared;
@@ -69,12 +76,17 @@ export function createDeclaredAdapter(
       filledKeys,
     };
     const built = buildDeclaredRequest(declared, request, scope);
-    connection.isDiverted = method !== undefined && server !== connection.member;
-    if (connection.isDiverted) route.asks(server);
+    connection.isDiverted = server !== connection.member;
+    if (connection.isDiverted && method !== undefined) route.asks(server);
 
     async function sendOnNats(signal: AbortSignal) {
       const url = port ? `nats://${host}:${port}` : server.url!;
-      const result = toNatsResult(await sendNatsRequest(connection.brokers, url, built, signal), envelope);
+      // Without a group, the member is itself the broker.
+      const isBrokered = server !== connection.member;
+      if (isBrokered) route.asksBroker?.();
+      const reply = await sendNatsRequest(connection.brokers, url, built, signal);
+      if (isBrokered) route.asksBroker?.(reply.inbox);
+      const result = toNatsResult(reply, envelope);
       remember(route, request, unwrapResult(result));
       return result;
     }

@@ -28,7 +28,7 @@ export async function sendNatsRequest(
   url: string,
   { target, headers: fields, payload }: BuiltRequest,
   signal: AbortSignal,
-): Promise<ReceivedNatsReply> {
+): Promise<ReceivedNatsReply & { inbox: string }> {
   const { headers: createHeaders, ErrorCode } = await import('nats');
   let connection = connections.get(url);
   if (connection === undefined || connection.isClosed())
@@ -48,5 +48,10 @@ export async function sendNatsRequest(
     throw error.code === ErrorCode.Timeout ? new Error('the connection to NATS was closed') : error;
   });
   const read = (name: string) => reply.headers?.get(name) ?? '';
-  return { text: reply.string(), errorCode: read('Nats-Service-Error-Code'), errorText: read('Nats-Service-Error') };
+  return {
+    inbox: reply.subject,
+    text: reply.string(),
+    errorCode: read('Nats-Service-Error-Code'),
+    errorText: read('Nats-Service-Error'),
+  };
 }
