@@ -103,7 +103,8 @@ function checkLocks(history: History, spec: MutualExclusionSpec): Findings {
   checkPhysicalOverlaps(state, reader.sections, state.overlaps);
   checkTokens(state, spec);
   const why = whySectionsAreHidden(history, spec, state.reporting, silent);
-  if (why !== undefined) state.lacksEvent(Object.keys(mutualExclusion.rules), spec.enter, why);
+  const rules = Object.keys(mutualExclusion.rules).filter((rule) => rule !== 'token' || spec.token !== undefined);
+  if (why !== undefined) state.lacksEvent(rules, spec.enter, why);
   noteUnusedSettings(state, spec, reader.sections);
   const outstanding = checkStuck(state);
   const { contended } = state;

@@ -26,6 +26,8 @@ export interface Lease extends CriticalSection {
 const WAKE_UP_TIME = 50e6;
 /** In real time, a node's event may be recorded this much later than it was reported. */
 const MAX_RECORDING_DELAY = 100e6;
+/** Without faults, a member learns of its lease this soon after it was granted. */
+const MAX_GRANT_DELAY = 100e6;
 
 /** Returns how long a lease lasts after the event `enter`. It runs out sooner on a clock that is fast. */
 export function durationAfter(history: History, { lease }: MutualExclusionSpec, enter: number): number {
@@ -35,6 +37,16 @@ export function durationAfter(history: History, { lease }: MutualExclusionSpec, 
     .filter(({ begin, end }) => end > enter && history.time[begin] < history.time[enter] + duration)
     .map(({ options }) => Number(Object(options.skew).drift ?? 0));
   return duration / (1 + Math.max(0, ...drifts));
+}
+
+/** Whether a lease had run out by the event `row`, whatever its holder's clock showed and however late the event was recorded. */
+export function hadCertainlyExpired(history: History, { node, renewed }: Lease, row: number): boolean {
+  const { time, header } = history;
+  if (skewsOf(history).has(node)) return false;
+  const earliest =
+    memberEvidenceOf(history)?.events.get(row)?.notBefore ??
+    time[row] - (header.host === 'nats' ? MAX_RECORDING_DELAY : 0);
+  return earliest > time[renewed] + (parseDuration(header.spec.mutualExclusion!.lease) ?? Infinity);
 }
 
 const skewsOf = oncePerHistory((history) =>
@@ -79,28 +91,36 @@ export function endOf(history: History, { left, abandoned, process }: Lease, exp
  * then had no chance to leave in time. A lease with a duration must also have been old enough to expire.
  */
 export function wasPausedPastLease(history: History, overlap: LeaseOverlap): boolean {
-  const { first, second, renewed, expiry } = overlap;
+  const { first, second, expiry } = overlap;
   const now = history.time[second.entered];
   const grace = WAKE_UP_TIME + (history.header.host === 'nats' ? MAX_RECORDING_DELAY : 0);
   const pauses = (pausesOf(history).get(first.node) ?? []).toSorted((a, b) => a.from - b.from);
   // One pause may follow another before the node has woken up.
   const awake = pauses.reduce((at, { from, until }) => (from <= at ? Math.max(at, until + grace) : at), now);
   if (awake === now || Math.min(endOf(history, first, expiry), history.time.at(-1)!) > awake) return false;
-  return expiry === Infinity || mayHaveBegunBy(history, renewed, now - (expiry - history.time[renewed]));
+  return expiry === Infinity || mayHaveEndedAtGrantor(history, overlap);
+}
+
+/** Whether the lease had run out when the next holder entered, if it is counted from its grant and not from `enter`. */
+export function mayHaveEndedAtGrantor(history: History, { second, renewed, expiry }: LeaseOverlap): boolean {
+  return mayHaveBegunBy(history, renewed, history.time[second.entered] - (expiry - history.time[renewed]));
 }
 
 /**
- * A lease begins before its holder learns of it, but not before the holder's request or the grant was sent. If the history
- * has no such messages, the holder's previous event is the only bound.
+ * A lease begins before its holder learns of it, but not before the holder's request or the grant was sent. A history
+ * lacks those messages of a member, so they are taken to be prompt unless a fault may have delayed them.
  */
 function mayHaveBegunBy(history: History, enter: number, deadline: number): boolean {
   const { process, processes, participants, kind, ref, time, to, header } = history;
   const [send, deliver] = ['send', 'deliver'].map((k) => history.kindOf('relay', k));
-  const isMember = memberEvidenceOf(history) !== undefined;
+  if (memberEvidenceOf(history) !== undefined)
+    return (
+      time[enter] - deadline <= MAX_GRANT_DELAY ||
+      faultInstancesOf(history).some(({ begin, end }) => begin < enter && !(time[end] < deadline))
+    );
   let [hasRequest, hasGrant] = [false, false];
   for (let row = enter - 1; row >= 0 && time[row] > deadline; row--) {
     if (process[row] !== process[enter]) continue;
-    if (isMember) return false;
     if (kind[row] === send) hasRequest ||= !header.clients.includes(participants[to[row]]);
     else if (kind[row] === deliver && !hasGrant && processes[process[ref[row]]]?.role !== 'client') {
       if (time[ref[row]] <= deadline) return true;

@@ -13,8 +13,10 @@ import { whyNoFinalState } from '../core/preconditions.js';
 import {
   durationAfter,
   endOf,
+  hadCertainlyExpired,
   type Lease,
   type LeaseOverlap,
+  mayHaveEndedAtGrantor,
   wasPausedPastLease,
   whyTimesAreUncertain,
 } from './lease-terms.js';
@@ -134,8 +136,11 @@ function explainLeaseOverlap(history: History, overlap: LeaseOverlap): Diagnosis
   if (expiry === Infinity || history.time[first.left!] <= expiry) return explainOverlap(history, overlap);
   const [a, b] = [first, second].map(({ process }) => formatIncarnation(history, process));
   const { enter, lease } = history.header.spec.mutualExclusion!;
+  const hint = mayHaveEndedAtGrantor(history, overlap)
+    ? ' If the holder counts its lease from its request, let it report "leave" when that runs out.'
+    : '';
   return [
-    `${b} entered the critical section${formatLock(second)} ${formatMs(expiry - history.time[second.entered])} before ${a}'s lease ended. A lease lasts ${lease} from its holder's latest "${enter}", unless the holder leaves earlier.`,
+    `${b} entered the critical section${formatLock(second)} ${formatMs(expiry - history.time[second.entered])} before ${a}'s lease ended. A lease lasts ${lease} from its holder's latest "${enter}", unless the holder leaves earlier.${hint}`,
     step(renewed === first.entered ? `${a} enters` : `${a} renews its lease`, renewed),
     step(`${b} enters while ${a} is still inside`, second.entered),
   ];
@@ -161,13 +166,21 @@ function checkGuardedWork(state: State, row: number): void {
   // An answer needs the lock at some time since its request.
   const since = isAnswer ? history.ref[row] : row;
   const held = own.filter(({ left = Infinity, process }) => left > since && isAlive(history, process, since));
-  if (held.some(({ replaced = Infinity }) => replaced > since) || (isAnswer && mayHaveEntered(history, row))) return;
+  const isValid = (lease: Lease) => (lease.replaced ?? Infinity) > since && !hadCertainlyExpired(history, lease, since);
+  if (held.some(isValid) || (isAnswer && mayHaveEntered(history, row))) return;
   const stale = held.at(-1);
   if (stale !== undefined && !isAnswer && type !== undefined && tokenAt(history, row) !== undefined)
-    return state.qualify(`a replaced holder sent ${type} with its token, which the receiver is assumed to reject`);
-  if (stale !== undefined && mayHavePreceded(history, row, stale.replaced!))
+    return state.qualify(`a former holder sent ${type} with its token, which the receiver is assumed to reject`);
+  if (
+    stale?.replaced !== undefined &&
+    !hadCertainlyExpired(history, stale, since) &&
+    mayHavePreceded(history, row, stale.replaced)
+  )
     return state.unjudged('outside', 'ambiguous', `event ${row} of ${node} may have been recorded late`);
-  state.lazyViolation('outside', () => explainLateWork(history, row, stale ?? own.at(-1)));
+  // A lease goes on changing, so the explanation needs it as it is now.
+  const latest = stale ?? own.at(-1);
+  const lease = latest && { ...latest };
+  state.lazyViolation('outside', () => explainLateWork(history, row, lease));
 }
 
 /** A member that is paused, or slow to print, may report its work only after the next holder has entered. */
@@ -181,16 +194,23 @@ function explainLateWork(history: History, row: number, lease: Lease | undefined
   const type: string | undefined = history.types[history.type[row]];
   const kind = `"${history.kinds[history.kind[row]].k}"`;
   const [did, does] = type === undefined ? [`reported ${kind}`, `reports ${kind}`] : [`sent ${type}`, `sends ${type}`];
-  if (lease?.replaced === undefined || lease.left !== undefined)
+  if (lease === undefined || lease.left !== undefined || !isAlive(history, lease.process, row))
     return [
       `${name} ${did} outside the critical section.`,
       step(`${name} leaves the critical section`, lease?.left),
       step(`${name} ${does}`, row),
     ];
+  const entry = step(`${name} ${lease.renewed === lease.entered ? 'enters' : 'renews its lease'}`, lease.renewed);
+  if (lease.replaced === undefined)
+    return [
+      `${name} ${did} ${formatMs(history.time[row] - history.time[lease.renewed])} after it last entered, but a lease lasts only ${history.header.spec.mutualExclusion!.lease}.`,
+      entry,
+      step(`${name} ${does}`, row),
+    ];
   const next = formatIncarnation(history, history.process[lease.replaced]);
   return [
     `${name} ${did} after ${next} had taken over the critical section${formatLock(lease)}.`,
-    step(`${name} ${lease.renewed === lease.entered ? 'enters' : 'renews its lease'}`, lease.renewed),
+    entry,
     step(`${next} enters`, lease.replaced),
     step(`${name} ${does}`, row),
   ];

@@ -24,7 +24,7 @@ export type SnapshotNode = ReturnType<typeof createNodes>[number];
  * Returns the nodes that may have consumed a marker. A marker that is still in an inbox closes no channel, but only a node
  * that reports `recv` shows that it has left one there.
  */
-function findMarkerConsumers(history: History, { marker }: SnapshotSpec): Set<string> {
+function findMarkerConsumers(history: History, { marker = '' }: SnapshotSpec): Set<string> {
   const { delivery, count } = possibleConsumptionOf(history);
   const type = history.typeOf(marker);
   const markers = delivery.subarray(0, count).filter((row) => history.type[history.ref[row]] === type);
@@ -39,10 +39,11 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
   const { exact } = consumptionOf(history);
   // The processes of members follow those of their adapters, which consume no transfer.
   const adapters = memberEvidenceOf(history)?.recorded.processes.length ?? 0;
-  const omittingRecord = nodesOmittingEvent(history, spec.record, { sent: [spec.marker] });
-  const omittingChannel = nodesOmittingEvent(history, spec.channel, { sent: [spec.marker], received: [spec.marker] });
+  const { marker = '' } = spec;
+  const omittingRecord = nodesOmittingEvent(history, spec.record, { sent: [marker] });
+  const omittingChannel = nodesOmittingEvent(history, spec.channel, { sent: [marker], received: [marker] });
   const consumers = omittingChannel.size === 0 ? undefined : findMarkerConsumers(history, spec);
-  const omittingJoin = nodesOmittingEvent(history, spec.join, { sent: [spec.marker, transit.message] });
+  const omittingJoin = nodesOmittingEvent(history, spec.join, { sent: [marker, transit.message] });
   return nodes.map((name, at) => ({
     name,
     /** The node's index in the header's list of nodes. */
@@ -231,7 +232,7 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
     },
     counts: { snapshots: 0, records: 0, markers: 0, transfers: 0, crossed: 0, told: 0 },
     transfer: history.typeOf(transit.message),
-    marker: history.typeOf(spec.marker),
+    marker: history.typeOf(spec.marker ?? ''),
     begin: history.typeOf(spec.begin),
     collect: history.typeOf(spec.collect ?? ''),
     error: history.typeOf('error'),

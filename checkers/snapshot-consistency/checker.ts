@@ -101,7 +101,7 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
     [RULES_NEEDING_CHANNELS, spec.channel, namesOf(({ omitsChannels }) => omitsChannels)],
     [RULES_NEEDING_JOINS, spec.join, spec.join === undefined ? '' : namesOf(({ omitsJoin }) => omitsJoin)],
   ] as const)
-    if (names !== '') findings.lacksEvent(rules, event, `${names} never reported the local event "${event}"`);
+    if (names !== '') findings.lacksEvent(rules, event!, `${names} never reported the local event "${event}"`);
   if (counts.snapshots === 0) findings.miss({ why: 'no snapshot was completed', settings: BUSY_CHANNELS });
   else if (counts.crossed === 0) noteEmptyChannels(findings);
   return findings.done({ ...counts });

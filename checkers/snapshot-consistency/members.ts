@@ -23,15 +23,15 @@ export function checkMemberSnapshots(history: History, checkSteps: () => Finding
   // If no snapshot has begun, the members had nothing to report.
   const hasBegun =
     ending.some((one, i) => one !== ENDED_FAIL && isSnapshotRequest(history, i)) ||
-    history.types.includes(spec!.marker);
-  if (returned.length + reported.length === 0 && hasBegun) return checkSteps();
+    history.types.includes(spec!.marker ?? '');
+  if (returned.length + reported.length === 0 && hasBegun && spec!.record !== undefined) return checkSteps();
   const totals = checkShownTotals(history, returned.length > 0 ? returned : reported);
   const states = reported.flatMap((snapshot) => snapshot.states);
   const hasSteps =
     states.length > 0 &&
     reported.every(({ channels }) => channels.every(({ row }) => isPlainChannel(history, row))) &&
     states.every(({ name, place, member }) => name !== '' && place === member) &&
-    [spec!.marker, transit!.message].every((type) => receivedTypesOf(history).has(history.types.indexOf(type)));
+    [spec!.marker ?? '', transit!.message].every((type) => receivedTypesOf(history).has(history.types.indexOf(type)));
   const hasWrongTotal = totals.violations.length > 0;
   if (!hasSteps || (returned.length > 0 && hasWrongTotal)) return totals;
   if (!states.some(({ row }) => isPrintedEvent(history, row))) return checkSteps();

@@ -52,7 +52,7 @@ export const snapshotNamesOf = oncePerHistory((history): SnapshotNames => {
 
 /** Returns the send events of all markers. */
 export function listMarkers(history: History): Int32Array {
-  const type = history.typeOf(history.header.spec.snapshots!.marker);
+  const type = history.typeOf(history.header.spec.snapshots!.marker ?? '');
   return rowsOfKind(history, 'relay', 'send').filter((row) => type >= 0 && history.type[row] === type);
 }
 

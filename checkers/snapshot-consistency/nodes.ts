@@ -2,6 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import type { Findings } from '../core/checker.js';
+import { createFindings } from '../core/findings.js';
 import type { UnknownReason } from '../core/verdict.js';
 import { listMarkers, snapshotNamesOf } from './names.js';
 import { readReportedSnapshots, readReturnedSnapshots } from './shown-snapshots.js';
@@ -17,10 +18,12 @@ const LACK_OF_EVIDENCE: readonly UnknownReason[] = ['ambiguous', 'bad-evidence']
  */
 export function checkNodeSnapshots(history: History, checkSteps: () => Findings): Findings {
   const returned = readReturnedSnapshots(history);
+  const { record, channel = '' } = history.header.spec.snapshots!;
   if (returned.length > 0) return checkShownTotals(history, returned);
+  if (record === undefined) return explainMissingReply(history);
   const checkTotals = () => checkShownTotals(history, readReportedSnapshots(history));
   // Without any channel event, a wrong total may only mean that the nodes do not report them.
-  if (history.kindOf('node', history.header.spec.snapshots!.channel) < 0) return checkSteps();
+  if (history.kindOf('node', channel) < 0) return checkSteps();
   if (!showsSteps(history)) return checkTotals();
   const steps = checkSteps();
   const { violations, unjudged = [] } = steps;
@@ -33,16 +36,25 @@ export function checkNodeSnapshots(history: History, checkSteps: () => Findings)
   return totals.violations.length > 0 || !totals.unjudged?.length ? totals : steps;
 }
 
+function explainMissingReply(history: History): Findings {
+  const findings = createFindings(history);
+  const { begin } = history.header.spec.snapshots!;
+  const why = `no reply to "${begin}" had "balances" and "channels", and the section "snapshots" names no events`;
+  findings.unjudged('total', 'vacuous', why);
+  return findings.done({ snapshots: 0 });
+}
+
 function showsSteps(history: History): boolean {
   const { snapshots, tolerates } = history.header.spec;
   // The algorithm needs reliable FIFO channels, so a system that does without them has steps of its own.
-  if (tolerates.loss || tolerates.reordering || snapshotNamesOf(history).isAmbiguous) return false;
+  if (snapshots!.marker === undefined || tolerates.loss || tolerates.reordering) return false;
   const [records, channels] = [snapshots!.record, snapshots!.channel].map((kind) => rowsOfKind(history, 'node', kind));
   const markers = new Set(listMarkers(history));
   const arrived = new Set(rowsOfKind(history, 'relay', 'deliver').map((row) => history.ref[row]));
   const isOwn = (row: number, field: string) =>
     [undefined, nodeAt(history, row)].includes(history.body(row)[field] as string);
   return (
+    !snapshotNamesOf(history).isAmbiguous &&
     channels.length === [...markers].filter((row) => arrived.has(row)).length &&
     records.every((row) => isOwn(row, 'account')) &&
     channels.every((row) => isOwn(row, 'to') && 'from' in history.body(row))

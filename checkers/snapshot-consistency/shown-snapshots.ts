@@ -83,7 +83,7 @@ export function addUp(value: unknown): number {
 }
 
 export function readReportedSnapshots(history: History): ShownSnapshot[] {
-  const { record, channel } = history.header.spec.snapshots!;
+  const { record = '', channel = '' } = history.header.spec.snapshots!;
   const ofNodes = (kind: string) =>
     Array.from(rowsOfKind(history, 'node', kind), (row) => ({
       row,

@@ -148,7 +148,7 @@ function findDoubt(history: History, snapshot: ShownSnapshot, all: readonly Show
     countChannels(snapshot) < nodes.length * (nodes.length - 1)
   )
     return `lacks ${-excess}, but unlike others it has no line for some channels. They were never closed, or the pattern misses their lines`;
-  const missed = excess < 0 && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel) : undefined;
+  const missed = excess < 0 && !isReturned && !isOfNodes ? findNearMiss(history, spec.snapshots!.channel!) : undefined;
   return (
     missed &&
     `lacks ${-excess}, but the pattern for its channels never matched. Let it match "${missed}", if that line shows one`

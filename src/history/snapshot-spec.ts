@@ -1,18 +1,19 @@
 /**
- * Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run.
+ * Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run. A
+ * user's system may omit that field, and `transfers`.
  */
 export interface SnapshotSpec {
   /** The client request that makes its receiver start a snapshot: `{snapshot}`. */
   begin: string;
-  /** The marker message between nodes: `{snapshot}`. */
-  marker: string;
-  /** Local event: the node recorded its state: `{snapshot, balance}`. */
-  record: string;
+  /** The marker message between nodes: `{snapshot}`. Without it, only totals are checked. */
+  marker?: string;
+  /** Local event: the node recorded its state: `{snapshot, balance}`. Absent if the reply to `begin` has the snapshot. */
+  record?: string;
   /**
    * Local event: the node finished recording the channel from `from`: `{snapshot, from, amount, transfers: [tx, ...]}`.
    * The transfers are in order of arrival.
    */
-  channel: string;
+  channel?: string;
   /** The operation that returns one node's part: `{snapshot, account, balance, channels: [{from, amount}, ...]}`. */
   collect?: string;
   /** Local event: the node joined the system. If absent, every node takes part from its start. */

@@ -194,7 +194,7 @@ function buildHistory(
     if (receipt.isToken && receipt.amount !== -1)
       reportError('a marker must be printed as SnapshotToken -1', line!.line);
     model.receive(node, receipt.from, receipt.isToken ? 'token' : receipt.amount);
-    const message = receipt.isToken ? spec.snapshots!.marker : spec.transit!.message;
+    const message = receipt.isToken ? spec.snapshots!.marker! : spec.transit!.message;
     const fields = receipt.isToken ? { message } : { message, amount: receipt.amount };
     emitOperation(request, { from: nodeName(receipt.from), ...fields }, line!.line);
   }

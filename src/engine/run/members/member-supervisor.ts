@@ -124,6 +124,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   const watchStart = () => createStartWatch(plan, host, now, isRealTime, run.scenario.trials !== undefined);
   let starts = watchStart();
   const wire = createWireWatch();
+  const hasNatsRequests = Object.values(plan.requests ?? {}).some(({ method }) => method === undefined);
   const captureReply = createReplyCapture();
   const tracksWork = tracksBackgroundWork(run.scenario);
   const work = createWorkTracker(now);
@@ -304,7 +305,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       if (tracksWork) work.observe(message, hasArrived);
       if (tracksWork && !hasArrived) starts.observe(message);
       if (run.scenario.trials && !hasArrived) wire.observe(message);
-      const reply = hasArrived ? undefined : captureReply(message);
+      const reply = hasNatsRequests && !hasArrived ? captureReply(message) : undefined;
       if (reply !== undefined) run.record({ v: 'run', k: 'member-reply', body: JSON.stringify(reply) });
       const captured = captureMessage(run.header.spec.delivery ?? {}, message, hasArrived);
       if (captured !== undefined) host.addCapturedEvent?.(captured.member, JSON.stringify(captured.event));

@@ -90,6 +90,13 @@ export function linkSections(
       message: 'money in transit needs one account per node',
       expected: 'accounts: {perNode: BALANCE}',
     });
+  const { record, channel } = document.snapshots ?? {};
+  if ((record === undefined) !== (channel === undefined))
+    source.report({
+      path: ['snapshots'],
+      message: `"${record === undefined ? 'record' : 'channel'}" is missing`,
+      expected: 'both events, or neither if the reply to "begin" has the snapshot as {balances, channels}',
+    });
   linkDelivery(source, document, spec);
   if (document.mutualExclusion !== undefined) linkMutualExclusion(source, document.mutualExclusion, spec);
 }
