@@ -118,6 +118,7 @@ function mayHaveBegunBy(history: History, enter: number, deadline: number): bool
       time[enter] - deadline <= MAX_GRANT_DELAY ||
       faultInstancesOf(history).some(({ begin, end }) => begin < enter && !(time[end] < deadline))
     );
+  if (deadline < 0) return false;
   let [hasRequest, hasGrant] = [false, false];
   for (let row = enter - 1; row >= 0 && time[row] > deadline; row--) {
     if (process[row] !== process[enter]) continue;
