@@ -25,6 +25,7 @@ import { benchSimulatingGo } from './simulating-go.js';
 import { benchSimulatingPrograms } from './simulating-programs.js';
 import { benchSimulatingServers } from './simulating-servers.js';
 import { benchSnapshots } from './snapshots.js';
+import { benchStores } from './stores.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 import { rerunAsSubreaper } from './tree-cpu.js';
 import { benchWaiting, type WaitingOptions } from './waiting.js';
@@ -63,6 +64,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   'simulating-programs': benchSimulatingPrograms,
   'simulating-servers': benchSimulatingServers,
   snapshots: ({ beside }) => benchSnapshots(1_000_000, beside),
+  stores: ({ only }) => benchStores(only),
   transactions: benchTransactions,
   waiting: benchWaiting,
 };
@@ -84,6 +86,7 @@ For sharded, --only selects loads: within, 20%, 80%, reads
 For shrinking, --only names bugs of bench/finding/bugs.json
 For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
 For simulating-servers, --only selects databases: etcd, redis, nats, postgresql
+For stores, --only selects a format (touchstone, renamed, jepsen) and a load, such as many-keys or short-processes
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 For waiting, --only selects commands by their beginning, such as check, run, conform or test (npm ci && npm test in a fresh clone)
 Examples:
@@ -112,7 +115,7 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all but real-bugs)`)
   .option(
     '--only <keywords...>',
-    'comparing, finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, transactions, waiting: select rows by keyword',
+    'comparing, finding, linearizability, outputs, real-bugs, searching, services, sharded, shrinking, simulating-go, simulating-programs, simulating-servers, stores, transactions, waiting: select rows by keyword',
   )
   .option(
     '--beside <folder>',

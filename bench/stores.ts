@@ -4,8 +4,8 @@ import type { History } from '../src/history/history.js';
 import { readJepsen } from '../src/history/import/jepsen/read.js';
 import { createLogSource } from '../src/history/import/source.js';
 import { parseHistory } from '../src/history/io/read.js';
-import { CLIENT_GUARANTEES } from '../test/support/checkers/store-histories.js';
 import { generateStoreLog, type StoreLoad } from '../test/generators/store-log.js';
+import { CLIENT_GUARANTEES } from '../test/support/checkers/store-histories.js';
 import { measureSeconds } from './parse-lines.js';
 
 const ROUNDS = 3;
@@ -23,7 +23,7 @@ const LOADS: Readonly<Record<string, Omit<StoreLoad, 'operations' | 'format'>>> 
 
 /** Times the four session guarantees and causal order together, on correct logs of a store with unique values. */
 export async function benchStores(only: readonly string[] = []): Promise<void> {
-  for (const format of ['touchstone', 'jepsen'] as const) {
+  for (const format of ['touchstone', 'renamed', 'jepsen'] as const) {
     for (const [name, load] of Object.entries(LOADS)) {
       if (!only.every((word) => word === format || word === name)) continue;
       const [small, large] = [SMALL, LARGE].map((operations) => measure({ ...load, format, operations }));

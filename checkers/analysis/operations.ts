@@ -2,6 +2,7 @@ import { GIVEN_CLIENT, harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
+import { inOwnWords } from '../../src/history/meaning.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
@@ -66,7 +67,7 @@ function readOperations(history: History) {
     end: end.subarray(0, count),
     ending: ending.subarray(0, count),
     /** The participant id of the node that the request went to, or -1 if the invocation does not name one. */
-    at: readTargetNodes(history, invoke),
+    at: readTargetNodes(inOwnWords(history), invoke),
     /**
      * 1 if the transaction was requested before. The reply may then repeat the original result: it is not a read of the
      * current state, and the write may have happened much earlier.

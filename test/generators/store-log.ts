@@ -2,7 +2,8 @@ import { minimalHeader } from '../../src/history/io/hand-written.js';
 import { integerIn, keyedRandom, randomSequence } from '../../src/runtime/node-api/random.js';
 
 export interface StoreLoad {
-  format: 'touchstone' | 'jepsen';
+  /** `renamed` is Touchstone's format with the user's own names for operations and fields. */
+  format: 'touchstone' | 'renamed' | 'jepsen';
   operations: number;
   clients: number;
   keys: number;
@@ -16,6 +17,13 @@ export interface StoreLoad {
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
+const OWN_NAMES = { read: 'fetch', write: 'save', delete: 'drop' };
+const MEANINGS = {
+  operations: Object.fromEntries(
+    Object.entries(OWN_NAMES).map(([means, name]) => [name, { means, rename: { value: 'content' } }]),
+  ),
+};
+
 interface Request {
   f: 'read' | 'write' | 'delete';
   key: number;
@@ -26,23 +34,38 @@ interface Request {
  * Simulates a causally consistent store. Each client stays with one replica, which applies its own writes at once, and those
  * of the others late, in the order in which they were made. The replicas therefore order concurrent writes differently.
  */
-export function generateStoreLog({ format, operations, clients, keys, lag, timeoutRate = 0, deleteRate = 0 }: StoreLoad): Buffer {
+export function generateStoreLog({
+  format,
+  operations,
+  clients,
+  keys,
+  lag,
+  timeoutRate = 0,
+  deleteRate = 0,
+}: StoreLoad): Buffer {
   const random = randomSequence(keyedRandom(1, 'store', 'log'));
   const replicas = NODES.map(() => new Map<number, number | null>());
   const writes: (Request & { origin: number })[] = [];
   const pending: (Request | undefined)[] = [];
   const lives = Array.from({ length: clients }, () => 1);
   const names = lives.map((_, client) => `c${client + 1}`);
-  const lines = format === 'jepsen' ? [] : [JSON.stringify({ ...minimalHeader(), nodes: NODES, clients: names })];
+  const header = minimalHeader();
+  const isRenamed = format === 'renamed';
+  if (isRenamed) header.spec.meanings = MEANINGS;
+  const lines = format === 'jepsen' ? [] : [JSON.stringify({ ...header, nodes: NODES, clients: names })];
 
   function record(client: number, type: string, { f, key, value }: Request): void {
     if (format === 'jepsen') {
       const process = client + clients * (lives[client] - 1);
-      lines.push(`{:index ${lines.length}, :type :${type}, :process ${process}, :f :${f}, :value [${key} ${value ?? 'nil'}]}`);
+      lines.push(
+        `{:index ${lines.length}, :type :${type}, :process ${process}, :f :${f}, :value [${key} ${value ?? 'nil'}]}`,
+      );
       return;
     }
-    const request = { do: f, at: NODES[client % NODES.length], key: `k${key}`, ...(f === 'write' && { value }) };
-    const body = type === 'invoke' ? request : f === 'read' ? { value } : {};
+    const data = isRenamed ? { content: value } : { value };
+    const name = isRenamed ? OWN_NAMES[f] : f;
+    const request = { do: name, at: NODES[client % NODES.length], key: `k${key}`, ...(f === 'write' && data) };
+    const body = type === 'invoke' ? request : f === 'read' ? data : {};
     lines.push(JSON.stringify({ v: 'client', k: type, node: names[client], life: lives[client], body }));
   }
 
@@ -50,7 +73,8 @@ export function generateStoreLog({ format, operations, clients, keys, lag, timeo
     replicas[origin].set(request.key, request.value);
     const arriving = writes[writes.push({ ...request, origin }) - 1 - lag];
     if (arriving === undefined) return;
-    for (const [node, replica] of replicas.entries()) if (node !== arriving.origin) replica.set(arriving.key, arriving.value);
+    for (const [node, replica] of replicas.entries())
+      if (node !== arriving.origin) replica.set(arriving.key, arriving.value);
   }
 
   for (let invoked = 0, completed = 0; completed < operations; ) {

@@ -7,7 +7,6 @@
 import type { History } from '../../../src/history/history.js';
 import { type ObjectLog, objectLogOf } from '../../../src/history/object-log.js';
 import { isConvertedLog, transactionsOf } from '../../../src/history/transactions/from-history.js';
-import { hasTxnOperations } from '../../../src/history/transactions/from-txn-operations.js';
 import { describeAmbiguousInitialValue } from '../../../src/history/transactions/preloaded.js';
 import { importedWorkloadLogOf } from '../../../src/history/workload-log.js';
 import { getOrCreate } from '../../../src/support/collections.js';
@@ -75,18 +74,14 @@ const objectAnalysesOf = oncePerHistory(() => new Map<ObjectLog, StoreAnalysis>(
 const analysisOf = oncePerHistory((history): StoreAnalysis | { unsupported: string } => {
   const workload = importedWorkloadLogOf(history);
   if (workload?.kind === 'set') return analyze(history, convertSetLog(history, workload));
-  const isImported = isConvertedLog(history);
-  const transactions = isImported || hasTxnOperations(history) ? transactionsOf(history) : undefined;
-  if (transactions !== undefined && !('unsupported' in transactions)) {
-    // A recorded run may mix transactions with other operations, which only its own reader sees.
-    if (isImported || transactions.model === 'versioned')
-      return analyze(history, convertTransactionLog(transactions), transactions.assumedInitialValue);
-  } else if (isImported)
+  const log = isConvertedLog(history) ? 'transactions' : readRecordedStore(history);
+  if (log !== 'transactions') return 'unsupported' in log ? log : analyze(history, log);
+  const transactions = transactionsOf(history);
+  if ('unsupported' in transactions)
     return {
-      unsupported: `this check requires registers, maps, sets or transactions, but ${transactions!.unsupported}`,
+      unsupported: `this check requires registers, maps, sets or transactions, but ${transactions.unsupported}`,
     };
-  const log = readRecordedStore(history);
-  return 'unsupported' in log ? log : analyze(history, log);
+  return analyze(history, convertTransactionLog(transactions), transactions.assumedInitialValue);
 });
 
 function analyze(history: History, log: StoreLog, assumedInitialValue?: string) {

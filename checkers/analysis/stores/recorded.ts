@@ -25,13 +25,17 @@ export function isStoreOperation(name: string): boolean {
 
 /**
  * Reads the operations on a store from a history in Touchstone's own format. An update that is not understood might
- * explain any result, so nothing is checked then. The harness's reads belong to no session, and are left out.
+ * explain any result, so nothing is checked then. The harness's reads belong to no session, and are left out. Returns
+ * `transactions` if their writes report versions, which only `transactionsOf` understands.
  */
-export function readRecordedStore(history: History): StoreLog | { unsupported: string } {
+export function readRecordedStore(history: History): StoreLog | { unsupported: string } | 'transactions' {
   const { count, byEnd, session, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
   const writer = createAccessWriter();
-  const order = [...byEnd];
-  for (let operation = 0; operation < count; operation++) if (end[operation] < 0) order.push(operation);
+  const order = new Int32Array(count);
+  order.set(byEnd);
+  for (let operation = 0, next = byEnd.length; next < count; operation++)
+    if (end[operation] < 0) order[next++] = operation;
+  let hasVersions = false;
 
   /** Returns what is wrong with the operation, if anything. */
   function add(operation: number): string | undefined {
@@ -54,6 +58,7 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
       begin();
       for (const op of ops) {
         if (!Array.isArray(op) || !Object.hasOwn(MICRO_OPERATIONS, op[0])) return UNKNOWN_MICRO_OPERATION;
+        hasVersions ||= op[0] === 'w' && op.length > 3;
         if (op[0] !== 'r' || hasResults) writer.access(MICRO_OPERATIONS[op[0]], op[1], op[2]);
       }
     } else if (name === 'read' || name === 'get') {
@@ -80,7 +85,7 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
     const row = invoke[operation];
     return { unsupported: `the operation "${ownNameAt(history, row)}" (event ${row}) ${problem}` };
   }
-  return writer.done();
+  return hasVersions ? 'transactions' : writer.done();
 }
 
 const UNKNOWN_OPERATION =

@@ -8,7 +8,7 @@
  * The cost is the number of operations times the number of sessions that have an open window.
  */
 
-import type { CausalGraph, WorkLimit } from './causal-graph.js';
+import { type CausalGraph, findChain, MAP_COST, type WorkLimit } from './causal-graph.js';
 import { createIntegerList, firstAboveIn, sortIntoBuckets } from './columns.js';
 import { UNRESOLVED } from './links.js';
 import { FROM_START } from './log.js';
@@ -105,7 +105,10 @@ const NEVER = 2 ** 31 - 1;
 const SEES_OWN_WRITE = 2;
 
 /** Merges the overlapping windows of each session into sweeps. The writes of a sweep are sorted by cell and position. */
-function planSweeps({ links, operation, session, source }: CausalGraph) {
+function planSweeps(graph: CausalGraph) {
+  const { links, operation, session, source } = graph;
+  const horizonOf = createHorizons(graph);
+  const areHarmless = createShortcut(graph, horizonOf);
   const { log, cellOf, afterOwnWrite } = links;
   const [positions, cells] = [0, 1].map(createIntegerList);
   for (let at = 0; at < operation.length; at++) {
@@ -129,6 +132,7 @@ function planSweeps({ links, operation, session, source }: CausalGraph) {
       if (next === end || sorted[next] > at) continue;
       const seesOwnWrite = afterOwnWrite.has(link);
       if (sorted[next] === at && !seesOwnWrite) continue;
+      if (areHarmless(source[link], at, sorted, next, end)) continue;
       isSuspect[link] = seesOwnWrite ? SEES_OWN_WRITE : 1;
       windowEnd[byCell.members[next]] = at + 1;
     }
@@ -144,10 +148,50 @@ function planSweeps({ links, operation, session, source }: CausalGraph) {
     if (latest[session[at]] < 0 || sweeps[latest[session[at]]].to < at)
       latest[session[at]] = sweeps.push({ from: at, to: at }) - 1;
     const sweep = sweeps[latest[session[at]]];
-    sweep.to = Math.max(sweep.to, windowEnd[write] - 1);
+    sweep.to = Math.max(sweep.to, Math.min(windowEnd[write] - 1, horizonOf(at)));
     return latest[session[at]];
   });
   const { first, members } = sortIntoBuckets(sweepOf, sweeps.length, byCell.members);
   const [writeAt, writeCell] = [position, cell].map((column) => members.map((write) => column[write]));
   return { sweeps, firstWrite: first, writeAt, writeCell, isSuspect };
+}
+
+/** Returns the last position that can follow a write. One that never leaves its session, as after a timeout, ends with it. */
+function createHorizons({ links, operation, session, source }: CausalGraph): (write: number) => number {
+  const [lastShared, last] = [0, 1].map(() => new Int32Array(links.log.sessions).fill(-1));
+  for (let at = 0; at < operation.length; at++) {
+    last[session[at]] = at;
+    for (let link = links.first[operation[at]]; link < links.first[operation[at] + 1]; link++) {
+      const from = source[link];
+      if (from >= 0 && session[from] !== session[at] && from > lastShared[session[from]])
+        lastShared[session[from]] = from;
+    }
+  }
+  return (write) => (write <= lastShared[session[write]] ? NEVER : last[session[write]]);
+}
+
+const MAX_SHORTCUT_WRITES = 4;
+const SHORTCUT_STEPS_PER_OPERATION = 100;
+
+/**
+ * With many keys, the winner of two concurrent writes may be read long after both. The loser's window is then long, but a short
+ * search shows that it does not follow the winner. Returns a test that clears a read in this way. `writes[low .. high)` are
+ * the writes of its cell after its source.
+ */
+function createShortcut(graph: CausalGraph, horizonOf: (write: number) => number) {
+  const count = graph.operation.length;
+  const limit = { steps: SHORTCUT_STEPS_PER_OPERATION * count };
+  const concurrent = new Set<number>();
+  return (source: number, reader: number, writes: Int32Array, low: number, high: number): boolean => {
+    if (low + MAX_SHORTCUT_WRITES < high && writes[low + MAX_SHORTCUT_WRITES] <= reader) return false;
+    for (let i = low; i < high && writes[i] <= reader; i++) {
+      const write = writes[i];
+      if (horizonOf(write) < reader) continue;
+      if (source === FROM_START || MAP_COST * (write - source) > reader - write) return false;
+      if (concurrent.has(source * count + write)) continue;
+      if (limit.steps < 0 || findChain(graph, source, write, limit) !== undefined) return false;
+      concurrent.add(source * count + write);
+    }
+    return true;
+  };
 }
