@@ -76,11 +76,7 @@ const STRATEGIES: readonly [
 
 function check(history: History, { strict }: Record<string, unknown>): Findings {
   const { spec } = history.header;
-  if (isOpenBank(history.header)) {
-    const bank = createMoneyContext(history, []);
-    checkOpenBankMoney(bank);
-    return bank.done(bank.counts);
-  }
+  if (isOpenBank(history.header)) return checkOpenBankMoney(history);
   if (spec.observation === 'set' && spec.writeSets === undefined && spec.totals === undefined)
     return unsupportedFindings(moneyConservation, `the spec of ${spec.name} does not describe how it records balances`);
   const [counters, checkBank] = STRATEGIES.find(([, , appliesTo]) => appliesTo(spec))!;

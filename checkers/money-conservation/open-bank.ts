@@ -7,6 +7,7 @@ import { hasEndedUnsettled } from '../analysis/final-reads.js';
 import {
   type AccountSums,
   accountSumsOf,
+  acknowledgedBalance,
   currentTotalRange,
   findUnreachableBalance,
   sagaSumsOf,
@@ -23,10 +24,13 @@ import {
 } from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
 import { describeFinalError, finalBankStateOf } from '../analysis/open-bank/final-state.js';
-import { callStep, formatBalanceList, formatCallResult } from '../analysis/open-bank/format.js';
-import { debitsOf, totalChangeBy } from '../analysis/open-bank/legs.js';
+import { callStep, formatBalanceList, formatCallResult, formatTransferCall } from '../analysis/open-bank/format.js';
+import { changeBy, debitsOf, totalChangeBy } from '../analysis/open-bank/legs.js';
 import { createPrefixSearch, matchAnyPrefix, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
+import type { Findings } from '../core/checker.js';
+import { type Diagnosis, nameLikelyCause } from '../core/findings.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
+import type { Violation } from '../core/verdict.js';
 import { createMoneyContext, type MoneyContext } from './context.js';
 import { checkReadTotals, formatTotals } from './read-total.js';
 
@@ -34,8 +38,8 @@ import { checkReadTotals, formatTotals } from './read-total.js';
  * Checks a bank both ways: the totals of its reads, and each balance against the requested transfers. How new a read must be is
  * left to other checkers, except that the final reads must include every acknowledged transfer.
  */
-export function checkOpenBankMoney(bank: MoneyContext): void {
-  const { history } = bank;
+export function checkOpenBankMoney(history: History): Findings {
+  const bank = createMoneyContext(history, []);
   const { calls, unreadable } = openBankOf(history);
   const level = declaredLevelOf(history.header);
   checkAtLevel(bank, level);
@@ -44,11 +48,6 @@ export function checkOpenBankMoney(bank: MoneyContext): void {
     const why = `the result of ${ownNameAt(history, invoke)} (event ${end}) lacks ${expected} in "${ownFieldAt(history, invoke, field)}". If the field has another name, set "rename: {${field}: NAME}"`;
     bank.unjudged('balance', 'bad-evidence', why);
   }
-  const mayBeSaga = level === undefined || (level !== 'saga' && !BANK_LEVELS[level].hasOneOrder);
-  if (mayBeSaga && listViolatedRules(bank).some((rule) => rule !== 'refusal') && fitsSaga(history))
-    bank.warn(
-      'the results fit the level saga. If a transaction takes effect in steps, which are undone if it fails, set "config: {consistency: saga}"',
-    );
   const countOf = (kind: BankCall['is']) => calls.filter(({ is }) => is === kind).length;
   Object.assign(bank.counts, {
     transfers: countOf('applied'),
@@ -56,14 +55,21 @@ export function checkOpenBankMoney(bank: MoneyContext): void {
     refusals: countOf('refused'),
   });
   bank.counts['in doubt'] = countOf('in-doubt');
+  const findings = bank.done(bank.counts);
+  if (!suggestsSaga(history, level, findings.violations)) return findings;
+  const [first, ...others] = findings.violations;
+  return { ...findings, violations: [{ ...first, summary: `${first.summary} ${SAGA_ADVICE}` }, ...others] };
 }
 
-const listViolatedRules = (bank: MoneyContext) => bank.done({}).violations.map(({ rule }) => rule);
+const SAGA_ADVICE = 'If a transaction takes steps that are undone when it fails, set "config: {consistency: saga}".';
 
-function fitsSaga(history: History): boolean {
+/** Whether the bank promises no order, and its only fault is that reads show single steps. */
+function suggestsSaga(history: History, level: BankLevel | undefined, violations: readonly Violation[]): boolean {
+  if (level === 'saga' || (level !== undefined && BANK_LEVELS[level].hasOneOrder)) return false;
+  if (violations.every(({ rule }) => rule === 'refusal')) return false;
   const trial = createMoneyContext(history, []);
   checkAtLevel(trial, 'saga');
-  return listViolatedRules(trial).length === 0;
+  return trial.done({}).violations.length === 0;
 }
 
 function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
@@ -78,6 +84,8 @@ function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
     // At the weak levels, a credit may lag behind its debit.
     return hasOneOrder || level === undefined ? totalRangeAt(history, read.end) : undefined;
   }
+  // Only the final balances of a saga show which step is wrong, so they lead the report.
+  if (level === 'saga') checkFinalReads(bank, level);
   checkReadTotals(bank, { initial, mayOverdraw, totalsOf });
   for (const transfer of impossible) {
     const why = isUnbalanced(transfer)
@@ -103,7 +111,7 @@ function checkAtLevel(bank: MoneyContext, level: BankLevel | undefined): void {
       callStep(call),
     ]);
   }
-  checkFinalReads(bank, level === 'linearizable');
+  if (level !== 'saga') checkFinalReads(bank, level);
 }
 
 const ruleFor = ({ is }: BankCall) => (is === 'read' ? 'balance' : 'refusal');
@@ -115,9 +123,9 @@ function createOverdraftTest(history: History, level: BankLevel | undefined): (a
   const { header } = history;
   if (header.config.negativeBalances === true) return () => true;
   if (level === 'saga') {
-    // A saga that fails may take back a credit that has been spent.
+    // A post that fails may take back a credit that has been spent.
     const undone = openBankOf(history).calls.flatMap((call) =>
-      call.is !== 'read' && call.is !== 'applied' ? call.requested : [],
+      call.is !== 'read' && call.is !== 'applied' && call.kind === 'post' ? call.requested : [],
     );
     const credited = new Set(undone.filter(({ change }) => change > 0).map(({ account }) => account));
     return (account) => credited.has(account);
@@ -173,7 +181,8 @@ function checkReachable(
   );
 }
 
-function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
+function checkFinalReads(bank: MoneyContext, level: BankLevel | undefined): void {
+  const isLinearizable = level === 'linearizable';
   const { history } = bank;
   const { finalReads } = openBankOf(history);
   if (finalReads.length === 0)
@@ -183,7 +192,26 @@ function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
   if (!finalReads.some(({ isFull }) => isFull)) checkFinalTotal(bank);
   const { errors, isUndecided } = finalBankStateOf(history);
   if (isUndecided && !isLinearizable) bank.unjudged('balance', 'budget', TOO_MANY_DOUBTS);
-  for (const { read, summary } of errors) bank.violation('balance', summary, callStep(read));
+  for (const { read, summary } of errors) {
+    const blame = level === 'saga' ? blameRefund(history, read, summary) : undefined;
+    bank.violation('balance', ...(blame ?? [summary, callStep(read)]));
+  }
+}
+
+/** Names the failed saga whose lost or repeated refund explains a final balance, if there is just one. */
+function blameRefund(history: History, read: ReadCall, summary: string): Diagnosis | undefined {
+  const { calls } = openBankOf(history);
+  for (const [account, balance] of read.balances) {
+    const error = balance - acknowledgedBalance(accountSumsOf(history), account, read.invoke);
+    const suspects = calls.filter(
+      (call): call is TransferCall =>
+        (call.is === 'failed' || call.is === 'refused') && error !== 0 && changeBy(call, account) === -Math.abs(error),
+    );
+    if (suspects.length !== 1) continue;
+    const cause = `the debit of ${account} by ${formatTransferCall(suspects[0])} was ${error < 0 ? 'never refunded' : 'refunded twice'}`;
+    return [nameLikelyCause(summary, cause), callStep(suspects[0]), callStep(read)];
+  }
+  return undefined;
 }
 
 /** Without a read of all accounts, the harness reads each in several passes. If they agree, they show one state. */

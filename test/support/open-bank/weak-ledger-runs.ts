@@ -183,7 +183,7 @@ export function isMoneyConservedAtomically(run: WeakLedgerRun): boolean {
 export function isMoneyConservedBySaga(run: WeakLedgerRun): boolean {
   const legsOn = (account: string, updates: readonly Update[]) =>
     updates.flatMap(({ legs }) => legs).filter((leg) => leg.account === account);
-  const unfinished = run.updates.filter(({ outcome }) => outcome !== 'applied');
+  const unfinished = run.updates.filter(({ outcome, legs }) => outcome !== 'applied' && legs.length > 2);
   function isPossible(read: Read, account: string, balance: number): boolean {
     if (balance < 0 && !legsOn(account, unfinished).some(({ change }) => change > 0)) return false;
     const steps = legsOn(
