@@ -119,7 +119,8 @@ function mayHaveBegunBy(history: History, enter: number, deadline: number): bool
       faultInstancesOf(history).some(({ begin, end }) => begin < enter && !(time[end] < deadline))
     );
   if (deadline < 0) return false;
-  let [hasRequest, hasGrant] = [false, false];
+  let hasRequest = false;
+  let hasGrant = false;
   for (let row = enter - 1; row >= 0 && time[row] > deadline; row--) {
     if (process[row] !== process[enter]) continue;
     if (kind[row] === send) hasRequest ||= !header.clients.includes(participants[to[row]]);

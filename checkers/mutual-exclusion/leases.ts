@@ -100,7 +100,9 @@ function isInside(state: State, lease: Lease, row: number): boolean {
 
 function onEnter(state: State, row: number): void {
   const { history, spec } = state;
-  const [process, node, lock] = [history.process[row], nodeAt(history, row), lockAt(history, spec, row)];
+  const process = history.process[row];
+  const node = nodeAt(history, row);
+  const lock = lockAt(history, spec, row);
   const holders = getOrCreate(state.holders, lock, () => new Map<string, Lease>());
   const own = holders.get(node);
   state.requests.delete(lock);
