@@ -2,7 +2,7 @@
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeLanguages } from '../../support/examples/languages.js';
@@ -20,15 +20,18 @@ function touchstone(command: string, file: string, ...flags: string[]) {
   return runCli([command, join(folder, file), '--sim', ...flags, '--out', join(folder, 'runs')]);
 }
 
-/** Simulates a scenario while one of its files has other text. */
-async function simulateWith(scenario: string, file: string, ...edits: [string | RegExp, string][]) {
-  const path = join(folder, scenario, '..', file);
-  const original = readFileSync(path, 'utf8');
+let copies = 0;
+
+/** Simulates a scenario in a copy of its folder, in which one file is edited. */
+function simulateWith(scenario: string, file: string, ...edits: [string, string][]) {
+  const copy = `copy-${++copies}`;
+  cpSync(join(folder, dirname(scenario)), join(folder, copy), { recursive: true });
+  const path = join(folder, copy, file);
   writeFileSync(
     path,
-    edits.reduce((text, [from, to]) => text.replace(from, to), original),
+    edits.reduce((text, [from, to]) => text.replace(from, to), readFileSync(path, 'utf8')),
   );
-  return touchstone('run', scenario).finally(() => writeFileSync(path, original));
+  return touchstone('run', join(copy, basename(scenario)));
 }
 
 test('a leader lease passes a failover, and fails if restarted followers forget it', async () => {
