@@ -2,7 +2,16 @@ import { getOrCreate } from '../support/collections.js';
 import type { SystemSpec } from './header.js';
 import type { History, Kind } from './history.js';
 import { parseExactJson, unwrapLargeIntegers } from './json/exact-json.js';
-import { inOwnWords, meaningOf, operationMeaningOf, type TranslatedHistory, vocabularyEntryOf } from './meaning.js';
+import { createFieldScanner } from './json/field-scanner.js';
+import { createNameInterner } from './json/interner.js';
+import {
+  inOwnWords,
+  meaningOf,
+  operationMeaningOf,
+  ownNameAt,
+  type TranslatedHistory,
+  vocabularyEntryOf,
+} from './meaning.js';
 import {
   hasBothNames,
   invocationRenameOf,
@@ -98,8 +107,8 @@ function meaningIndexOf(recorded: History): MeaningIndex {
 function readResult({ errorResults }: SystemSpec, { operation, meaning }: Subject, result: Fields): TranslatedResult {
   const { means = operation! } = meaning!;
   const movesMoney = vocabularyEntryOf(means)?.state === 'money';
-  const rows = Object.values(Object(readFieldPath(errorResults, [operation!]))) as Fields[];
-  const isErrorRow = rows.some((row) => JSON.stringify(row) === JSON.stringify(result));
+  const rows = errorResults && Object.values(Object(readFieldPath(errorResults, [operation!])));
+  const isErrorRow = rows?.some((row) => JSON.stringify(row) === JSON.stringify(result));
   const hasCheckWord = result.result === 'applied' || result.result === 'refused';
   if (isErrorRow && (hasCheckWord || !movesMoney)) return { fields: result, effect: 'as-stated' };
   const translated = translateResult(result, meaning!);
@@ -140,14 +149,13 @@ function assignSubjects(history: History): MeaningIndex['subjectAt'] {
   });
   const [invoke, ok] = [history.kindOf('client', 'invoke'), history.kindOf('client', 'ok')];
   const [send, error] = [history.kindOf('relay', 'send'), history.typeOf('error')];
+  const nameAt = createNameReader(history);
   const ids = new Uint16Array(history.length);
   const pending = new Uint16Array(history.processes.length);
   for (let row = 0; row < history.length; row++) {
     const [kind, process, ref] = [history.kind[row]!, history.process[row]!, history.ref[row]!];
-    if (kind === invoke) {
-      const { do: name, f } = history.body(row);
-      ids[row] = pending[process] = byName.get(String(name ?? f))?.invoke ?? 0;
-    } else if (kind === ok) ids[row] = idsOf(ids[ref]!)?.result ?? 0;
+    if (kind === invoke) ids[row] = pending[process] = byName.get(nameAt(row))?.invoke ?? 0;
+    else if (kind === ok) ids[row] = idsOf(ids[ref]!)?.result ?? 0;
     else if (kind !== send) ids[row] = byKind[kind]!;
     else if (history.processes[process]?.role === 'client') ids[row] = idsOf(pending[process]!)?.request ?? 0;
     else if (history.type[row] !== error) ids[row] = idsOf(ids[ref]!)?.reply ?? byType[history.type[row]!] ?? 0;
@@ -155,7 +163,26 @@ function assignSubjects(history: History): MeaningIndex['subjectAt'] {
   return (row) => subjects[ids[row]!];
 }
 
+/** Returns a function that reads the operation's name from an invocation. It parses no body, because there are many. */
+function createNameReader(history: History): (row: number) => string {
+  if (history.isParsed) return (row) => ownNameAt(history, row);
+  const fields = createFieldScanner(history, ['do']);
+  const names = createNameInterner();
+  return (row) => {
+    const offset = fields.scan(row) ? fields.offsets[0]! : -1;
+    return names.list[offset < 0 ? -1 : names.at(fields.bytes(), offset)] ?? ownNameAt(history, row);
+  };
+}
+
 function translateColumns(history: History, subjectAt: MeaningIndex['subjectAt']): MeaningIndex['columns'] {
+  const { operations = {}, messages, events } = history.header.spec.meanings!;
+  const renames = [
+    ...Object.values(operations).map(({ rename }) => rename),
+    ...Object.values(messages ?? {}),
+    ...Object.values(events ?? {}),
+  ];
+  if (!renames.some((rename) => rename?.tx ?? rename?.clock))
+    return { tx: history.tx, clock: history.clock, txName: history.txName };
   const [tx, clock] = [history.tx.slice(), history.clock.slice()];
   const recordedKeys = [...new Set(tx)].filter((key) => key >= 0);
   const keys = new Map(recordedKeys.map((key) => [history.txName(key), key]));
@@ -274,12 +301,19 @@ function assembleView(
   hasMeanings: boolean,
   spec: SystemSpec,
 ): TranslatedHistory {
-  const isTranslated = (row: number) => subjectAt(row) !== undefined && recorded.bodyLength(row) > 0;
+  function isTranslated(row: number): boolean {
+    const subject = subjectAt(row);
+    if (subject === undefined) return false;
+    const { role, rename, meaning } = subject;
+    return (
+      rename !== undefined || (role === 'invoke' ? hasMeanings && meaning!.means !== undefined : role !== 'fields')
+    );
+  }
   const body = (row: number) => (isTranslated(row) ? translate(row, recorded.body(row)) : recorded.body(row));
   const bodyText = (row: number) => {
     if (!isTranslated(row)) return recorded.bodyText(row);
     // Parsing a body as usual would round the integers above 2^53.
-    const text = recorded.bodyText(row);
+    const text = recorded.bodyText(row) || '{}';
     return unwrapLargeIntegers(JSON.stringify(translate(row, parseExactJson(text) as Fields)));
   };
   // A scanner asks for the bytes, the start and the length of one event in a row.

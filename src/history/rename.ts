@@ -49,22 +49,32 @@ export function withFieldPath(fields: unknown, [key, ...rest]: Path, value: unkn
   return { ...parent, [key!]: rest.length === 0 ? value : withFieldPath(readFieldPath(parent, [key!]), rest, value) };
 }
 
-/** Also removes the maps that this leaves empty. */
-function withoutFieldPath(fields: Fields, [key, ...rest]: Path): Fields {
-  const { [key!]: inner, ...others } = fields;
-  if (rest.length === 0) return others;
-  if (!isFieldMap(inner)) return fields;
-  const remaining = withoutFieldPath(inner, rest);
-  return Object.keys(remaining).length === 0 ? others : { ...fields, [key!]: remaining };
+/** Returns what is left of the value at the first `depth` keys of a path, once the field at the whole path is gone. */
+function withoutInnerField(value: unknown, path: Path, depth: number): unknown {
+  if (depth === path.length) return undefined;
+  const key = path[depth]!;
+  if (!isFieldMap(value) || !Object.hasOwn(value, key)) return value;
+  const { [key]: inner, ...others } = value;
+  const rest = withoutInnerField(inner, path, depth + 1);
+  if (rest !== undefined) return { ...value, [key]: rest };
+  return Object.keys(others).length === 0 ? undefined : others;
 }
 
-/** All values are read before any is written, because two fields may swap their names. */
+/** Reads only from the original, because two fields may swap their names. This runs for every body of a history. */
 function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'check' | 'own'): Fields {
-  const values = moves.map((move) => readFieldPath(fields, move[from]));
-  let moved = fields;
-  for (const [i, move] of moves.entries()) if (values[i] !== undefined) moved = withoutFieldPath(moved, move[from]);
-  for (const [i, { check, own }] of moves.entries())
-    if (values[i] !== undefined) moved = withFieldPath(moved, from === 'own' ? check : own, values[i]);
+  const into = from === 'own' ? 'check' : 'own';
+  const moved: Fields = {};
+  for (const key of Object.keys(fields)) {
+    let rest = fields[key];
+    for (const move of moves) if (move[from][0] === key) rest = withoutInnerField(rest, move[from], 1);
+    // Assigning `__proto__` would change the prototype.
+    if (rest !== undefined && key !== '__proto__') moved[key] = rest;
+  }
+  for (const move of moves) {
+    const value = readFieldPath(fields, move[from]);
+    const path = move[into];
+    if (value !== undefined) moved[path[0]!] = path.length === 1 ? value : withFieldPath(moved, path, value)[path[0]!];
+  }
   return moved;
 }
 

@@ -69,14 +69,32 @@ describe('a register in its own words', () => {
 
   test('needs no arguments, and a refused cas is a failed comparison', () => {
     expect(simulateWithServer(operations, REGISTER, serve())).toMatchObject({ verdict: 'pass', warnings: [] });
-    expect(simulateWithServer(operations, REGISTER, serve('false')).verdict).toBe('fail');
+    const steps = [{ write: { value: 1 } }, { cas: { from: 1, to: 2 } }];
+    expect(simulateWithServer(operations, REGISTER, serve('false'), [], steps).verdict).toBe('fail');
   });
 });
 
 test("the user's rules see the user's words", () => {
   const pay = "pay: {means: 'deposit', rename: {amount: 'cents'}, results: {booked: 'applied'}}";
-  const rule = "({args, result}) => args.cents > 0 && !('amount' in args) && result.result === 'booked'";
-  const rest = `accounts: {ann: 0}, checks: [{always: {'is booked': (operations) => operations.every(${rule})}}]`;
-  const { verdict, because } = simulateWithServer([pay], rest, "() => ({result: 'booked'})");
+  const rule =
+    "({type, args, result}) => type !== 'pay' || args.cents > 0 && !('amount' in args) && result.result === 'booked'";
+  const rest = `accounts: {ann: 0}, checks: [{always: {'is booked': (one) => require('node:assert')((${rule})(one))}}]`;
+  const { verdict, because } = simulateWithServer(
+    [pay, "all: {means: 'balances', weight: 0}"],
+    rest,
+    "() => ({result: 'booked', balances: {ann: 0}})",
+  );
   expect(`${verdict}: ${because}`).toMatch(/^pass/);
+});
+
+test.each([
+  [false, 0],
+  [true, 1],
+])('an HTTP service in its own words, with the bug %s, gives the exit code %d', async (bug, expected) => {
+  const scenario = { system: './system.yaml', config: { bug }, workload: { clients: 5, operations: 100 } };
+  const file = join(folder, `wallets/${bug}.yaml`);
+  writeFileSync(file, JSON.stringify(scenario));
+  const { code, out } = await runCli(['run', file, '--out', join(folder, 'runs')]);
+  expect(out).toMatch(bug ? /money-conservation\/read-total/ : /pass +linearizability/);
+  expect(code).toBe(expected);
 });

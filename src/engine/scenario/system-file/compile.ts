@@ -10,7 +10,7 @@ import { listSetupRequests, validateGiven } from '../resolve/references.js';
 import { compileChecks } from './checks.js';
 import { compileCompare } from './compare.js';
 import { compileConfiguration, compileVariedSettings } from './configuration.js';
-import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
+import { type OperationDefinition, SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
@@ -18,7 +18,7 @@ import { applyMeanings, renameRequiredFields } from './meanings.js';
 import { declarePrintedEvents } from './member-terminals.js';
 import { compileMembers } from './members.js';
 import { compileOperations } from './operations.js';
-import { validateRenames } from './renames.js';
+import { validateFieldRenames, validateRenames } from './renames.js';
 import { compileRequests, fitLimitsToRequests } from './requests.js';
 import { linkSections } from './sections.js';
 import { withSessionField } from './session-field.js';
@@ -41,6 +41,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   if (meanings !== undefined) spec.meanings = meanings;
   if (document.members !== undefined) declarePrintedEvents(source, document.members, spec);
   linkSections(source, document, spec, Object.keys(operations));
+  validateFieldRenames(source, document, spec);
   renameRequiredFields(document, spec);
   const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
   validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
@@ -52,16 +53,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     operations[name] = withSessionField(operations[name]!, document.session!);
   declareErrors(source, document, spec, operations);
 
-  const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
-    name,
-    Number(feature === undefined),
-  ]);
-  const ownMix = Object.entries(definitions).map(([name, { weight = 1 }]) => [name, weight]);
-  const mix = { ...(base?.defaultMix ?? Object.fromEntries(inheritedMix)), ...Object.fromEntries(ownMix) };
-  const defaultMix = Object.fromEntries(Object.entries<number>(mix).filter(([, weight]) => weight > 0));
-  if (ownMix.length > 0 && Object.keys(defaultMix).length === 0)
-    source.report({ path: ['operations'], key: true, message: 'every weight is 0', expected: 'a positive weight' });
-
+  const defaultMix = compileDefaultMix(source, definitions, base);
   const folder = dirname(source.file);
   const scenarios = document.scenarios && resolve(folder, document.scenarios);
   if (scenarios && !statSync(scenarios, { throwIfNoEntry: false })?.isDirectory())
@@ -81,11 +73,12 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const requests = compileRequests(source, document, definitions, operationNames);
   const limits = fitLimitsToRequests(source, document.limits, requests);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base, requests);
+  const inherited = base && withWeights(base, definitions);
   return defineSystem({
-    ...base,
+    ...inherited,
     ...configuration,
     ...cluster,
-    ...compileVariedSettings(source, document, { ...base, ...configuration, ...cluster }),
+    ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...cluster }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
     spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames, checkers) },
@@ -111,6 +104,37 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...(setup && { setup }),
     ...(document.given && { given: document.given }),
   });
+}
+
+type Definitions = Record<string, OperationDefinition>;
+
+const withoutZeros = (mix: Record<string, number>) =>
+  Object.fromEntries(Object.entries(mix).filter(([, weight]) => weight > 0));
+
+function compileDefaultMix(source: SystemFileSource, definitions: Definitions, base: System | undefined) {
+  const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
+    name,
+    Number(feature === undefined),
+  ]);
+  const ownMix = Object.entries(definitions).map(([name, { weight = 1 }]) => [name, weight]);
+  const mix = { ...(base?.defaultMix ?? Object.fromEntries(inheritedMix)), ...Object.fromEntries(ownMix) };
+  const defaultMix = withoutZeros(mix);
+  if (ownMix.length > 0 && Object.keys(defaultMix).length === 0)
+    source.report({ path: ['operations'], key: true, message: 'every weight is 0', expected: 'a positive weight' });
+  return defaultMix;
+}
+
+/** The setups of an extended system have mixes of their own, in which the file's weights must hold too. */
+function withWeights(base: System, definitions: Definitions): System {
+  const weights = Object.entries(definitions).flatMap(([name, { weight }]) =>
+    weight === undefined ? [] : [[name, weight]],
+  );
+  if (base.searchSetups === undefined || weights.length === 0) return base;
+  const searchSetups = base.searchSetups.map(({ mix, ...setup }) => {
+    const weighted = withoutZeros({ ...mix, ...Object.fromEntries(weights) });
+    return mix === undefined || Object.keys(weighted).length === 0 ? setup : { ...setup, mix: weighted };
+  });
+  return { ...base, searchSetups };
 }
 
 /** Records in `spec` what the operations declare. */

@@ -78,6 +78,15 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
         message: `${name} means ${means}, but the system has no accounts`,
         expected: 'an "accounts" section, as in {alice: 20, bob: 20}',
       });
+    // Such an operation keeps its name in the checks' view, where it would be mistaken for the one of the vocabulary.
+    const isOfSnapshots = name === document.snapshots?.begin || name === document.snapshots?.collect;
+    if (isOfSnapshots && vocabularyEntryOf(name)?.state === 'money' && name !== (means ?? name))
+      source.report({
+        path: ['operations', name],
+        key: true,
+        message: `an operation that "snapshots" names cannot be called ${name}`,
+        expected: 'another name, here and in "snapshots"',
+      });
     const isUsable = means !== undefined && (!isMoney || hasAccounts(scope));
     definitions[name] = isUsable ? completeDefinition(scope, name, definition, means) : definition;
     const parent = base?.operations[name];
@@ -184,7 +193,7 @@ function chooseGenerator({ written, checks }: MeaningScope, means: string, argum
   return GENERATORS[argument];
 }
 
-function listDefinitions(section: SystemDocument['messages' | 'events']): [string, MessageDefinition][] {
+export function listDefinitions(section: SystemDocument['messages' | 'events']): [string, MessageDefinition][] {
   if (typeof section !== 'object' || Array.isArray(section)) return [];
   return Object.entries(section).map(([name, one]) => [name, one ?? {}]);
 }

@@ -42,7 +42,9 @@ function shuffle(values, random) {
 }
 
 function chooseWords(system, random) {
-  const unused = shuffle(NAMES, random);
+  // The loader refuses a snapshot under the name of an operation on money.
+  const names = 'snapshots' in system ? NAMES.filter((name) => name !== 'post' && name !== 'balance') : NAMES;
+  const unused = shuffle(names, random);
   const canonical = Object.keys({ ...system.operations, ...system.messages, ...system.events });
   return Object.fromEntries(
     canonical.map((name) => {
