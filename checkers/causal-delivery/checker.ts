@@ -3,6 +3,8 @@ import type { History } from '../../src/history/history.js';
 import { createVectorStore } from '../../src/history/vector-store.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { isPrintedEvent, memberEvidenceOf } from '../analysis/member-order.js';
+import { isOpenBank } from '../analysis/open-bank/calls.js';
+import { checkLedgerCausality } from '../analysis/open-bank/causality/check.js';
 import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import {
@@ -57,6 +59,7 @@ export const causalOrder: Checker = {
   check(history) {
     const { delivery, name } = history.header.spec;
     if (delivery === undefined && isStoreHistory(history)) return checkStore(history, causalOrder);
+    if (delivery === undefined && isOpenBank(history.header)) return checkLedgerCausality(history, 'causal-order');
     if (delivery === undefined || delivery.order === 'causal') return check(history);
     const why = `${name} declares ${delivery.order} order instead of causal order, and causal-delivery checks that`;
     return unsupportedFindings(causalOrder, why);

@@ -1,3 +1,4 @@
+import { checkLedgerCausality, isLedgerOfBalances } from '../analysis/open-bank/causality/check.js';
 import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/sessions/write-order.js';
 import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, safetyRules } from '../core/checker.js';
@@ -17,6 +18,9 @@ export const monotonicWrites: Checker = {
   }),
   needs: { pairs: 'a client that writes twice' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check: (history) =>
-    isStoreHistory(history) ? checkStore(history, monotonicWrites) : checkSessionWriteOrder(history, 'own'),
+  check(history) {
+    if (isStoreHistory(history)) return checkStore(history, monotonicWrites);
+    if (isLedgerOfBalances(history)) return checkLedgerCausality(history, 'monotonic-writes');
+    return checkSessionWriteOrder(history, 'own');
+  },
 };

@@ -1,3 +1,4 @@
+import { checkLedgerCausality, isLedgerOfBalances } from '../analysis/open-bank/causality/check.js';
 import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/sessions/write-order.js';
 import { checkStore, isStoreHistory } from '../analysis/stores/check.js';
 import { type Checker, safetyRules } from '../core/checker.js';
@@ -15,6 +16,9 @@ export const writesFollowReads: Checker = {
   }),
   needs: { pairs: 'a client that writes after it has read' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check: (history) =>
-    isStoreHistory(history) ? checkStore(history, writesFollowReads) : checkSessionWriteOrder(history, 'observed'),
+  check(history) {
+    if (isStoreHistory(history)) return checkStore(history, writesFollowReads);
+    if (isLedgerOfBalances(history)) return checkLedgerCausality(history, 'writes-follow-reads');
+    return checkSessionWriteOrder(history, 'observed');
+  },
 };

@@ -24,8 +24,17 @@ import { firstAboveIn } from './columns.js';
 import { ACCESS, FROM_START } from './log.js';
 import { createStaleReadSearch } from './stale-reads.js';
 
-export type SessionGuarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads';
+type SessionGuarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads';
 export type ClientGuarantee = SessionGuarantee | 'causal-order';
+
+/** The rule of each guarantee for each kind of anomaly. */
+export const CLIENT_RULES: Readonly<Record<ClientGuarantee, { stale: string; reordered?: string }>> = {
+  'read-your-writes': { stale: 'stale-read' },
+  'monotonic-reads': { stale: 'went-back' },
+  'monotonic-writes': { stale: 'elsewhere', reordered: 'order' },
+  'writes-follow-reads': { stale: 'elsewhere', reordered: 'order' },
+  'causal-order': { stale: 'stale-read', reordered: 'write-order' },
+};
 
 /** The read of `link` shows the link's source as the later one of two writes, although `newer` follows it causally. */
 export interface StoreAnomaly {

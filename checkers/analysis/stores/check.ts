@@ -16,7 +16,7 @@ import { checkInterpretations } from '../../linearizability/interpretations.js';
 import { askedMembersOf } from '../asked-members.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf } from '../operations.js';
-import type { ClientGuarantee } from './anomalies.js';
+import { CLIENT_RULES, type ClientGuarantee } from './anomalies.js';
 import { firstAboveIn } from './columns.js';
 import { countComparisons, STORE_NEEDS } from './coverage.js';
 import { createStoreExplainer } from './explain.js';
@@ -25,15 +25,6 @@ import { linkReads, type StoreLinks } from './links.js';
 import type { StoreLog } from './log.js';
 import { isStoreOperation, readRecordedStore } from './recorded.js';
 import { createResolver } from './resolve.js';
-
-/** The rule of each guarantee for each kind of anomaly. */
-export const CLIENT_RULES: Readonly<Record<ClientGuarantee, { stale: string; reordered?: string }>> = {
-  'read-your-writes': { stale: 'stale-read' },
-  'monotonic-reads': { stale: 'went-back' },
-  'monotonic-writes': { stale: 'elsewhere', reordered: 'order' },
-  'writes-follow-reads': { stale: 'elsewhere', reordered: 'order' },
-  'causal-order': { stale: 'stale-read', reordered: 'write-order' },
-};
 
 /** Whether the history has operations on a store, and no accounts. */
 export const isStoreHistory = oncePerHistory((history): boolean => {

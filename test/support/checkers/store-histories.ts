@@ -2,6 +2,7 @@ import type { ClientGuarantee } from '../../../checkers/analysis/stores/anomalie
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { CHECKERS } from '../../../checkers/registry.js';
+import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../../src/history/io/hand-written.js';
 
@@ -23,7 +24,7 @@ export interface StoreCall {
   overlapsNext?: boolean;
 }
 
-export function historyOfStoreCalls(calls: readonly StoreCall[]): History {
+export function historyOfStoreCalls(calls: readonly StoreCall[], header: Partial<Header> = {}): History {
   const lives = new Map<string, number>();
   const events: object[] = [];
   let delayed: object[] = [];
@@ -36,7 +37,7 @@ export function historyOfStoreCalls(calls: readonly StoreCall[]): History {
     delayed = overlapsNext ? [completion] : [];
     if (!overlapsNext) events.push(completion);
   }
-  return historyFromEvents({ nodes: ['n1', 'n2', 'n3'] }, [...events, ...delayed] as HandWrittenEvent[]);
+  return historyFromEvents({ nodes: ['n1', 'n2', 'n3'], ...header }, [...events, ...delayed] as HandWrittenEvent[]);
 }
 
 /**

@@ -1,0 +1,73 @@
+import { declaredLevelOf } from '../../../../src/history/bank-consistency.js';
+import type { History } from '../../../../src/history/history.js';
+import type { Findings } from '../../../core/checker.js';
+import { createFindings } from '../../../core/findings.js';
+import { oncePerHistory } from '../../once-per-history.js';
+import { CLIENT_RULES } from '../../stores/anomalies.js';
+import { isOpenBank } from '../calls.js';
+import { formatCallResult } from '../format.js';
+import type { CutSpace, LedgerGuarantee } from './cuts.js';
+import { explainUnexplainedRead } from './explain.js';
+import { assignCuts, findUnexplainedRead } from './search.js';
+import { type LedgerSessions, readLedgerSessions } from './sessions.js';
+
+const NEEDS: Readonly<Record<LedgerGuarantee, string>> = {
+  'monotonic-writes': 'a client that writes twice, and a later read',
+  'writes-follow-reads': 'a client that writes after it has read, and a later read',
+  'causal-order': 'a read that follows a write',
+};
+
+/** Whether the history is of a ledger whose replies need not say which writes they reflect. */
+export function isLedgerOfBalances({ header }: History): boolean {
+  return isOpenBank(header) && header.spec.observation === 'balance-only';
+}
+
+const orderedSessionsOf = oncePerHistory((history) => readLedgerSessions(history, true));
+/** Causal order implies the other two, and its cuts are the quickest to find. */
+const causalSearchOf = oncePerHistory((history) => assignCuts(orderedSessionsOf(history), 'causal-order', 'newest'));
+
+/** Checks a guarantee from balances alone. A pass rests on a cut for every read, and a violation on the lack of one. */
+export function checkLedgerCausality(history: History, guarantee: LedgerGuarantee): Findings {
+  const findings = createFindings(history);
+  const rule = CLIENT_RULES[guarantee].stale;
+  const outcome = causalSearchOf(history) === 'found' ? 'holds' : decide(history, guarantee);
+  if (outcome === 'undecided') findings.unjudged(rule, 'ambiguous', TOO_MANY_CUTS, 'unstated-assumption');
+  else if (outcome !== 'holds') {
+    const explanation = explainUnexplainedRead(guarantee, outcome.sessions, outcome.read, outcome.space);
+    const observed = formatCallResult(outcome.sessions.reads[outcome.read].call);
+    const why = `${observed}, which may include part of a transfer. The order of transfers can be checked only if each is visible whole`;
+    const mayBePartial = declaredLevelOf(history.header) === 'saga' || history.header.spec.transit !== undefined;
+    if (explanation === undefined || mayBePartial) findings.unjudged(rule, 'ambiguous', why, 'unstated-assumption');
+    else findings.violation(rule, ...explanation);
+  }
+  return {
+    ...findings.done({ pairs: countPairs(orderedSessionsOf(history), guarantee) }),
+    needs: { pairs: NEEDS[guarantee] },
+  };
+}
+
+const TOO_MANY_CUTS =
+  'the balances do not show which transfers each read includes, and there are too many choices to try. Use fewer clients or operations';
+
+type Outcome = 'holds' | 'undecided' | { sessions: LedgerSessions; read: number; space?: CutSpace };
+
+function decide(history: History, guarantee: LedgerGuarantee): Outcome {
+  const ordered = orderedSessionsOf(history);
+  // Writes-follow-reads allows a session's transfers in any order. Ordered cuts can prove it, but not refute it.
+  const sessions = guarantee === 'writes-follow-reads' ? readLedgerSessions(history, false) : ordered;
+  const newest = guarantee === 'causal-order' ? causalSearchOf(history) : assignCuts(ordered, guarantee, 'newest');
+  if (newest === 'found') return 'holds';
+  const unexplained = findUnexplainedRead(sessions, guarantee);
+  if (unexplained !== undefined) return { sessions, ...unexplained };
+  let result: ReturnType<typeof assignCuts> = newest;
+  if (result === 'undecided') result = assignCuts(ordered, guarantee, 'oldest');
+  if (result !== 'found' && sessions !== ordered) result = assignCuts(sessions, guarantee, 'newest');
+  return result === 'found' ? 'holds' : result === 'undecided' ? result : { sessions, read: result.stuckAt };
+}
+
+function countPairs({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee): number {
+  const lastEnd = reads.at(-1)?.call.end ?? -1;
+  const visible = chains.flat().filter(({ call }) => call.invoke < lastEnd);
+  if (guarantee === 'causal-order') return visible.length;
+  return visible.filter(({ count, lastRead }) => (guarantee === 'monotonic-writes' ? count > 1 : lastRead >= 0)).length;
+}

@@ -1,0 +1,92 @@
+import { type Explanation, failingStep } from '../../../core/findings.js';
+import type { BankCall } from '../calls.js';
+import { limitsOf } from '../calls.js';
+import { callStep, formatCallResult, formatTransferCall } from '../format.js';
+import { changeBy } from '../legs.js';
+import { findMovements } from '../subsets.js';
+import type { CutSpace, LedgerGuarantee } from './cuts.js';
+import type { LedgerSessions, SessionTransfer } from './sessions.js';
+
+const STEPS_TO_EXPLAIN = 1_000_000;
+
+/**
+ * Takes the set of transfers that explains the balances with the fewest omissions, and shows why it is not allowed. Returns
+ * undefined if no set of whole transfers explains them. `space` has what the earlier reads certainly included.
+ */
+export function explainUnexplainedRead(
+  guarantee: LedgerGuarantee,
+  sessions: LedgerSessions,
+  read: number,
+  space: CutSpace | undefined,
+): Explanation | undefined {
+  const { initial, chains, reads } = sessions;
+  const { call } = reads[read];
+  const requested = chains
+    .flat()
+    .filter((one) => one.call.invoke < call.end)
+    .sort((a, b) => b.call.invoke - a.call.invoke);
+  const balanceOf = (account: string) =>
+    requested.reduce((sum, one) => sum + changeBy(one.call, account), initial.get(account)!);
+  const omissions = requested.map((transfer) => ({
+    transfer,
+    legs: transfer.call.legs.map(({ account, change }) => ({ account, change: -change })),
+  }));
+  const omitted = findMovements(limitsOf(call), balanceOf, omissions, { steps: STEPS_TO_EXPLAIN });
+  if (omitted === 'none') return undefined;
+  const { why, events } = callStep(call);
+  const last = failingStep(why, ...events);
+  const missing = omitted === 'undecided' ? [] : omitted.map(({ transfer }) => transfer);
+  const included = requested.filter((one) => !missing.includes(one)).reverse();
+  for (const transfer of missing) {
+    const found = findDependency(guarantee, sessions, read, space, transfer, included);
+    if (found === undefined) continue;
+    const summary = `${formatCallResult(call)}. That is a state without ${formatOwned(transfer)}, ${found.why}. No other choice of transfers is allowed either.`;
+    return [summary, ...[transfer.call, ...found.chain].map((one) => callStep(one)), last];
+  }
+  const before = reads[reads[read].previous]?.call;
+  const summary = `${formatCallResult(call)}. Every set of transfers that gives such a result violates ${guarantee}, given the earlier reads.`;
+  return [summary, ...(before === undefined ? [] : [callStep(before)]), last];
+}
+
+const formatOwned = ({ call }: SessionTransfer) => `${call.client}'s ${formatTransferCall(call)}`;
+
+/** Finds the reason why a read that includes these transfers must also include `missing`. */
+function findDependency(
+  guarantee: LedgerGuarantee,
+  { reads }: LedgerSessions,
+  read: number,
+  space: CutSpace | undefined,
+  missing: SessionTransfer,
+  included: readonly SessionTransfer[],
+): { why: string; chain: BankCall[] } | undefined {
+  const { call, previous, previousAtNode, lastTransfer } = reads[read];
+  const isIn = (one: number, { chain, count }: SessionTransfer) => (space?.assigned[one][chain] ?? 0) >= count;
+
+  /** Follows a session's reads backwards from `start`, and returns the earliest that includes the transfer. */
+  function findObserver(start: number, transfer: SessionTransfer, link: 'previous' | 'previousAtNode' = 'previous') {
+    let found: BankCall | undefined;
+    for (let one = start; one >= 0; one = reads[one][link]) if (isIn(one, transfer)) found = reads[one].call;
+    return found;
+  }
+
+  if (guarantee === 'causal-order') {
+    if (lastTransfer?.chain === missing.chain && lastTransfer.count >= missing.count)
+      return { why: `which ${call.client} had made before`, chain: [] };
+    const observer = findObserver(previous, missing);
+    if (observer !== undefined) return { why: `which ${call.client} had already read`, chain: [observer] };
+  }
+  for (const later of included) {
+    const isSuccessor = later.chain === missing.chain && later.count > missing.count;
+    const observer =
+      guarantee === 'monotonic-writes' || isSuccessor ? undefined : findObserver(later.lastRead, missing);
+    if (!isSuccessor && observer === undefined) continue;
+    // A read of one account does not show a transfer between others.
+    const isShown = call.balances.some(([account]) => changeBy(later.call, account) !== 0);
+    const shownBy = isShown ? undefined : findObserver(previousAtNode, later, 'previousAtNode');
+    if (!isShown && shownBy === undefined) continue;
+    const relation = isSuccessor ? 'which followed it in the same session' : 'which was made after a read of it';
+    const chain = [observer, later.call, shownBy].filter((one) => one !== undefined);
+    return { why: `but with ${formatOwned(later)}, ${relation}`, chain };
+  }
+  return undefined;
+}
