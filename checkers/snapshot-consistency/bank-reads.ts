@@ -18,7 +18,7 @@ import {
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
 import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
-import { hasOneOrder } from '../analysis/open-bank/one-order.js';
+import { hasIndependentNodes, hasOneOrder } from '../analysis/open-bank/one-order.js';
 import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
 import { findMovements } from '../analysis/open-bank/subsets.js';
 import type { Findings, TimeBudget } from '../core/checker.js';
@@ -42,6 +42,10 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
     if (read.is !== 'read' || !read.isFull) continue;
     const result = read.balances.length < bank.initial.size || surplusOf(history, read) !== 0 ? 'none' : match(read);
     if (result === 'none') findings.lazyViolation(RULE, () => explainTornRead(bank, read));
+    if (result === 'unordered') {
+      const why = `${formatCallResult(read)} (event ${read.end}), which fits no order of the ${bank.noun}s. That is a torn read if they have one order; then set "config: {consistency: serializable}", and otherwise "eventual"`;
+      findings.unjudged(RULE, 'ambiguous', why);
+    }
     if (result === 'undecided') findings.unjudged(RULE, 'budget', TOO_MANY_DOUBTS);
   }
   const fullReads = listReadsOfTransfers(bank).filter(({ isFull }) => isFull);
@@ -60,7 +64,7 @@ export function checkBankReads(history: History, timeLimit?: TimeBudget): Findin
 function createCutMatcher(
   { history, initial, transfers }: OpenBank,
   timeLimit?: TimeBudget,
-): (read: ReadCall) => PrefixMatch['is'] {
+): (read: ReadCall) => PrefixMatch['is'] | 'unordered' {
   const level = declaredLevelOf(history.header);
   if (areStampsConfirmed(history) || (level === 'linearizable' && isLinearizableBank(history, timeLimit)))
     return () => 'found';
@@ -71,7 +75,10 @@ function createCutMatcher(
     if (is === 'found' || hasOneOrder(history)) return is;
     const requested = transfers.filter(({ invoke }) => invoke < read.end);
     const subset = findMovements(limitsOf(read), (account) => initial.get(account)!, requested, allowance);
-    return typeof subset === 'string' ? subset : 'found';
+    if (subset === 'none') return subset;
+    // Deposits hide a wrong total, and some subset of a long history explains almost any read, so that is no ground for a pass.
+    if (is === 'none' && level === undefined && !hasIndependentNodes(history)) return 'unordered';
+    return subset === 'undecided' ? subset : 'found';
   };
 }
 

@@ -1,10 +1,11 @@
+import { declaredLevelOf } from '../../../src/history/bank-consistency.js';
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
 import { describeMissedLag } from '../sessions/lag.js';
 import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBalance } from './account-sums.js';
-import { type BankCall, openBankOf, refuteLimits, type TransferCall } from './calls.js';
+import { type BankCall, limitsOf, openBankOf, refuteLimits, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
 import { hasOneOrder, suggestsOneOrder } from './one-order.js';
@@ -23,11 +24,16 @@ export interface FreshnessGuarantee {
   counter: string;
 }
 
-/** What the earlier operations of a scope require of the next observation. */
-interface Past {
-  /** The lowest cut, and the call that sets it. */
+/** The lowest cut, and the call that sets it. */
+interface Floor {
   cut: number;
   latest?: BankCall;
+}
+
+/** What the earlier operations of a scope require of the next observation. */
+interface Past extends Floor {
+  /** Without a level, nothing says that the accounts are replicated together, so each has a floor of its own. */
+  floors?: Map<string, Floor>;
   /** The highest value of each counter, and the call that reported it. */
   stamps: Map<Counter, { value: number; call: BankCall }>;
   /** The required transfers, summed by account. */
@@ -47,8 +53,13 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   const search = createPrefixSearch(history);
   const pasts = new Map<number, Past>();
   const scopeOf = ({ session }: BankCall) => (guarantee.scope === 'session' ? session : -1);
+  const isByAccount = guarantee.scope === 'session' && declaredLevelOf(history.header) === undefined;
   const pastOf = (call: BankCall) =>
-    getOrCreate(pasts, scopeOf(call), (): Past => ({ cut: 0, stamps: new Map(), sums: new Map() }));
+    getOrCreate(
+      pasts,
+      scopeOf(call),
+      (): Past => ({ cut: 0, stamps: new Map(), sums: new Map(), ...(isByAccount && { floors: new Map() }) }),
+    );
   const readCuts = new Map<BankCall, number>();
   const reportUnmatched = createUnmatchedReporter(findings);
   /** Without a floor from reads, the search for a prefix starts where the last one of the scope ended. */
@@ -79,10 +90,11 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
       continue;
     }
     if (isConfirmed) continue;
-    const floor: PrefixFloor = { cut: past.cut, isRequired };
+    const { cut, latest } = floorOf(past, call);
+    const floor: PrefixFloor = { cut, isRequired };
     const match = search.find(call, floor, guarantee.after.includes('read') ? undefined : starts.get(scopeOf(call)));
     if (match.is === 'none') {
-      if (past.latest !== undefined) reportUnmatched(rule, call, past.latest, guarantee);
+      if (latest !== undefined) reportUnmatched(rule, call, latest, guarantee);
       continue;
     }
     if (match.is === 'undecided' && hasOneOrder(history)) findings.unjudged(rule, 'budget', TOO_MANY_DOUBTS);
@@ -93,8 +105,21 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
   return findings.done({ [guarantee.counter]: compared });
 }
 
+function floorOf(past: Past, call: BankCall): Floor {
+  const { floors } = past;
+  if (floors === undefined) return past;
+  const own = limitsOf(call).map(({ account }) => floors.get(account) ?? { cut: 0 });
+  // A read must be new enough for each of its accounts, but any one debit may justify a refusal.
+  const isBetter = (one: Floor, best: Floor) => (call.is === 'read' ? one.cut > best.cut : one.cut < best.cut);
+  return own.reduce((best, one) => (isBetter(one, best) ? one : best));
+}
+
 function remember(past: Past, call: BankCall, cut = 0): void {
   if (cut >= past.cut) Object.assign(past, { cut, latest: call });
+  const { floors } = past;
+  if (floors !== undefined)
+    for (const { account } of call.is === 'read' ? limitsOf(call) : call.legs)
+      if (cut >= (floors.get(account)?.cut ?? 0)) floors.set(account, { cut, latest: call });
   for (const [counter, value] of call.stamps)
     if (value > (past.stamps.get(counter)?.value ?? -1)) past.stamps.set(counter, { value, call });
   if (call.is === 'read') return;

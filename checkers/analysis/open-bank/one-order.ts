@@ -16,13 +16,13 @@ export function hasOneOrder(history: History): boolean {
 
 /** Whether every result fits some prefix, however old, and the nodes do not accept transfers independently. */
 export const suggestsOneOrder = oncePerHistory((history): boolean => {
-  if (countIndependentNodes(history) > 1) return false;
+  if (hasIndependentNodes(history)) return false;
   const match = matchAnyPrefix(history);
   return openBankOf(history).observations.every((call) => match(call).is !== 'none');
 });
 
-/** Counts the nodes that acknowledged a transfer without hearing from another node after its request. */
-function countIndependentNodes(history: History): number {
+/** Whether several nodes acknowledged a transfer without hearing from another node after its request. */
+export const hasIndependentNodes = oncePerHistory((history): boolean => {
   const { process, processes, ref } = history;
   const deliveries = [...rowsOfKind(history, 'relay', 'deliver')].filter((row) => ref[row] >= 0);
   const deliveredAt = new Map(deliveries.toReversed().map((row) => [ref[row], row]));
@@ -37,5 +37,5 @@ function countIndependentNodes(history: History): number {
     const heard = byReceiver.get(process[row]) ?? [];
     if (firstAbove(heard, deliveredAt.get(request) ?? request) === firstAbove(heard, row)) nodes.add(node);
   }
-  return nodes.size;
-}
+  return nodes.size > 1;
+});

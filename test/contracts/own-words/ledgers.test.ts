@@ -44,6 +44,15 @@ describe('a ledger with read replicas', () => {
     expect(text).not.toMatch(/\btransfer/);
   });
 
+  test('does not pass with a torn read that its deposits hide, and fails once it names its level', async () => {
+    const advice = expect.stringContaining('set "config: {consistency: serializable}"');
+    expect(await simulate('books', 'bug=publishes-first-leg')).toEqual({ code: 3, text: advice });
+    expect(await simulate('books', 'bug=publishes-first-leg', 'consistency=serializable')).toEqual({
+      code: 1,
+      text: expect.stringContaining('snapshot-consistency/torn-read'),
+    });
+  });
+
   test('may return stale balances until a level forbids that', async () => {
     const name = listChecks('by-level', '');
     expect(await simulate(name, 'bug=ignores-session')).toMatchObject({ code: 0 });
