@@ -1,6 +1,7 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { ownNameAt, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import type { Checker, Findings } from '../core/checker.js';
 import { uncheckedFindings } from '../core/findings.js';
@@ -22,7 +23,7 @@ export function checkWithKnownUpdates(checker: Checker, history: History, check:
   const { spec, accounts } = history.header;
   const readsMessages = checker.name === 'causal-order' && spec.delivery !== undefined;
   const readsBalances = CHECKS_OF_BALANCES.includes(checker.name) && !readsMessages && Object.keys(accounts).length > 0;
-  if (!readsBalances || spec.definedAt === undefined || !spec.open) return check();
+  if (!readsBalances || spec.definedAt === undefined || traitsOf(spec).prescribesProtocol) return check();
   const { ofClients, ofGiven, hasKnownUpdate } = unknownUpdatesOf(history);
   const leaveUndecided = (row: number) => uncheckedFindings(checker, 'bad-evidence', describeUpdate(history, row));
   const isLedger = isOpenBank(history.header) && spec.transit === undefined;

@@ -147,13 +147,17 @@ function assignSubjects(history: History): MeaningIndex['subjectAt'] {
     if (v === 'run' && k === 'member-event') return add({ role: 'member-event', rename: undefined });
     return v === 'node' ? addRenamed(events, k) : 0;
   });
-  const [invoke, ok] = [history.kindOf('client', 'invoke'), history.kindOf('client', 'ok')];
-  const [send, error] = [history.kindOf('relay', 'send'), history.typeOf('error')];
+  const invoke = history.kindOf('client', 'invoke');
+  const ok = history.kindOf('client', 'ok');
+  const send = history.kindOf('relay', 'send');
+  const error = history.typeOf('error');
   const nameAt = createNameReader(history);
   const ids = new Uint16Array(history.length);
   const pending = new Uint16Array(history.processes.length);
   for (let row = 0; row < history.length; row++) {
-    const [kind, process, ref] = [history.kind[row]!, history.process[row]!, history.ref[row]!];
+    const kind = history.kind[row]!;
+    const process = history.process[row]!;
+    const ref = history.ref[row]!;
     if (kind === invoke) ids[row] = pending[process] = byName.get(nameAt(row))?.invoke ?? 0;
     else if (kind === ok) ids[row] = idsOf(ids[ref]!)?.result ?? 0;
     else if (kind !== send) ids[row] = byKind[kind]!;
@@ -183,7 +187,8 @@ function translateColumns(history: History, subjectAt: MeaningIndex['subjectAt']
   ];
   if (!renames.some((rename) => rename?.tx ?? rename?.clock))
     return { tx: history.tx, clock: history.clock, txName: history.txName };
-  const [tx, clock] = [history.tx.slice(), history.clock.slice()];
+  const tx = history.tx.slice();
+  const clock = history.clock.slice();
   const recordedKeys = [...new Set(tx)].filter((key) => key >= 0);
   const keys = new Map(recordedKeys.map((key) => [history.txName(key), key]));
   const firstAdded = recordedKeys.reduce((max, key) => Math.max(max, key), 0) + 1;
@@ -259,7 +264,8 @@ function nameInView(spec: SystemSpec, operation: string): string {
 }
 
 function translateSchemas(spec: SystemSpec): SystemSpec {
-  const { messages, events } = { messages: { ...spec.messages }, events: { ...spec.events } };
+  const messages = { ...spec.messages };
+  const events = { ...spec.events };
   for (const [type, rename] of Object.entries(spec.meanings!.messages ?? {}))
     if (Object.hasOwn(messages, type))
       messages[type] = { ...messages[type]!, body: renameSchemaFields(messages[type]!.body, rename, 'check') };

@@ -182,7 +182,11 @@ function mentions({ args = {}, rename = {}, http, nats, headers, body }: Operati
 
 const mentionsKey = (definition: OperationDefinition) => mentions(definition, 'key');
 
-function chooseGenerator({ written, checks }: MeaningScope, means: string, argument: string): unknown {
+function chooseGenerator({ written, checks, document }: MeaningScope, means: string, argument: string): unknown {
+  // A step need not name the only account.
+  const [first, ...others] = Object.keys(document.accounts ?? {});
+  if (argument === 'account' && first !== undefined && first !== 'perNode' && others.length === 0)
+    return { const: first };
   if (means === 'send' && argument === 'to') return 'otherNode';
   if (means === 'append' && argument === 'value') return { text: ['unique', ','] };
   // A comparison rarely succeeds unless values repeat.
