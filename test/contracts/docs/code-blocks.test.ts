@@ -24,6 +24,7 @@ test.each(Object.entries(PAGES_WITH_OWN_TESTS))('%s is read by %s', (page, file)
 });
 
 test.each(['README.md', 'docs/comparison.md', 'docs/nodes.md'])('%s quotes its example', (page) => {
-  const quoted = parseCodeBlocks(readRepositoryFile(page)).find(({ info }) => info.includes(' examples/'))!;
-  expect(readRepositoryFile(quoted.info.split(' ')[1])).toContain(quoted.text);
+  const quotes = parseCodeBlocks(readRepositoryFile(page)).filter(({ info }) => info.includes(' examples/'));
+  expect(quotes).not.toEqual([]);
+  for (const { info, text } of quotes) expect(readRepositoryFile(info.split(' ')[1])).toContain(text);
 });
