@@ -1,14 +1,13 @@
 import { join } from 'node:path';
 import type { History } from '../../../../src/history/history.js';
-import { minimalHeader } from '../../../../src/history/io/hand-written.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../../src/runtime/node-api/random.js';
 import { PACKAGE_ROOT } from '../../../../src/support/package-root.js';
+import { generateCausalLedger, historyOfLedgerCalls } from '../../../../test/generators/causal-ledger.js';
 import { formatWholeVerdict } from '../../../../test/support/checkers/format-verdict.js';
-import { historyOfStoreCalls } from '../../../../test/support/checkers/store-histories.js';
 import { expectGolden } from '../../../../test/support/golden.js';
 import { runChecker } from '../../../core/run-checker.js';
 import { CHECKERS } from '../../../registry.js';
-import type { LedgerGuarantee } from './cuts.js';
+import type { LedgerGuarantee } from './requirements.js';
 
 const GUARANTEES: readonly LedgerGuarantee[] = ['monotonic-writes', 'writes-follow-reads', 'causal-order'];
 const ACCOUNTS: Readonly<Record<string, number>> = { a: 20, b: 20, c: 20 };
@@ -22,12 +21,6 @@ interface Call {
 }
 
 function historyOf(calls: readonly Call[]): History {
-  const spec = {
-    ...minimalHeader().spec,
-    observation: 'balance-only',
-    open: true,
-    totals: { read: 'read', transfer: 'transfer' },
-  } as const;
   const requests = calls.map(({ client, at, transfer, isInDoubt, balances = {} }, i) => {
     const [[account, balance] = [], other] = Object.entries(balances);
     if (transfer !== undefined) {
@@ -48,7 +41,7 @@ function historyOf(calls: readonly Call[]): History {
         : { request: { do: 'balance', account }, result: { balance } }),
     };
   });
-  return historyOfStoreCalls(requests, { spec, accounts: ACCOUNTS });
+  return historyOfLedgerCalls(requests, ACCOUNTS);
 }
 
 /** Parses calls such as `c1 a>b 4` (with `?` if it is in doubt) and `c2@n2 a=16 b=24`. */
@@ -179,4 +172,12 @@ test('agrees with brute force', () => {
     for (const outcome of expected) outcomes.add(outcome);
   }
   expect(outcomes.size).toBe(2 * GUARANTEES.length);
+});
+
+test('passes ledgers whose replicas accept transfers independently', () => {
+  const verdicts = Array.from(
+    { length: 12 },
+    (_, i) => runChecker(CHECKERS['causal-order'], generateCausalLedger(i + 2, 150)).verdict,
+  );
+  expect(verdicts).toEqual(verdicts.map(() => 'pass'));
 });

@@ -6,9 +6,9 @@ import { oncePerHistory } from '../../once-per-history.js';
 import { CLIENT_RULES } from '../../stores/anomalies.js';
 import { isOpenBank } from '../calls.js';
 import { formatCallResult } from '../format.js';
-import type { CutSpace, LedgerGuarantee } from './cuts.js';
 import { explainUnexplainedRead } from './explain.js';
-import { assignCuts, findUnexplainedRead } from './search.js';
+import type { LedgerGuarantee } from './requirements.js';
+import { assignCuts, findUnexplainedRead, type UnexplainedRead } from './search.js';
 import { type LedgerSessions, readLedgerSessions } from './sessions.js';
 
 const NEEDS: Readonly<Record<LedgerGuarantee, string>> = {
@@ -22,18 +22,24 @@ export function isLedgerOfBalances({ header }: History): boolean {
   return isOpenBank(header) && header.spec.observation === 'balance-only';
 }
 
-const orderedSessionsOf = oncePerHistory((history) => readLedgerSessions(history, true));
-/** Causal order implies the other two, and its cuts are the quickest to find. */
-const causalSearchOf = oncePerHistory((history) => assignCuts(orderedSessionsOf(history), 'causal-order', 'newest'));
+const orderedSessionsOf = oncePerHistory((history) => readLedgerSessions(history, 'session'));
+
+/** Causal order implies the other two. Its cuts are quickest to find on the assumption that each node is a replica. */
+const isExplainedByReplicas = oncePerHistory((history) => {
+  const sessions = readLedgerSessions(history, 'node');
+  return (['oldest', 'newest'] as const).some(
+    (preference) => assignCuts(sessions, 'causal-order', { preference, assumesReplicas: true }) === 'found',
+  );
+});
 
 /** Checks a guarantee from balances alone. A pass rests on a cut for every read, and a violation on the lack of one. */
 export function checkLedgerCausality(history: History, guarantee: LedgerGuarantee): Findings {
   const findings = createFindings(history);
   const rule = CLIENT_RULES[guarantee].stale;
-  const outcome = causalSearchOf(history) === 'found' ? 'holds' : decide(history, guarantee);
+  const outcome = decide(history, guarantee);
   if (outcome === 'undecided') findings.unjudged(rule, 'ambiguous', TOO_MANY_CUTS, 'unstated-assumption');
   else if (outcome !== 'holds') {
-    const explanation = explainUnexplainedRead(guarantee, outcome.sessions, outcome.read, outcome.space);
+    const explanation = explainUnexplainedRead(guarantee, outcome.sessions, outcome);
     const observed = formatCallResult(outcome.sessions.reads[outcome.read].call);
     const why = `${observed}, which may include part of a transfer. The order of transfers can be checked only if each is visible whole`;
     const mayBePartial = declaredLevelOf(history.header) === 'saga' || history.header.spec.transit !== undefined;
@@ -47,22 +53,22 @@ export function checkLedgerCausality(history: History, guarantee: LedgerGuarante
 }
 
 const TOO_MANY_CUTS =
-  'the balances do not show which transfers each read includes, and there are too many choices to try. Use fewer clients or operations';
+  'the balances do not show which transfers each read includes, and there are too many choices to try. Use fewer clients or operations, or more different amounts';
 
-type Outcome = 'holds' | 'undecided' | { sessions: LedgerSessions; read: number; space?: CutSpace };
+type Outcome = 'holds' | 'undecided' | ({ sessions: LedgerSessions } & UnexplainedRead);
 
 function decide(history: History, guarantee: LedgerGuarantee): Outcome {
+  if (isExplainedByReplicas(history)) return 'holds';
   const ordered = orderedSessionsOf(history);
-  // Writes-follow-reads allows a session's transfers in any order. Ordered cuts can prove it, but not refute it.
-  const sessions = guarantee === 'writes-follow-reads' ? readLedgerSessions(history, false) : ordered;
-  const newest = guarantee === 'causal-order' ? causalSearchOf(history) : assignCuts(ordered, guarantee, 'newest');
+  const newest = assignCuts(ordered, guarantee, { preference: 'newest' });
   if (newest === 'found') return 'holds';
+  // Writes-follow-reads allows a session's transfers in any order. Ordered cuts can prove it, but not refute it.
+  const sessions = guarantee === 'writes-follow-reads' ? readLedgerSessions(history, 'none') : ordered;
   const unexplained = findUnexplainedRead(sessions, guarantee);
   if (unexplained !== undefined) return { sessions, ...unexplained };
-  let result: ReturnType<typeof assignCuts> = newest;
-  if (result === 'undecided') result = assignCuts(ordered, guarantee, 'oldest');
-  if (result !== 'found' && sessions !== ordered) result = assignCuts(sessions, guarantee, 'newest');
-  return result === 'found' ? 'holds' : result === 'undecided' ? result : { sessions, read: result.stuckAt };
+  let result = newest === 'undecided' ? assignCuts(ordered, guarantee, { preference: 'oldest' }) : newest;
+  if (result !== 'found' && sessions !== ordered) result = assignCuts(sessions, guarantee, { preference: 'newest' });
+  return result === 'found' ? 'holds' : result === 'undecided' ? result : { sessions, ...result };
 }
 
 function countPairs({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee): number {

@@ -4,23 +4,23 @@ import { limitsOf } from '../calls.js';
 import { callStep, formatCallResult, formatTransferCall } from '../format.js';
 import { changeBy } from '../legs.js';
 import { findMovements } from '../subsets.js';
-import type { CutSpace, LedgerGuarantee } from './cuts.js';
+import type { LedgerGuarantee } from './requirements.js';
+import type { UnexplainedRead } from './search.js';
 import type { LedgerSessions, SessionTransfer } from './sessions.js';
 
 const STEPS_TO_EXPLAIN = 1_000_000;
 
 /**
- * Takes the set of transfers that explains the balances with the fewest omissions, and shows why it is not allowed. Returns
- * undefined if no set of whole transfers explains them. `space` has what the earlier reads certainly included.
+ * Takes the set of transfers that explains the balances with the most recent omissions, and shows why it is not allowed. Returns
+ * undefined if no set of whole transfers explains them.
  */
 export function explainUnexplainedRead(
   guarantee: LedgerGuarantee,
   sessions: LedgerSessions,
-  read: number,
-  space: CutSpace | undefined,
+  unexplained: UnexplainedRead,
 ): Explanation | undefined {
   const { initial, chains, reads } = sessions;
-  const { call } = reads[read];
+  const { call, previous } = reads[unexplained.read];
   const requested = chains
     .flat()
     .filter((one) => one.call.invoke < call.end)
@@ -31,19 +31,24 @@ export function explainUnexplainedRead(
     transfer,
     legs: transfer.call.legs.map(({ account, change }) => ({ account, change: -change })),
   }));
-  const omitted = findMovements(limitsOf(call), balanceOf, omissions, { steps: STEPS_TO_EXPLAIN });
+  const allowance = { steps: STEPS_TO_EXPLAIN };
+  let omitted = findMovements(limitsOf(call), balanceOf, [] as typeof omissions, allowance);
+  for (let count = 0; omitted === 'none' && count < omissions.length; ) {
+    count = Math.ceil(1.2 * count + 1);
+    omitted = findMovements(limitsOf(call), balanceOf, omissions.slice(0, count), allowance);
+  }
   if (omitted === 'none') return undefined;
   const { why, events } = callStep(call);
   const last = failingStep(why, ...events);
   const missing = omitted === 'undecided' ? [] : omitted.map(({ transfer }) => transfer);
   const included = requested.filter((one) => !missing.includes(one)).reverse();
   for (const transfer of missing) {
-    const found = findDependency(guarantee, sessions, read, space, transfer, included);
+    const found = findDependency(guarantee, sessions, unexplained, transfer, included);
     if (found === undefined) continue;
-    const summary = `${formatCallResult(call)}. That is a state without ${formatOwned(transfer)}, ${found.why}. No other choice of transfers is allowed either.`;
+    const summary = `${formatCallResult(call)}. That matches a state without ${formatOwned(transfer)}, ${found.why}. Every other match violates ${guarantee} too.`;
     return [summary, ...[transfer.call, ...found.chain].map((one) => callStep(one)), last];
   }
-  const before = reads[reads[read].previous]?.call;
+  const before = reads[previous]?.call;
   const summary = `${formatCallResult(call)}. Every set of transfers that gives such a result violates ${guarantee}, given the earlier reads.`;
   return [summary, ...(before === undefined ? [] : [callStep(before)]), last];
 }
@@ -54,13 +59,12 @@ const formatOwned = ({ call }: SessionTransfer) => `${call.client}'s ${formatTra
 function findDependency(
   guarantee: LedgerGuarantee,
   { reads }: LedgerSessions,
-  read: number,
-  space: CutSpace | undefined,
+  { read, certain }: UnexplainedRead,
   missing: SessionTransfer,
   included: readonly SessionTransfer[],
 ): { why: string; chain: BankCall[] } | undefined {
   const { call, previous, previousAtNode, lastTransfer } = reads[read];
-  const isIn = (one: number, { chain, count }: SessionTransfer) => (space?.assigned[one][chain] ?? 0) >= count;
+  const isIn = (one: number, { chain, count }: SessionTransfer) => (certain?.[one][chain] ?? 0) >= count;
 
   /** Follows a session's reads backwards from `start`, and returns the earliest that includes the transfer. */
   function findObserver(start: number, transfer: SessionTransfer, link: 'previous' | 'previousAtNode' = 'previous') {

@@ -1,19 +1,18 @@
 import { HARNESS } from '../../../../src/history/event.js';
 import type { History } from '../../../../src/history/history.js';
-import { getOrCreate } from '../../../../src/support/collections.js';
+import { getOrCreate, groupByKey } from '../../../../src/support/collections.js';
 import { clientOperationsOf } from '../../operations.js';
-import { openBankOf, type ReadCall, type TransferCall } from '../calls.js';
+import { lastRepliesOf } from '../../replies.js';
+import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../calls.js';
 
-/** A transfer's place: the `count`th of a chain. */
-export interface ChainPlace {
+/** The `count`th transfer of a chain. */
+export interface SessionTransfer {
+  call: TransferCall;
   chain: number;
   count: number;
-}
-
-export interface SessionTransfer extends ChainPlace {
-  call: TransferCall;
-  /** The session's last read before it, or -1. */
+  /** The session's last read before it, or -1, and its last transfer before it. */
   lastRead: number;
+  lastTransfer: SessionTransfer | undefined;
 }
 
 export interface SessionRead {
@@ -21,9 +20,14 @@ export interface SessionRead {
   /** The session's previous read, and its previous one at the same node, or -1. */
   previous: number;
   previousAtNode: number;
-  /** The session's last transfer before it. */
   lastTransfer: SessionTransfer | undefined;
 }
+
+/**
+ * Which transfers form a chain. `session` suits every state that has monotonic writes, and `none` allows any subset. `node`
+ * assumes that a replica applies each node's transfers in the order in which that node acknowledged them.
+ */
+export type Chaining = 'session' | 'node' | 'none';
 
 /** A state of the ledger is a cut: for each chain of transfers, how many of them it includes. */
 export interface LedgerSessions {
@@ -33,45 +37,43 @@ export interface LedgerSessions {
   reads: SessionRead[];
 }
 
-/** Each session is a chain. With `isOrdered` false, each transfer is one, so that a state may be any subset. */
-export function readLedgerSessions(history: History, isOrdered: boolean): LedgerSessions {
+interface Session {
+  lastRead: number;
+  lastReadAt: Map<string, number>;
+  lastTransfer?: SessionTransfer;
+}
+
+export function readLedgerSessions(history: History, chaining: Chaining): LedgerSessions {
   const { initial, calls } = openBankOf(history);
   const { invoke, isRepeated } = clientOperationsOf(history);
-  const repeated = new Set(
-    Array.from(
-      invoke.filter((_, i) => isRepeated[i] === 1),
-      (row) => history.tx[row],
-    ),
-  );
-  const isRead = (call: (typeof calls)[number]): call is ReadCall => call.is === 'read' && call.client !== HARNESS;
-  const indexes = new Map(
-    calls
-      .filter(isRead)
-      .sort((a, b) => a.end - b.end)
-      .map((call, i) => [call, i]),
-  );
-  const createSession = () => ({
-    lastRead: -1,
-    atNode: new Map<string, number>(),
-    last: undefined as SessionTransfer | undefined,
-  });
-  const sessions = new Map<number, ReturnType<typeof createSession>>();
-  const chains: SessionTransfer[][] = [];
+  const repeated = new Set([...invoke].flatMap((row, i) => (isRepeated[i] === 1 ? history.tx[row] : [])));
+  const isRead = (call: BankCall): call is ReadCall => call.is === 'read' && call.client !== HARNESS;
+  const byEnd = calls.filter(isRead).sort((a, b) => a.end - b.end);
+  const indexes = new Map(byEnd.map((call, i) => [call, i]));
+  const createSession = (): Session => ({ lastRead: -1, lastReadAt: new Map() });
+  const sessions = new Map<number, Session>();
+  const chainKeys = new Map<SessionTransfer, unknown>();
   const reads = new Array<SessionRead>(indexes.size);
   for (const call of calls) {
     const session = getOrCreate(sessions, call.session, createSession);
     if (isRead(call)) {
-      const previousAtNode = session.atNode.get(call.node) ?? -1;
-      reads[indexes.get(call)!] = { call, previous: session.lastRead, previousAtNode, lastTransfer: session.last };
-      session.atNode.set(call.node, (session.lastRead = indexes.get(call)!));
+      const { lastRead: previous, lastReadAt, lastTransfer } = session;
+      reads[indexes.get(call)!] = { call, previous, previousAtNode: lastReadAt.get(call.node) ?? -1, lastTransfer };
+      lastReadAt.set(call.node, (session.lastRead = indexes.get(call)!));
     } else if (call.is === 'applied' || call.is === 'in-doubt') {
       // Any attempt of a repeated transaction may have been the one that took effect, so it belongs to no session.
       const own = repeated.has(history.tx[call.invoke]) ? createSession() : session;
-      const chain = isOrdered && own.last !== undefined ? own.last.chain : chains.push([]) - 1;
-      own.last = { call, chain, count: chains[chain].length + 1, lastRead: own.lastRead };
-      chains[chain].push(own.last);
+      own.lastTransfer = { call, chain: -1, count: 0, lastRead: own.lastRead, lastTransfer: own.lastTransfer };
+      const keys = { session: own, node: call.is === 'applied' ? call.node : call, none: call };
+      chainKeys.set(own.lastTransfer, keys[chaining]);
       if (call.is === 'in-doubt' && own === session) sessions.delete(call.session);
     }
+  }
+  const chains = [...groupByKey([...chainKeys.keys()], (transfer) => chainKeys.get(transfer)).values()];
+  const repliedAt = ({ call }: SessionTransfer) => lastRepliesOf(history).get(call.end)?.row ?? call.end;
+  for (const [chain, transfers] of chains.entries()) {
+    if (chaining === 'node') transfers.sort((a, b) => repliedAt(a) - repliedAt(b));
+    for (const [i, transfer] of transfers.entries()) Object.assign(transfer, { chain, count: i + 1 });
   }
   return { initial, chains, reads };
 }
