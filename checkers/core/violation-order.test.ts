@@ -54,3 +54,15 @@ test.each([
   ] as unknown as Verdict[];
   expect(rulesInReportOrder(checks)).toEqual([...expected, 'progress/unanswered']);
 });
+
+test.each([
+  ['mutual-exclusion', [50, 90], 'mutual-exclusion'],
+  ['money-conservation', [50, 90], 'read-your-writes'],
+  ['money-conservation', [30, 90], 'money-conservation'],
+])('a stale read at event 40, beside %s at %j, lets %s lead', (checker, events, expected) => {
+  const checks = [
+    { checker, violations: [{ rule: 'rule', events }] },
+    { checker: 'read-your-writes', violations: [{ rule: 'rule', events: [3, 40] }] },
+  ] as unknown as Verdict[];
+  expect(rulesInReportOrder(checks)[0]).toBe(`${expected}/rule`);
+});

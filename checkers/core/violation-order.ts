@@ -64,16 +64,23 @@ function occurrenceOf({ violation }: Found): number {
   return violation.events.at(-1) ?? Number.MAX_SAFE_INTEGER;
 }
 
-/**
- * The order of a user's checks says nothing about causes. But a violation cannot follow from one that happened later.
- * The checks of a bank's results describe the same wrong reads, so among them the best description still leads.
- */
+/** The order of a user's checks says nothing about causes. But a violation cannot follow from one that happened later. */
 function withEarliestFirst<Entry extends Found & { name: string }>(ranked: Entry[]): Entry[] {
   const [leader] = ranked;
   if (leader === undefined || rankOf(leader) !== RANKS.other) return ranked;
   const [earliest] = sortByOccurrence(ranked);
-  if (earliest.checker === leader.checker || [earliest, leader].every((one) => bankPlaceOf(one) >= 0)) return ranked;
+  if (earliest.checker === leader.checker || !mayCause(earliest, leader)) return ranked;
   return [earliest, ...ranked.filter((entry) => entry !== earliest)];
+}
+
+/**
+ * A wrong result breaks no lock or clock. It may cause a later wrong result, but two that overlap in time are usually
+ * one anomaly, which the earlier check describes better.
+ */
+function mayCause(first: Found & { name: string }, second: Found & { name: string }): boolean {
+  const isAboutResults = (one: typeof first) => bankPlaceOf(one) >= 0 || one.checker === 'replica-agreement';
+  if (!isAboutResults(first)) return true;
+  return isAboutResults(second) && second.violation.events.every((row) => row > occurrenceOf(first));
 }
 
 /** One wrong read of a bank violates several of these. The first that it violates says most about the bug. */
