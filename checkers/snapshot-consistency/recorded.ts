@@ -1,4 +1,5 @@
 import { parseValueAt } from '../../src/history/json/field-scanner.js';
+import { ownFieldAt } from '../../src/history/meaning.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { sum } from '../../src/support/numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
@@ -65,7 +66,8 @@ export function checkRecordedStates(context: SnapshotContext): void {
       findings.unjudged('state', 'unsupported', why);
       continue;
     }
-    const recorded = Number.isNaN(record.balance) ? 'no balance' : `balance ${record.balance}`;
+    const field = ownFieldAt(context.analysis.history, record.row, 'balance');
+    const recorded = Number.isNaN(record.balance) ? `no ${field}` : `${field} ${record.balance}`;
     const summary = `${node.name} recorded ${recorded} for snapshot ${snapshot.name}. Expected ${record.expected}, based on its transfers up to then.`;
     const { why, steps } = findStateCause(context, part, record.balance - record.expected);
     report(
@@ -173,12 +175,12 @@ function checkChannelContent(context: SnapshotContext, channelState: ChannelStat
   const order = (index: number) => (consumedAt[index] < 0 ? Number.MAX_SAFE_INTEGER : consumedAt[index]);
   const indices = transfersCrossingCut(analysis, channelState).sort((a, b) => order(a) - order(b) || a - b);
   const expected = sum(indices.map((index) => amounts[index]));
+  const hasAmount = `has ${ownFieldAt(history, channelState.closed, 'amount')} ${amount}. Expected ${expected}`;
   closed.scan(channelState.closed);
   const list = parseValueAt(closed.bytes(), closed.offsets[3]);
   // A list can be compared only if the transfers have IDs.
   if (!Array.isArray(list) || (analysis.isOwn && !sent.slice(0, 1).some((row) => history.tx[row] >= 0))) {
-    if (amount !== expected)
-      reportChannel(`has amount ${amount}. Expected ${expected}, the sum of the transfers in flight`);
+    if (amount !== expected) reportChannel(`${hasAmount}, the sum of the transfers in flight`);
     return;
   }
   const nameOf = (index: number) => history.txName(history.tx[sent[index]]);
@@ -198,8 +200,7 @@ function checkChannelContent(context: SnapshotContext, channelState: ChannelStat
     reportChannel(`contains transfer ${unmatched[0]}${why}${more(unmatched.length)}`, row);
   }
   if (missing.length + unmatched.length > 0) return;
-  if (amount !== expected)
-    reportChannel(`has amount ${amount}. Expected ${expected}, the sum of the transfers that it lists`);
+  if (amount !== expected) reportChannel(`${hasAmount}, the sum of the transfers that it lists`);
   else if (indices.some((index, k) => nameOf(index) !== list[k]))
     reportChannel(
       `lists its transfers in the order ${list.join(', ')}. They arrived in the order ${indices.map(nameOf).join(', ')}`,
