@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { createMemberNamer } from '../../src/history/member-messages.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { sum } from '../../src/support/numbers.js';
+import { firstAbove, sum } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import type { MemberEvent } from '../analysis/member-events.js';
@@ -139,15 +139,22 @@ function groupStates(states: readonly ShownPart[]): ShownSnapshot[] {
 function attachChannels({ time }: History, snapshots: readonly ShownSnapshot[], channels: readonly ShownPart[]): void {
   const states = snapshots.flatMap((snapshot) => snapshot.states.map((state) => ({ ...state, snapshot })));
   states.sort((a, b) => a.row - b.row);
-  const candidates = new Map<string, typeof states>();
+  const byName = groupByKey(states, ({ name }) => name);
+  const findNamed = (name: string) =>
+    name === '' ? states : [name, ''].flatMap((one) => byName.get(one) ?? []).sort((a, b) => a.row - b.row);
+  const candidates = new Map<string, { own: typeof states; rows: number[]; hasGuess: boolean }>();
   for (const channel of channels) {
     const { row, member, name } = channel;
-    const own = getOrCreate(candidates, `${member} ${name}`, () => {
-      const named = states.filter((state) => name === '' || state.name === '' || state.name === name);
-      return named.some((state) => state.member === member) ? named.filter((state) => state.member === member) : named;
+    const series = getOrCreate(candidates, `${member} ${name}`, () => {
+      const named = findNamed(name);
+      const ofMember = named.filter((state) => state.member === member);
+      const own = ofMember.length > 0 ? ofMember : named;
+      return { own, rows: own.map((state) => state.row), hasGuess: false };
     });
-    const before = own.findLast((state) => state.row < row);
-    const after = own.find((state) => state.row > row);
+    const { own, rows } = series;
+    const next = firstAbove(rows, row);
+    const before: (typeof own)[number] | undefined = own[next - 1];
+    const after: (typeof own)[number] | undefined = own[next];
     const isTableNext =
       after?.snapshot.states.every((state) => state.member === after.member) &&
       before &&
@@ -156,7 +163,8 @@ function attachChannels({ time }: History, snapshots: readonly ShownSnapshot[], 
     if (snapshot === undefined) continue;
     snapshot.channels.push(channel);
     const isAdjacent = snapshot.states.some((state) => state.member === member && time[state.row] === time[row]);
-    if (!isAdjacent)
-      for (const state of own) if (state.snapshot !== snapshot) state.snapshot.isGuessed = snapshot.isGuessed = true;
+    if (isAdjacent || series.hasGuess) continue;
+    series.hasGuess = true;
+    for (const state of own) if (state.snapshot !== snapshot) state.snapshot.isGuessed = snapshot.isGuessed = true;
   }
 }

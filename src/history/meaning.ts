@@ -48,7 +48,7 @@ export const VOCABULARY: Readonly<Record<string, VocabularyEntry>> = {
   withdraw: moneyUpdate('account', 'amount'),
   balance: { state: 'money', args: ['account'], returns: ['balance', ...MONEY_EVIDENCE], readOnly: true },
   balances: { state: 'money', args: [], returns: ['balances', ...MONEY_EVIDENCE], readOnly: true },
-  snapshot: { state: 'money', args: ['snapshot'], returns: [], readOnly: true },
+  snapshot: { state: 'money', args: ['snapshot'], returns: ['balances', 'channels'], readOnly: true },
   read: STORE_READ,
   get: STORE_READ,
   write: storeUpdate('value'),
