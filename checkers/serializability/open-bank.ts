@@ -18,12 +18,14 @@ import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../linea
 import { createBankPartition } from '../linearizability/bank/partitions.js';
 import { DEFAULT_SEARCH_LIMITS, type SearchLimits, searchInTurns } from '../linearizability/take-turns.js';
 import { findSessionOrder } from './bank-sessions.js';
+import { guessSerialOrder } from './bank-witness.js';
 import { describeMissedConflict, hasConcurrentBankConflict } from './conflicts.js';
 import { levelImplies, type SelectableLevel } from './levels.js';
 
 const RULE = 'no-order';
 /** About a second. Without real time, more work seldom decides. */
 const RELAXED_SEARCH_STEPS = 2e6;
+const MAX_SHORT_HISTORY = 1000;
 const MAX_CALLS_SHOWN = 12;
 
 export function checkOpenBankIsolation(
@@ -50,7 +52,11 @@ export function checkOpenBankIsolation(
     };
   }
   const refutation = findImpossibleResult(history);
-  if (refutation === undefined && isLinearizableBank(history, timeLimit)) return findings.done(counts);
+  const isLinearizable = () => isLinearizableBank(history, timeLimit);
+  // A bank with stale reads can keep that search busy for a minute, so a short history tries the limited searches first.
+  const startsWithRealTime =
+    declaredLevelOf(history.header) === 'linearizable' || counts.transactions > MAX_SHORT_HISTORY;
+  if (refutation === undefined && startsWithRealTime && isLinearizable()) return findings.done(counts);
   const limits = {
     ...DEFAULT_SEARCH_LIMITS,
     steps: timeLimit === undefined ? RELAXED_SEARCH_STEPS : Infinity,
@@ -59,11 +65,20 @@ export function checkOpenBankIsolation(
   let result = refutation ?? findSerialOrder(history, limits);
   if (result === 'found' && declaredLevelOf(history.header) === 'sequential')
     result = findSessionOrder(history, limits);
+  const isEnough = result === 'found' && levelImplies('serializable', sufficient);
+  // Nothing suggests that a ledger without a level is linearizable, so that is not worth the wait.
+  const isWorthSearching =
+    declaredLevelOf(history.header) !== undefined || timeLimit !== undefined || result === 'found';
+  if (!isEnough && typeof result === 'string' && isWorthSearching && isLinearizable()) return findings.done(counts);
   if (result === 'undecided')
-    findings.unjudged(RULE, 'budget', 'the search neither found a serial order of the results nor ruled one out');
+    findings.unjudged(
+      RULE,
+      'budget',
+      'the search neither found a serial order of the results nor ruled one out. Use fewer clients, or add a position to each reply',
+    );
   // A transfer writes every account that it reads, so snapshot isolation is serializable in a bank.
   else if (result !== 'found' && levelImplies(level, 'snapshot-isolation')) findings.violation(RULE, ...result);
-  else if (result !== 'found' || !levelImplies('serializable', sufficient))
+  else if (!isEnough)
     findings.unjudged(
       RULE,
       'ambiguous',
@@ -101,6 +116,7 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
   const { reads, isUndecided } = finalBankStateOf(history);
   if (areStampsConfirmed(history) && !isUndecided) return 'found';
   const { calls } = bankEvidenceOf(history);
+  if (calls.length <= MAX_SHORT_HISTORY && guessSerialOrder(history, reads)) return 'found';
   const finalReads = new Set<BankCall>(reads);
 
   /** Searches as if some calls had been invoked before all others. */
@@ -116,6 +132,7 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
     return outcome.is;
   }
 
+  if (declaredLevelOf(history.header) === undefined && search(() => false) === 'linearizable') return 'found';
   if (search(({ is }) => is === 'read' || is === 'refused') === 'linearizable') return 'found';
   const outcome = search(() => true);
   if (outcome !== 'violation') return outcome === 'linearizable' ? 'found' : 'undecided';

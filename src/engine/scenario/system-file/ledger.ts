@@ -14,9 +14,16 @@ function findOperation(document: SystemDocument, meaning: string): string | unde
   return Object.keys(document.operations ?? {}).find((name) => meaningIn(document, name) === meaning);
 }
 
+/** A file may have accounts only for its generators, and check them with rules of its own. */
+function wantsLedgerChecks(document: SystemDocument): boolean {
+  const readers = ['default', 'money-conservation', 'snapshot-consistency', ...CHECKS_OF_LEVELS];
+  const listsReader = document.checks === undefined || readers.some((name) => listsCheck(document, name));
+  return listsReader || findBalancesRead(document) !== undefined;
+}
+
 export function describesLedger(document: SystemDocument): boolean {
   const { accounts, operations = {}, transit, finalRead } = document;
-  if (accounts === undefined || document.extends !== undefined) return false;
+  if (accounts === undefined || document.extends !== undefined || !wantsLedgerChecks(document)) return false;
   // Nodes that report their debits and credits are checked by those events, unless they end with a read of balances.
   if (transit !== undefined && finalRead === undefined && transit.debit !== undefined) return false;
   if (transit !== undefined) return findBalancesRead(document) !== undefined;
