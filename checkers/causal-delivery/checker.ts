@@ -46,7 +46,7 @@ export const causalDelivery: Checker = {
 export const causalOrder: Checker = {
   ...causalDelivery,
   name: 'causal-order',
-  says: 'no message is delivered, and no write is read, without those that causally precede it',
+  says: 'no write or message is seen before one that causally precedes it',
   rules: {
     ...causalDelivery.rules,
     ...safetyRules({

@@ -14,10 +14,7 @@ const MAX_STEPS = 14;
 /** Writes violations, with the user's names for operations. */
 export function createStoreExplainer(history: History, links: StoreLinks, nodeOf: NodeOfOperation) {
   const { log, owner, access } = links;
-  const clientOf = (operation: number) => {
-    const { participant } = history.processes[history.process[log.invoke[operation]]];
-    return /^\d/.test(participant) ? `process ${participant}` : participant;
-  };
+  const clientOf = (operation: number) => history.processes[history.process[log.invoke[operation]]].participant;
   const keyOf = (i: number) => log.keyOf[log.version[i]];
   const atNode = (operation: number) => (nodeOf(operation) === undefined ? '' : ` at ${nodeOf(operation)}`);
   const rowsOf = (operation: number) => [log.invoke[operation], log.end[operation]];
@@ -100,20 +97,17 @@ export function createStoreExplainer(history: History, links: StoreLinks, nodeOf
         ...shorten(steps),
       ];
     const reader = clientOf(owner[read]);
-    const seen = () => formatOwned(writeOf(sourceOf(chain.at(-1)!), chain.at(-1)!));
-    const reason =
-      chain.length === 0
-        ? `which ${reader} had made before`
-        : guarantee === 'causal-order' && chain.length > 1
-          ? 'which causally precedes that read'
-          : sourceOf(chain.at(-1)!) === owner[newer]
-            ? `which ${reader} had already read`
-            : chain.length === 1
-              ? `although ${reader} had read the later ${seen().replace(/^.*?'s /, '')} of the same session`
-              : `although ${reader} had read ${seen()}, which was made after a read of it`;
+    function explainRequirement(): string {
+      if (chain.length === 0) return `which ${reader} had made before`;
+      if (guarantee === 'causal-order' && chain.length > 1) return 'which causally precedes that read';
+      const seen = writeOf(sourceOf(chain.at(-1)!), chain.at(-1)!);
+      if (owner[seen] === owner[newer]) return `which ${reader} had already read`;
+      if (chain.length === 1) return `although ${reader} had read the later ${formatCall(seen)} of the same session`;
+      return `although ${reader} had read ${formatOwned(seen)}, which was made after a read of it`;
+    }
     const overwritten =
       older === undefined ? '' : ` That write follows ${formatOwned(older)}, which the read returned.`;
-    return [`${observed}. It misses ${formatOwned(newer)}, ${reason}.${overwritten}`, ...shorten(steps)];
+    return [`${observed}. It misses ${formatOwned(newer)}, ${explainRequirement()}.${overwritten}`, ...shorten(steps)];
   }
 
   return {

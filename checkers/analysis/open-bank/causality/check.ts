@@ -8,8 +8,8 @@ import { isOpenBank } from '../calls.js';
 import { formatCallResult } from '../format.js';
 import { explainUnexplainedRead } from './explain.js';
 import type { LedgerGuarantee } from './requirements.js';
-import { assignCuts, findUnexplainedRead, type UnexplainedRead } from './search.js';
-import { type LedgerSessions, readLedgerSessions } from './sessions.js';
+import { assignCuts, findUnexplainedRead, type SearchStrategy, type UnexplainedRead } from './search.js';
+import { type Chaining, type LedgerSessions, readLedgerSessions } from './sessions.js';
 
 const NEEDS: Readonly<Record<LedgerGuarantee, string>> = {
   'monotonic-writes': 'a client that writes twice, and a later read',
@@ -24,13 +24,20 @@ export function isLedgerOfBalances({ header }: History): boolean {
 
 const orderedSessionsOf = oncePerHistory((history) => readLedgerSessions(history, 'session'));
 
-/** Causal order implies the other two. Its cuts are quickest to find on the assumption that each node is a replica. */
-const isExplainedByReplicas = oncePerHistory((history) => {
-  const sessions = readLedgerSessions(history, 'node');
-  return (['oldest', 'newest'] as const).some(
-    (preference) => assignCuts(sessions, 'causal-order', { preference, assumesReplicas: true }) === 'found',
-  );
-});
+/** How real ledgers replicate. Each design has far fewer cuts than the sessions have, and any cuts that fit are a proof. */
+const USUAL_DESIGNS: readonly [Chaining, SearchStrategy][] = [
+  ['node', { preference: 'oldest', assumesReplicas: true }],
+  ['all', { preference: 'oldest' }],
+  ['node', { preference: 'newest', assumesReplicas: true }],
+  ['node', { preference: 'newest' }],
+];
+
+/** Causal order implies the other two guarantees. */
+const fitsUsualDesign = oncePerHistory((history) =>
+  USUAL_DESIGNS.some(
+    ([chaining, strategy]) => assignCuts(readLedgerSessions(history, chaining), 'causal-order', strategy) === 'found',
+  ),
+);
 
 /** Checks a guarantee from balances alone. A pass rests on a cut for every read, and a violation on the lack of one. */
 export function checkLedgerCausality(history: History, guarantee: LedgerGuarantee): Findings {
@@ -58,7 +65,7 @@ const TOO_MANY_CUTS =
 type Outcome = 'holds' | 'undecided' | ({ sessions: LedgerSessions } & UnexplainedRead);
 
 function decide(history: History, guarantee: LedgerGuarantee): Outcome {
-  if (isExplainedByReplicas(history)) return 'holds';
+  if (fitsUsualDesign(history)) return 'holds';
   const ordered = orderedSessionsOf(history);
   const newest = assignCuts(ordered, guarantee, { preference: 'newest' });
   if (newest === 'found') return 'holds';

@@ -25,9 +25,10 @@ export interface SessionRead {
 
 /**
  * Which transfers form a chain. `session` suits every state that has monotonic writes, and `none` allows any subset. `node`
- * assumes that a replica applies each node's transfers in the order in which that node acknowledged them.
+ * assumes that a replica applies each node's transfers in the order in which that node acknowledged them, and `all`
+ * assumes that of all transfers together.
  */
-export type Chaining = 'session' | 'node' | 'none';
+export type Chaining = 'session' | 'node' | 'all' | 'none';
 
 /** A state of the ledger is a cut: for each chain of transfers, how many of them it includes. */
 export interface LedgerSessions {
@@ -64,7 +65,12 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
       // Any attempt of a repeated transaction may have been the one that took effect, so it belongs to no session.
       const own = repeated.has(history.tx[call.invoke]) ? createSession() : session;
       own.lastTransfer = { call, chain: -1, count: 0, lastRead: own.lastRead, lastTransfer: own.lastTransfer };
-      const keys = { session: own, node: call.is === 'applied' ? call.node : call, none: call };
+      const keys = {
+        session: own,
+        node: call.is === 'applied' ? call.node : call,
+        all: call.is === 'applied' || call,
+        none: call,
+      };
       chainKeys.set(own.lastTransfer, keys[chaining]);
       if (call.is === 'in-doubt' && own === session) sessions.delete(call.session);
     }
@@ -72,7 +78,7 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
   const chains = [...groupByKey([...chainKeys.keys()], (transfer) => chainKeys.get(transfer)).values()];
   const repliedAt = ({ call }: SessionTransfer) => lastRepliesOf(history).get(call.end)?.row ?? call.end;
   for (const [chain, transfers] of chains.entries()) {
-    if (chaining === 'node') transfers.sort((a, b) => repliedAt(a) - repliedAt(b));
+    if (chaining === 'node' || chaining === 'all') transfers.sort((a, b) => repliedAt(a) - repliedAt(b));
     for (const [i, transfer] of transfers.entries()) Object.assign(transfer, { chain, count: i + 1 });
   }
   return { initial, chains, reads };
