@@ -9,7 +9,8 @@ import { CLIENT_GUARANTEES } from '../test/support/checkers/store-histories.js';
 import { measureSeconds } from './parse-lines.js';
 
 const ROUNDS = 3;
-const [SMALL, LARGE] = [100_000, 1_000_000];
+const SMALL = 100_000;
+const LARGE = 1_000_000;
 const MAX_PARSE_RATIO = 5;
 const MAX_GROWTH = 12;
 
@@ -27,7 +28,8 @@ export async function benchStores(only: readonly string[] = []): Promise<void> {
     for (const [name, load] of Object.entries(LOADS)) {
       if (!only.every((word) => word === format || word === name)) continue;
       const [small, large] = [SMALL, LARGE].map((operations) => measure({ ...load, format, operations }));
-      const [toParsing, growth] = [large.checking / large.parsing, large.checking / small.checking];
+      const toParsing = large.checking / large.parsing;
+      const growth = large.checking / small.checking;
       const mark = toParsing > MAX_PARSE_RATIO || growth > MAX_GROWTH ? '  MISSED' : '';
       console.log(
         `  ${`${format} ${name}`.padEnd(37)} 1M: parse ${large.parsing.toFixed(2)} s, check ${large.checking.toFixed(2)} s, ` +
@@ -42,7 +44,8 @@ export async function benchStores(only: readonly string[] = []): Promise<void> {
 function measure(load: StoreLoad): { parsing: number; checking: number } {
   const bytes = generateStoreLog(load);
   const source = createLogSource(bytes, 'bench');
-  let [parsing, checking] = [Infinity, Infinity];
+  let parsing = Infinity;
+  let checking = Infinity;
   for (let round = 0; round < ROUNDS; round++) {
     let history: History;
     function parse(): void {

@@ -17,7 +17,9 @@ export function generateCausalLedger(seed: number, operations: number): History 
   const random = randomSequence(keyedRandom(seed, 'ledger', 'causal'));
   const pick = <Item>(items: readonly Item[]) => items[integerIn(random(), 0, items.length - 1)];
   const names = [...'abcdefghij'].slice(0, pick([2, 3, 3, 5, 10]));
-  const [gossipRate, fullReadRate, doubtRate] = [pick([0.3, 1, 1]), pick([0, 0.5, 1, 1]), pick([0, 0, 0.05])];
+  const gossipRate = pick([0.3, 1, 1]);
+  const fullReadRate = pick([0, 0.5, 1, 1]);
+  const doubtRate = pick([0, 0, 0.05]);
   const replicas = [0, 1, 2].map(() => new Set<{ from: string; to: string; amount: number }>());
   const clients = Array.from({ length: pick([3, 6, 10, 20]) }, (_, i) => ({
     name: `c${i + 1}`,

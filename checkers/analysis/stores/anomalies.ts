@@ -12,12 +12,12 @@
 
 import { getOrCreate } from '../../../src/support/collections.js';
 import {
-  type CausalGraph,
   findChain,
   indexReaders,
   type LinkChain,
   MAP_COST,
   readerOf,
+  type StoreGraph,
   type WorkLimit,
 } from './causal-graph.js';
 import { firstAboveIn } from './columns.js';
@@ -53,7 +53,7 @@ export type NodeOfOperation = (operation: number) => unknown;
 type Judge = (link: number, reader: number, newer: Int32Array) => Omit<StoreAnomaly, 'link'> | undefined;
 
 /** Returns a function that lists up to `max` anomalies, one for each read. The list is incomplete if the limit is exceeded. */
-export function createAnomalySearch(graph: CausalGraph, nodeOf: NodeOfOperation) {
+export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) {
   const searchStaleReads = createStaleReadSearch(graph);
   const observations = createObservations(graph, nodeOf);
   return (guarantee: ClientGuarantee, max: number, limit: WorkLimit): StoreAnomaly[] => {
@@ -76,11 +76,7 @@ export function createAnomalySearch(graph: CausalGraph, nodeOf: NodeOfOperation)
   };
 }
 
-function createJudges(
-  graph: CausalGraph,
-  observations: Observations,
-  limit: WorkLimit,
-): Record<ClientGuarantee, Judge> {
+function createJudges(graph: StoreGraph, observations: Observations, limit: WorkLimit): Record<ClientGuarantee, Judge> {
   const { session, source, links } = graph;
   const keyOf = (link: number) => links.log.keyOf[links.log.version[links.access[link]]];
   const hasRead = (write: number, upTo: number) => observations.findRead(write, upTo, limit) !== undefined;
@@ -112,7 +108,8 @@ function createJudges(
     // A replica may apply another session's write late, over the client's own. The read is certainly stale only if the
     // client had overwritten that very value.
     'read-your-writes'(link, reader, newer) {
-      const [older, own] = [source[link], newer.at(-1)!];
+      const older = source[link];
+      const own = newer.at(-1)!;
       if (session[own] !== session[reader]) return undefined;
       const isOverwritten = older === FROM_START || session[older] === session[own] || hasRead(older, own);
       return isOverwritten ? { is: 'stale', newer: own, chain: [] } : undefined;
@@ -146,7 +143,7 @@ function createJudges(
 type Observations = ReturnType<typeof createObservations>;
 
 /** Answers what a session has read. Its indexes are built on first use, because a correct log needs none. */
-function createObservations(graph: CausalGraph, nodeOf: NodeOfOperation) {
+function createObservations(graph: StoreGraph, nodeOf: NodeOfOperation) {
   const { links, operation, session, source } = graph;
   let readers: ReturnType<typeof indexReaders> | undefined;
   const readersOf = (write: number, upTo: number) => (readers ??= indexReaders(graph))(write, upTo);
@@ -187,7 +184,7 @@ function createObservations(graph: CausalGraph, nodeOf: NodeOfOperation) {
 
 /** Finds lists that have an element behind one that must follow it. Only pairs against the topological order can be such. */
 function findReorderedAppends(
-  { links, operation, source }: CausalGraph,
+  { links, operation, source }: StoreGraph,
   isForbidden: (older: number, newer: number) => boolean,
   max: number,
   limit: WorkLimit,

@@ -5,7 +5,7 @@ import type { StoreLinks } from './links.js';
  * The causal order of a store's operations: an operation follows the earlier ones of its session, and those that it read
  * from. A position is an operation's index in a topological order that stays close to the order of completion.
  */
-export interface CausalGraph {
+export interface StoreGraph {
   links: StoreLinks;
   /** For each position: its operation, its session, and the previous position of that session or -1. */
   operation: Int32Array;
@@ -21,7 +21,7 @@ export interface CausalGraph {
 export type LinkChain = number[];
 
 /** `sources` has the operation that each link read from. Returns a cycle if the causal order has one. */
-export function buildCausalGraph(links: StoreLinks, sources: Int32Array): CausalGraph | { cycle: LinkChain } {
+export function buildStoreGraph(links: StoreLinks, sources: Int32Array): StoreGraph | { cycle: LinkChain } {
   const { log, first } = links;
   const { count } = log;
   const before = new Int32Array(count);
@@ -30,7 +30,8 @@ export function buildCausalGraph(links: StoreLinks, sources: Int32Array): Causal
     before[i] = last[log.session[i]];
     last[log.session[i]] = i;
   }
-  const [UNVISITED, OPEN] = [-1, -2];
+  const UNVISITED = -1;
+  const OPEN = -2;
   const position = new Int32Array(count).fill(UNVISITED);
   const operation = new Int32Array(count);
   /** The depth-first path, and the link that each of its operations follows. `first[i] - 1` stands for session order. */
@@ -74,7 +75,7 @@ export function buildCausalGraph(links: StoreLinks, sources: Int32Array): Causal
   };
 }
 
-export function readerOf({ links, position }: CausalGraph, link: number): number {
+export function readerOf({ links, position }: StoreGraph, link: number): number {
   return position[links.owner[links.access[link]]];
 }
 
@@ -84,7 +85,7 @@ export interface WorkLimit {
 }
 
 /** Returns the chain with the fewest links that leads from one position to a later one, or undefined if there is none. */
-export function findChain(graph: CausalGraph, from: number, to: number, limit: WorkLimit): LinkChain | undefined {
+export function findChain(graph: StoreGraph, from: number, to: number, limit: WorkLimit): LinkChain | undefined {
   const { links, operation, session, previous, source } = graph;
   /** For each visited position: the first link of its chain to `to`, or -1 if session order leads there. */
   const next = new Map<number, number>();
@@ -97,7 +98,8 @@ export function findChain(graph: CausalGraph, from: number, to: number, limit: W
     }
     for (let at = start; at > from && !next.has(at); at = previous[at]) {
       next.set(at, via);
-      const [low, high] = [links.first[operation[at]], links.first[operation[at] + 1]];
+      const low = links.first[operation[at]];
+      const high = links.first[operation[at] + 1];
       limit.steps -= MAP_COST + high - low;
       for (let link = low; link < high; link++) if (source[link] >= from) queue.push([source[link], link]);
     }
@@ -109,7 +111,7 @@ export function findChain(graph: CausalGraph, from: number, to: number, limit: W
 export const MAP_COST = 20;
 
 /** Returns a function that lists the links which read from a position, up to those of a given reader. */
-export function indexReaders(graph: CausalGraph): (write: number, upTo: number) => Int32Array {
+export function indexReaders(graph: StoreGraph): (write: number, upTo: number) => Int32Array {
   const { source, operation } = graph;
   const readers = source.map((_, link) => readerOf(graph, link));
   const { first, members } = sortIntoBuckets(

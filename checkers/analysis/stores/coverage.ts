@@ -18,8 +18,13 @@ export function countComparisons(links: StoreLinks): Record<ClientGuarantee, num
   const { first, kind, version, keyOf, session } = log;
   /** For each key: the latest session that wrote it, and that saw a write of it. */
   const [writtenBy, seenBy] = [0, 1].map(() => new Int32Array(log.keys).fill(-1));
-  let [lastWriter, lastObserver] = [-1, -1];
-  let [ownReads, repeatedReads, secondWrites, writesAfterReads, observations] = [0, 0, 0, 0, 0];
+  let lastWriter = -1;
+  let lastObserver = -1;
+  let ownReads = 0;
+  let repeatedReads = 0;
+  let secondWrites = 0;
+  let writesAfterReads = 0;
+  let observations = 0;
   for (const operation of sortIntoBuckets(session, log.sessions).members) {
     const own = session[operation];
     let link = links.first[operation];

@@ -3,7 +3,7 @@ import { ownNameAt } from '../../../src/history/meaning.js';
 import { type Explanation, failingStep, step } from '../../core/findings.js';
 import type { ViolationStep } from '../../core/verdict.js';
 import type { ClientGuarantee, NodeOfOperation, StoreAnomaly } from './anomalies.js';
-import type { CausalGraph, LinkChain } from './causal-graph.js';
+import type { LinkChain, StoreGraph } from './causal-graph.js';
 import type { StoreLinks } from './links.js';
 import { ACCESS } from './log.js';
 import { findOverwriteChain } from './resolve.js';
@@ -11,8 +11,8 @@ import { findOverwriteChain } from './resolve.js';
 /** A longer chain is shown without its middle. */
 const MAX_STEPS = 14;
 
-/** Writes violations, with the user's names for operations. */
-export function createStoreExplainer(history: History, links: StoreLinks, nodeOf: NodeOfOperation) {
+/** Formats accesses and chains, with the user's names for operations. */
+function createFormatter(history: History, links: StoreLinks, nodeOf: NodeOfOperation) {
   const { log, owner, access } = links;
   const clientOf = (operation: number) => history.processes[history.process[log.invoke[operation]]].participant;
   const keyOf = (i: number) => log.keyOf[log.version[i]];
@@ -67,13 +67,22 @@ export function createStoreExplainer(history: History, links: StoreLinks, nodeOf
 
   function chainSteps(chain: LinkChain, sourceOf: (link: number) => number): ViolationStep[] {
     return chain.flatMap((link) => {
-      const [write, read] = [writeOf(sourceOf(link), link), access[link]];
+      const write = writeOf(sourceOf(link), link);
+      const read = access[link];
       const text = formatRead(read, 'returns', formatResult(read, write, 'with'));
       return [writeStep(write), step(text, ...rowsOf(owner[read]))];
     });
   }
 
-  function explainAnomaly(graph: CausalGraph, guarantee: ClientGuarantee, anomaly: StoreAnomaly): Explanation {
+  return { clientOf, rowsOf, formatCall, formatOwned, formatRead, formatResult, writeOf, writeStep, chainSteps };
+}
+
+export function createStoreExplainer(history: History, links: StoreLinks, nodeOf: NodeOfOperation) {
+  const { log, owner, access } = links;
+  const { clientOf, rowsOf, formatCall, formatOwned, formatRead, formatResult, writeOf, writeStep, chainSteps } =
+    createFormatter(history, links, nodeOf);
+
+  function explainAnomaly(graph: StoreGraph, guarantee: ClientGuarantee, anomaly: StoreAnomaly): Explanation {
     const { link, chain } = anomaly;
     const sourceOf = (one: number) => graph.operation[graph.source[one]];
     const read = access[link];

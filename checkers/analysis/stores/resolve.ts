@@ -6,10 +6,10 @@
  */
 
 import { type ClientGuarantee, createAnomalySearch, type NodeOfOperation, type StoreAnomaly } from './anomalies.js';
-import { buildCausalGraph, type CausalGraph, findChain, type LinkChain, type WorkLimit } from './causal-graph.js';
+import { buildStoreGraph, findChain, type LinkChain, type StoreGraph, type WorkLimit } from './causal-graph.js';
 import { type SourceChoice, type StoreLinks, UNRESOLVED } from './links.js';
 
-export type Refutation = { cycle: LinkChain; sources: Int32Array } | { graph: CausalGraph; anomalies: StoreAnomaly[] };
+export type Refutation = { cycle: LinkChain; sources: Int32Array } | { graph: StoreGraph; anomalies: StoreAnomaly[] };
 
 export type Resolution =
   | { is: 'holds' | 'too-large' }
@@ -30,7 +30,7 @@ export function createResolver(links: StoreLinks, nodeOf: NodeOfOperation) {
   const size = links.log.count + links.source.length;
 
   function prepare(sources: Int32Array) {
-    const graph = buildCausalGraph(links, sources);
+    const graph = buildStoreGraph(links, sources);
     if ('cycle' in graph) return (): Refutation => ({ ...graph, sources });
     const search = createAnomalySearch(graph, nodeOf);
     return (guarantee: ClientGuarantee, max: number, limit: WorkLimit): Refutation | undefined => {
@@ -97,11 +97,11 @@ function findOpenChoice(choices: readonly SourceChoice[], sources: Int32Array, r
   return choices.find(({ end }) => end > link)!;
 }
 
-function listCitedLinks(graph: CausalGraph, anomaly: StoreAnomaly): number[] {
+function listCitedLinks(graph: StoreGraph, anomaly: StoreAnomaly): number[] {
   return [anomaly.link, ...anomaly.chain, ...findOverwriteChain(graph, anomaly)];
 }
 
 /** Returns the chain which shows that the value that a read returned is the older one. */
-export function findOverwriteChain(graph: CausalGraph, { link, newer }: StoreAnomaly): LinkChain {
+export function findOverwriteChain(graph: StoreGraph, { link, newer }: StoreAnomaly): LinkChain {
   return graph.source[link] < 0 ? [] : findChain(graph, graph.source[link], newer, { steps: Infinity })!;
 }

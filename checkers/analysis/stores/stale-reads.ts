@@ -8,7 +8,7 @@
  * The cost is the number of operations times the number of sessions that have an open window.
  */
 
-import { type CausalGraph, findChain, MAP_COST, type WorkLimit } from './causal-graph.js';
+import { findChain, MAP_COST, type StoreGraph, type WorkLimit } from './causal-graph.js';
 import { createIntegerList, firstAboveIn, sortIntoBuckets } from './columns.js';
 import { UNRESOLVED } from './links.js';
 import { FROM_START } from './log.js';
@@ -17,7 +17,7 @@ import { FROM_START } from './log.js';
 export type OnStaleRead = (link: number, reader: number, newer: Int32Array) => boolean;
 
 /** Returns a search that can be repeated. It skips the sweeps in which it has found nothing before. It returns false if it exceeds the limit. */
-export function createStaleReadSearch(graph: CausalGraph): (limit: WorkLimit, onStale: OnStaleRead) => boolean {
+export function createStaleReadSearch(graph: StoreGraph): (limit: WorkLimit, onStale: OnStaleRead) => boolean {
   const { links, operation, session, previous, source } = graph;
   const { first: firstLink, cell: cellOfLink } = links;
   const { sweeps, firstWrite, writeAt, writeCell, isSuspect } = planSweeps(graph);
@@ -30,7 +30,8 @@ export function createStaleReadSearch(graph: CausalGraph): (limit: WorkLimit, on
   /** Returns a link, its reader and its range of writes for each read that follows a write which is later than its source. */
   function sweepForwards(sweep: number, limit: WorkLimit): number[] {
     const { from, to } = sweeps[sweep];
-    const [low, high] = [firstWrite[sweep], firstWrite[sweep + 1]];
+    const low = firstWrite[sweep];
+    const high = firstWrite[sweep + 1];
     for (let write = low; write < high; write++) {
       if (write === low || writeCell[write] !== writeCell[write - 1]) cellBegin[writeCell[write]] = write;
       cellEnd[writeCell[write]] = write + 1;
@@ -79,7 +80,8 @@ export function createStaleReadSearch(graph: CausalGraph): (limit: WorkLimit, on
       if (isClean[sweep] === 1) continue;
       if (limit.steps < 0) return false;
       const found = sweepForwards(sweep, limit);
-      let [from, to] = [NEVER, -1];
+      let from = NEVER;
+      let to = -1;
       for (let i = 0; i < found.length; i += 4) {
         if (source[found[i]] === FROM_START) continue;
         from = Math.min(from, source[found[i]]);
@@ -88,7 +90,8 @@ export function createStaleReadSearch(graph: CausalGraph): (limit: WorkLimit, on
       if (to >= 0) sweepBackwards(session[sweeps[sweep].from], from, to, limit);
       isClean[sweep] = 1;
       for (let i = 0; i < found.length; i += 4) {
-        const [link, last] = [found[i], found[i + 3]];
+        const link = found[i];
+        const last = found[i + 3];
         const reached = source[link] === FROM_START ? 0 : clock[source[link]];
         if (reached > writeAt[last - 1]) continue;
         isClean[sweep] = 0;
@@ -105,7 +108,7 @@ const NEVER = 2 ** 31 - 1;
 const SEES_OWN_WRITE = 2;
 
 /** Merges the overlapping windows of each session into sweeps. The writes of a sweep are sorted by cell and position. */
-function planSweeps(graph: CausalGraph) {
+function planSweeps(graph: StoreGraph) {
   const { links, operation, session, source } = graph;
   const horizonOf = createHorizons(graph);
   const areHarmless = createShortcut(graph, horizonOf);
@@ -118,7 +121,8 @@ function planSweeps(graph: CausalGraph) {
       cells.push(cellOf[i]);
     }
   }
-  const [position, cell] = [positions.done(), cells.done()];
+  const position = positions.done();
+  const cell = cells.done();
   const byCell = sortIntoBuckets(cell, links.cells);
   const sorted = byCell.members.map((write) => position[write]);
   /** For each write: the position after the last reader that returned something older. */
@@ -138,7 +142,8 @@ function planSweeps(graph: CausalGraph) {
     }
   }
   for (let i = 1; i < sorted.length; i++) {
-    const [earlier, write] = [byCell.members[i - 1], byCell.members[i]];
+    const earlier = byCell.members[i - 1];
+    const write = byCell.members[i];
     if (cell[earlier] === cell[write]) windowEnd[write] = Math.max(windowEnd[write], windowEnd[earlier]);
   }
   const sweeps: { from: number; to: number }[] = [];
@@ -157,7 +162,7 @@ function planSweeps(graph: CausalGraph) {
 }
 
 /** Returns the last position that can follow a write. One that never leaves its session, as after a timeout, ends with it. */
-function createHorizons({ links, operation, session, source }: CausalGraph): (write: number) => number {
+function createHorizons({ links, operation, session, source }: StoreGraph): (write: number) => number {
   const [lastShared, last] = [0, 1].map(() => new Int32Array(links.log.sessions).fill(-1));
   for (let at = 0; at < operation.length; at++) {
     last[session[at]] = at;
@@ -178,7 +183,7 @@ const SHORTCUT_STEPS_PER_OPERATION = 100;
  * search shows that it does not follow the winner. Returns a test that clears a read in this way. `writes[low .. high)` are
  * the writes of its cell after its source.
  */
-function createShortcut(graph: CausalGraph, horizonOf: (write: number) => number) {
+function createShortcut(graph: StoreGraph, horizonOf: (write: number) => number) {
   const count = graph.operation.length;
   const limit = { steps: SHORTCUT_STEPS_PER_OPERATION * count };
   const concurrent = new Set<number>();

@@ -29,7 +29,9 @@ function drawOperations(seed: number, shape: Shape): Operation[] {
   const operations: Operation[] = [];
   const staleness = pick([0.05, 0.2, 0.5]);
   for (let i = 0, count = integerIn(random(), 4, shape === 'repeated' ? 14 : 18); i < count; i++) {
-    const [client, key, isRead] = [pick(['c1', 'c2', 'c3']), pick(['x', 'y']), random() < 0.55];
+    const client = pick(['c1', 'c2', 'c3']);
+    const key = pick(['x', 'y']);
+    const isRead = random() < 0.55;
     const isUnknown = !isRead && random() < 0.15;
     const written = operations.filter((one) => !one.isRead && one.key === key).map(({ value }) => value!);
     const returned = random() < staleness ? pick([null, ...written]) : (written.at(-1) ?? null);
@@ -83,7 +85,8 @@ function listViolated(operations: readonly Operation[], shape: Shape, sources: n
       const isRegister = shape === 'unique' || shape === 'repeated';
       const old = isRegister ? sources[r].at(0) : undefined;
       if (isRegister ? old === undefined || past[w].has(old) : !sources[r].includes(w)) {
-        const [wroteOld, readOld] = [old !== undefined && inSession(old, w), readBefore(w).includes(old!)];
+        const wroteOld = old !== undefined && inSession(old, w);
+        const readOld = readBefore(w).includes(old!);
         if (past[r].has(w)) violated.add('causal-order');
         if (inSession(w, r) && (old === undefined || wroteOld || readOld)) violated.add('read-your-writes');
         if (readBefore(r).includes(w)) violated.add('monotonic-reads');

@@ -8,7 +8,7 @@ import { isOpenBank } from '../calls.js';
 import { formatCallResult } from '../format.js';
 import { explainUnexplainedRead } from './explain.js';
 import type { LedgerGuarantee } from './requirements.js';
-import { assignCuts, findUnexplainedRead, type SearchStrategy, type UnexplainedRead } from './search.js';
+import { assignCuts, type CutStrategy, findUnexplainedRead, type UnexplainedRead } from './search.js';
 import { type Chaining, type LedgerSessions, readLedgerSessions } from './sessions.js';
 
 const NEEDS: Readonly<Record<LedgerGuarantee, string>> = {
@@ -25,7 +25,7 @@ export function isLedgerOfBalances({ header }: History): boolean {
 const orderedSessionsOf = oncePerHistory((history) => readLedgerSessions(history, 'session'));
 
 /** How real ledgers replicate. Each design has far fewer cuts than the sessions have, and any cuts that fit are a proof. */
-const USUAL_DESIGNS: readonly [Chaining, SearchStrategy][] = [
+const USUAL_DESIGNS: readonly [Chaining, CutStrategy][] = [
   ['node', { preference: 'oldest', assumesReplicas: true }],
   ['all', { preference: 'oldest' }],
   ['node', { preference: 'newest', assumesReplicas: true }],

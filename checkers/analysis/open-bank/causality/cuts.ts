@@ -47,7 +47,8 @@ export function createCutEnumerator(
 
   /** Lists the counts that a chain may have, by rank. */
   function listCounts({ call, floor, preference, last }: CutQuery, chain: number): number[] {
-    const [low, high] = [floor[chain], firstAbove(requestedBy[chain], call.end)];
+    const low = floor[chain];
+    const high = firstAbove(requestedBy[chain], call.end);
     const counts: number[] = [];
     for (let count = low; count <= high; count++) counts.push(count);
     if (preference === 'oldest' || counts.length < 2) return counts;

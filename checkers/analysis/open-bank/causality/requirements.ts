@@ -25,7 +25,9 @@ const CUT_STEPS = 4;
 export function createCutRequirements({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee, limit: WorkLimit) {
   const empty: Cut = new Int32Array(chains.length);
   /** For each read: its cut, the union of its session's cuts so far, and what the session's later reads at its node must include. */
-  const [assigned, observed, required]: Cut[][] = [[], [], []];
+  const assigned: Cut[] = [];
+  const observed: Cut[] = [];
+  const required: Cut[] = [];
   /** For each prefix of a chain: what it needs, and the last read on whose cut that depends. */
   const prefixes = chains.map(() => [{ needs: empty, lastRead: -1 }]);
 

@@ -20,7 +20,7 @@ function createSearch(sessions: LedgerSessions, guarantee: LedgerGuarantee) {
   return { limit, ...requirements, forEachCut: createCutEnumerator(sessions, requirements, limit) };
 }
 
-export interface SearchStrategy {
+export interface CutStrategy {
   preference: CutPreference;
   /** Assumes that a node's state only grows, and has the transfers that it acknowledged. The chains must be those of nodes. */
   assumesReplicas?: boolean;
@@ -30,7 +30,7 @@ export interface SearchStrategy {
 export function assignCuts(
   sessions: LedgerSessions,
   guarantee: LedgerGuarantee,
-  { preference, assumesReplicas }: SearchStrategy,
+  { preference, assumesReplicas }: CutStrategy,
 ): 'found' | 'undecided' | UnexplainedRead {
   const { reads } = sessions;
   const { limit, assigned, assign, floorOf, forEachCut } = createSearch(sessions, guarantee);

@@ -1,6 +1,6 @@
 name: lazy-store
 node: {command: [node, node.mjs], transport: stdio}
 operations:
-  save: {means: write}
-  fetch: {means: read}
+  save: {means: write, args: {key: {oneOf: [a, b]}, value: unique}}
+  fetch: {means: read, args: {key: {oneOf: [a, b]}}}
 checks: [read-your-writes]
