@@ -79,7 +79,7 @@ test('refuses a check that cannot apply, and names the operations that lack a me
 
 test('refuses such a check in a scenario too, unless it is optional', async () => {
   const steps = [{ do: { submit: {} }, expect: 'ok' }];
-  const run = (check) => simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps, checks: [check] });
+  const run = (check: unknown) => simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps, checks: [check] });
   expect(await run('mutual-exclusion')).toMatchObject({ code: 2, err: expect.stringContaining('"mutualExclusion"') });
   expect((await run({ 'mutual-exclusion': { optional: true } })).code).not.toBe(2);
 });
