@@ -80,3 +80,11 @@ test('a violation names the write, the read and the chain between them', () => {
   );
   expectGolden(join(PACKAGE_ROOT, 'checkers/analysis/stores/testdata/golden.txt'), texts.join('\n'));
 });
+
+test.each([
+  ['pass', 'c1 put x 1; c2 put x 2'],
+  ['fail', 'c1 put x 1; c2 get x 1; c2 put x 2'],
+])('a read long after two adjacent writes has the verdict %s', (verdict, writes) => {
+  const pause = 'c4 get y null; '.repeat(60);
+  expect(checkCalls(`${writes}; ${pause}c3 get x 2; c3 get x 1`).at(-1)!.verdict).toBe(verdict);
+});
