@@ -4,14 +4,17 @@
  */
 
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../../src/support/collections.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
-import { type BankCall, openBankOf, refuteLimits, type TransferCall } from '../analysis/open-bank/calls.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
+import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../analysis/open-bank/calls.js';
+import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { isUncovered } from '../analysis/open-bank/legs.js';
 import { lastRepliesOf } from '../analysis/replies.js';
 
-/** Whether a guessed order explains every result. It takes quadratic time. `finalReads` must show the last state. */
-export function guessSerialOrder(history: History, finalReads: readonly BankCall[]): boolean {
+/** Whether a guessed order explains every result. */
+export const guessSerialOrder = oncePerHistory((history): boolean => {
+  const { reads: finalReads } = finalBankStateOf(history);
   const { transfers } = openBankOf(history);
   const acknowledged = transfers.filter(({ is }) => is === 'applied');
   const candidates = acknowledged.length < transfers.length ? [transfers, acknowledged] : [transfers];
@@ -21,7 +24,7 @@ export function guessSerialOrder(history: History, finalReads: readonly BankCall
       return explainsResults(history, order, finalReads);
     }),
   );
-}
+});
 
 /** Returns functions that give the event at which a transfer may have taken effect. */
 function listTimings(history: History): ((transfer: TransferCall) => number)[] {
@@ -42,24 +45,55 @@ function listTimings(history: History): ((transfer: TransferCall) => number)[] {
 }
 
 /** A read or a refusal may come after any prefix of the order. */
-function explainsResults(history: History, order: readonly TransferCall[], finalReads: readonly BankCall[]): boolean {
+function explainsResults(history: History, order: readonly TransferCall[], finalReads: readonly ReadCall[]): boolean {
   const { initial, observations } = openBankOf(history);
   const mayOverdraw = history.header.config.negativeBalances === true;
-  if (mayOverdraw && observations.some(({ is }) => is === 'refused')) return false;
   const balances = new Map(initial);
-  const isUnexplained = (call: BankCall) =>
-    refuteLimits(call, ({ account, min, max }) => {
-      const balance = balances.get(account)!;
-      return balance < min || balance > max ? account : undefined;
-    }).length > 0;
-  let unexplained = observations.filter(isUnexplained);
+  const shows = (read: ReadCall) => read.balances.every(([account, balance]) => balances.get(account) === balance);
+  // The hash of a state is a weighted sum of its balances, so each leg updates it in constant time.
+  const weights = new Map([...initial.keys()].map((account, i) => [account, hashWeight(i)]));
+  const add = (hash: number, [account, amount]: readonly [string, number]) =>
+    (hash + Math.imul(weights.get(account)!, amount)) | 0;
+  const jointReads = observations.filter((call): call is ReadCall => call.is === 'read' && call.balances.length > 1);
+  const unexplained = new Map(groupByKey(jointReads, (read) => read.balances.reduce(add, 0)));
+  const held = new Map(
+    Array.from(initial, ([account, balance]) => [account, { all: new Set([balance]), min: balance }]),
+  );
+  let hash = [...initial].reduce(add, 0);
+  function explainReads(): void {
+    const rest = unexplained.get(hash)?.filter((read) => !shows(read));
+    if (rest !== undefined) unexplained.set(hash, rest);
+  }
+
+  explainReads();
   for (const { is, legs } of order) {
     if (!mayOverdraw && legs.some((leg) => isUncovered(leg, balances.get(leg.account)!))) {
       if (is === 'applied') return false;
       continue;
     }
-    for (const { account, change } of legs) balances.set(account, balances.get(account)! + change);
-    unexplained = unexplained.filter(isUnexplained);
+    for (const { account, change } of legs) {
+      const balance = balances.get(account)! + change;
+      const seen = held.get(account)!;
+      balances.set(account, balance);
+      seen.all.add(balance);
+      seen.min = Math.min(seen.min, balance);
+      hash = add(hash, [account, change]);
+    }
+    explainReads();
   }
-  return unexplained.length === 0 && !finalReads.some(isUnexplained);
+
+  function isExplained(call: BankCall): boolean {
+    if (call.is !== 'read')
+      return !mayOverdraw && call.legs.some((leg) => isUncovered(leg, held.get(leg.account)!.min));
+    const [[account, balance]] = call.balances;
+    return call.balances.length > 1 || held.get(account)!.all.has(balance);
+  }
+  const areJointReadsExplained = [...unexplained.values()].every((reads) => reads.length === 0);
+  return areJointReadsExplained && observations.every(isExplained) && finalReads.every(shows);
+}
+
+/** Scatters consecutive numbers. Weights that were multiples of each other would make many states collide. */
+function hashWeight(index: number): number {
+  const mixed = Math.imul(index + 1, 0x9e3779b1);
+  return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b);
 }

@@ -56,6 +56,10 @@ export function checkOpenBankIsolation(
   // A bank with stale reads can keep that search busy for a minute, so a short history tries the limited searches first.
   const startsWithRealTime =
     declaredLevelOf(history.header) === 'linearizable' || counts.transactions > MAX_SHORT_HISTORY;
+  // The stronger levels have searches of their own, which also decide this check.
+  const isStronger = ['linearizable', 'sequential'].includes(declaredLevelOf(history.header) ?? '');
+  const needsOnlyOrder = !isStronger && levelImplies('serializable', sufficient);
+  if (refutation === undefined && needsOnlyOrder && guessSerialOrder(history)) return findings.done(counts);
   if (refutation === undefined && startsWithRealTime && isLinearizable()) return findings.done(counts);
   const limits = {
     ...DEFAULT_SEARCH_LIMITS,
@@ -116,7 +120,7 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
   const { reads, isUndecided } = finalBankStateOf(history);
   if (areStampsConfirmed(history) && !isUndecided) return 'found';
   const { calls } = bankEvidenceOf(history);
-  if (calls.length <= MAX_SHORT_HISTORY && guessSerialOrder(history, reads)) return 'found';
+  if (guessSerialOrder(history)) return 'found';
   const finalReads = new Set<BankCall>(reads);
 
   /** Searches as if some calls had been invoked before all others. */
