@@ -251,8 +251,12 @@ export function formatBankOp(history: History, op: BankOp): string {
 /** A form of `formatBankOp` that fits on a bar in a picture. */
 export function formatBankOpBriefly(history: History, op: BankOp): string {
   if (op.is === 'read') return formatBankOp(history, op);
-  const legs = formatLegs(op.legs, { nameOf: (account) => formatAccount(history, account) });
-  return `${op.name ?? 'transfer'} (${legs})${op.result === 'refused' ? ', refused' : ''}`;
+  const { name = 'transfer', legs } = op;
+  const nameOf = (account: string) => formatAccount(history, account);
+  const [from, to = from] = legs.map(({ account }) => nameOf(account));
+  const action =
+    name === 'transfer' ? `sends ${legs[0].needs} (${from} → ${to})` : `${name} (${formatLegs(legs, { nameOf })})`;
+  return `${action}${op.result === 'refused' ? ', refused' : ''}`;
 }
 
 export function formatBankState(accounts: readonly string[], balances: BalanceVector): string {
