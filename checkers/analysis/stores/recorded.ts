@@ -1,9 +1,11 @@
 import type { History } from '../../../src/history/history.js';
-import { ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
-import { createTokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
+import { createFieldScanner, matchesAscii } from '../../../src/history/json/field-scanner.js';
+import { inOwnWords, ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import { createJsonCursor, JSON_VALUE, readJsonScalar } from '../../../src/history/transactions/json-cursor.js';
+import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
 import { tokenOfJson } from '../workloads/recorded.js';
-import { ACCESS, createStoreDraft, type StoreLog } from './log.js';
+import { ACCESS, createStoreDraft, type StoreDraft, type StoreLog } from './log.js';
 
 type Fields = Record<string, unknown>;
 
@@ -79,7 +81,10 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
     return undefined;
   }
 
+  const addPlain = createPlainScanner(history, writer);
   for (const operation of order) {
+    if (ending[operation] === ENDED_OK && !isHarness(operation) && addPlain?.(invoke[operation], end[operation]))
+      continue;
     const problem = add(operation);
     if (problem === undefined) continue;
     const row = invoke[operation];
@@ -104,6 +109,8 @@ function createAccessWriter() {
   const keysWithElements = new Set<ValueToken>();
   let failure = -1;
   return {
+    tokens,
+    draft,
     /** `failedAt` is the completion of an operation that had no effect, or else -1. */
     begin(process: number, invocation: number, completion: number, failedAt: number): void {
       failure = failedAt;
@@ -137,3 +144,42 @@ function createAccessWriter() {
     },
   };
 }
+
+/**
+ * Most operations are a successful read or write of a string or a small integer. Returns a function that adds such an
+ * operation without parsing its bodies, and returns false for any other. It saves nothing if the bodies are not stored as bytes.
+ */
+function createPlainScanner(history: History, { tokens, draft }: { tokens: TokenTable; draft: StoreDraft }) {
+  if (history.isParsed || inOwnWords(history) !== history) return undefined;
+  const request = createFieldScanner(history, ['do', 'key', 'value']);
+  const reply = createFieldScanner(history, ['value', 'ok', 'result', 'messages']);
+  const cursor = createJsonCursor(tokens);
+
+  function tokenAt(bytes: Uint8Array, at: number): ValueToken | undefined {
+    if (at < 0) return undefined;
+    cursor.bytes = bytes;
+    cursor.at = at;
+    const type = readJsonScalar(cursor);
+    if (type === JSON_VALUE.null) return Number.NaN;
+    return type === JSON_VALUE.scalar && (bytes[at] === QUOTE || Number.isInteger(cursor.token))
+      ? cursor.token
+      : undefined;
+  }
+
+  return (invoke: number, end: number): boolean => {
+    if (!request.scan(invoke) || !reply.scan(end) || reply.offsets.some(isOtherField)) return false;
+    const bytes = request.bytes();
+    const name = request.offsets[0];
+    const isRead = matchesAscii(bytes, name, '"read"') || matchesAscii(bytes, name, '"get"');
+    if (!isRead && !matchesAscii(bytes, name, '"write"') && !matchesAscii(bytes, name, '"put"')) return false;
+    const key = request.offsets[1] < 0 ? Number.NaN : tokenAt(bytes, request.offsets[1]);
+    const value = isRead ? tokenAt(reply.bytes(), reply.offsets[0]) : tokenAt(bytes, request.offsets[2]);
+    if (key === undefined || value === undefined) return false;
+    draft.begin(history.process[invoke], invoke, end);
+    draft.access(isRead ? ACCESS.read : ACCESS.write, key, value);
+    return true;
+  };
+}
+
+const QUOTE = 34;
+const isOtherField = (offset: number, field: number) => field > 0 && offset >= 0;
