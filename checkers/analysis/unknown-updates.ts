@@ -1,10 +1,11 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { ownNameAt, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { ownNameAt, SESSION_CHECKS, vocabularyEntryOf } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import type { Checker, Findings } from '../core/checker.js';
 import { uncheckedFindings } from '../core/findings.js';
+import { findUnreadRefusal } from '../money-conservation/unread-refusals.js';
 import { oncePerHistory } from './once-per-history.js';
 import { isOpenBank } from './open-bank/calls.js';
 import { clientOperationsOf, ENDED_FAIL } from './operations.js';
@@ -12,27 +13,35 @@ import { clientOperationsOf, ENDED_FAIL } from './operations.js';
 /** These explain each balance by the updates before it, so an update that they do not know might explain any balance. */
 const CHECKS_OF_BALANCES = [
   ...['money-conservation', 'linearizability', 'serializability', 'snapshot-consistency', 'recency'],
-  ...['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads', 'causal-order'],
+  ...SESSION_CHECKS,
 ];
 
 /** The harness's own requests, which a system file may list to give them a weight. */
 const BUILT_IN_READS = ['journal', 'dump', 'outcome'];
 
-/** Leaves a check of a ledger undecided if a client has sent an update without a meaning. */
+/** Leaves a check of a ledger undecided if a client has sent an update without a meaning, or a refusal may have been misread. */
 export function checkWithKnownUpdates(checker: Checker, history: History, check: () => Findings): Findings {
   const { spec, accounts } = history.header;
   const readsMessages = checker.name === 'causal-order' && spec.delivery !== undefined;
   const readsBalances = CHECKS_OF_BALANCES.includes(checker.name) && !readsMessages && Object.keys(accounts).length > 0;
   if (!readsBalances || spec.definedAt === undefined || traitsOf(spec).prescribesProtocol) return check();
   const { ofClients, ofGiven, hasKnownUpdate } = unknownUpdatesOf(history);
-  const leaveUndecided = (row: number) => uncheckedFindings(checker, 'bad-evidence', describeUpdate(history, row));
+  const leaveUndecided = (row: number) => blameSystemFile(checker, describeUpdate(history, row));
   const isLedger = isOpenBank(history.header) && spec.transit === undefined;
   if (isLedger && ofClients !== undefined) return leaveUndecided(ofClients);
   // A login in `given` rarely moves money, and with `transit` the messages show what an operation did.
   const findings = check();
+  if (findings.violations.length === 0) return findings;
   const suspect =
     isLedger || (hasKnownUpdate && checker.name === 'money-conservation') ? (ofClients ?? ofGiven) : undefined;
-  return findings.violations.length > 0 && suspect !== undefined ? leaveUndecided(suspect) : findings;
+  if (suspect !== undefined) return leaveUndecided(suspect);
+  const excuse = isLedger ? findUnreadRefusal(history) : undefined;
+  return excuse === undefined ? findings : blameSystemFile(checker, excuse);
+}
+
+function blameSystemFile(checker: Checker, why: string): Findings {
+  const findings = uncheckedFindings(checker, 'bad-evidence', why);
+  return { ...findings, unjudged: findings.unjudged.map((rule) => ({ ...rule, code: 'unstated-assumption' })) };
 }
 
 function describeUpdate(history: History, row: number): string {

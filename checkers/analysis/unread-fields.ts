@@ -102,13 +102,13 @@ export function findUnreadFields(
     reinterpretations: meanings.map((parts) => ({
       why: parts.map(({ why }) => why).join('. '),
       isPlausible: parts.every(({ isPlausible }) => isPlausible),
-      view: () => applyMeanings(history, parts),
+      view: () => reinterpret(history, parts),
     })),
   };
 }
 
 /** A result with more values, such as a version, is not a status. */
-const MAX_STATUS_VALUES = 4;
+export const MAX_STATUS_VALUES = 4;
 
 /** Whether the checker takes the result `{ok: false}` to mean that an operation had no effect. */
 function readsOk(checker: string, calls: readonly MappedCall[]): boolean {
@@ -234,7 +234,7 @@ export function errorCodeOf({ errors, result }: MappedCall): string | undefined 
   return Object.keys(errors).find((code) => JSON.stringify(errors[code]) === JSON.stringify(result));
 }
 
-function applyMeanings(history: History, meanings: readonly Meaning[]): History {
+export function reinterpret(history: History, meanings: readonly Pick<Meaning, 'bodies' | 'failures'>[]): History {
   const bodies = new Map(meanings.flatMap((meaning) => meaning.bodies));
   const kinds =
     history.kindOf('client', 'fail') < 0 ? [...history.kinds, { v: 'client', k: 'fail' } as const] : history.kinds;

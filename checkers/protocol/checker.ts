@@ -1,6 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../src/history/event.js';
+import type { MessageSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { ANY_REQUEST } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -187,7 +187,7 @@ function onMessage(state: State, row: number, node: string): void {
       'direction',
       `a message of type "${type}" to ${to}, but this message type may only go from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
     );
-  checkReply(state, row, node, message.answers);
+  checkReply(state, row, node, message);
   if (!(problem ?? mismatch)) return;
   const summary = `${node} sent ${to} a malformed ${type} message: ${problem ?? mismatch}.`;
   violation('malformed', summarizeMalformed(history, row, message.body, summary), sendStep());
@@ -217,7 +217,9 @@ function onMaelstromMessage(state: State, row: number, node: string): void {
 function describeExpectedReply({ header: { spec }, ref, type, types }: History, row: number): string {
   if (spec.definedAt === undefined || ref[row] < 0) return '';
   const request = types[type[ref[row]]];
-  const expected = Object.keys(spec.messages).find((name) => request && spec.messages[name].answers === request);
+  const expected = Object.keys(spec.messages).find(
+    (name) => request && listRequestTypes(spec.messages[name]).includes(request),
+  );
   const place = spec.definedAt[`replyType.${expected}`];
   return expected ? ` The reply to ${request} must have the type "${expected}"${place ? ` (${place})` : ''}.` : '';
 }
@@ -295,7 +297,12 @@ function warnOnReusedIds({ history, messageIds, warn }: State): void {
   }
 }
 
-function checkReply(state: State, row: number, node: string, answers: string | undefined): void {
+function listRequestTypes({ answers, alsoAnswers }: MessageSpec): string[] {
+  return answers === undefined ? [] : [...(Array.isArray(alsoAnswers) ? alsoAnswers : []), answers];
+}
+
+function checkReply(state: State, row: number, node: string, message: MessageSpec | undefined): void {
+  const answers = message?.answers;
   const { history, violation, counts } = state;
   const type = history.types[history.type[row]];
   const number = history.inReplyTo[row];
@@ -317,14 +324,16 @@ function checkReply(state: State, row: number, node: string, answers: string | u
       noteDefect(state, row, `a "${type}" message for the wrong transaction`, () => ({ messages: [type] }));
     violation('reply', summary, ...steps());
   }
-  if (request >= 0 && (answers === undefined || answers === ANY_REQUEST || answers === requestType)) return;
+  const takesAny = answers === undefined || message!.alsoAnswers === 'any';
+  if (request >= 0 && (takesAny || answers === requestType || message!.alsoAnswers?.includes(requestType))) return;
   if (request < 0 && hasReceivedMsgId(history, row)) return;
   const why = Number.isNaN(number)
     ? 'it has no in_reply_to'
     : request < 0
       ? `${node} never received a message with msg_id ${number} from the recipient`
       : `the message that it refers to has type "${requestType}"`;
-  const summary = `${node} sent a message of type "${type}", which must reply to ${answers === undefined || answers === ANY_REQUEST ? 'a request' : `a request of type "${answers}"`}, but ${why}.`;
+  const expected = takesAny ? 'a request' : `a request of type "${listRequestTypes(message!).join('" or "')}"`;
+  const summary = `${node} sent a message of type "${type}", which must reply to ${expected}, but ${why}.`;
   violation('reply', summary, ...steps());
 }
 

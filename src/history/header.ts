@@ -249,6 +249,8 @@ export interface MessageSpec {
   to: 'node' | 'client' | 'any';
   /** For a reply, the type of the request that its `in_reply_to` must refer to. */
   answers?: string;
+  /** Further types of request that it may reply to, or `any` if a user's function chooses the type. */
+  alsoAnswers?: string[] | 'any';
   /** The JSON Schema of the body, without `type`, `msg_id` and `in_reply_to`. */
   body: object;
 }

@@ -1,4 +1,5 @@
 import { HTTP_STATUS, WHOLE_RESULT } from './event.js';
+import { vocabularyEntryOf } from './meaning.js';
 import type { OperationMeaning, OutcomeWord, Rename } from './meaning-spec.js';
 import { isFieldMap, readFieldPath, toCheckFields } from './rename.js';
 
@@ -23,7 +24,7 @@ export function invocationRenameOf({ rename }: OperationMeaning = {}): Rename | 
 
 /** Rules that were written for a `rename` without `means` read the checks' names, so they get those beside the user's. */
 export function hasBothNames({ means, rename, isService }: OperationMeaning = {}): boolean {
-  return rename !== undefined && means === undefined && !isService;
+  return rename !== undefined && vocabularyEntryOf(means ?? '') === undefined && !isService;
 }
 
 export interface TranslatedResult {

@@ -7,7 +7,10 @@ export const OUTCOME_WORDS = ['applied', 'refused', 'unknown'] as const;
 export type OutcomeWord = (typeof OUTCOME_WORDS)[number];
 
 export interface OperationMeaning {
-  /** The operation of the vocabulary that this one is. The default is its own name. */
+  /**
+   * The name under which checks see it. The default is its own name. It is one of the vocabulary, except for an operation
+   * that has such a name only by coincidence.
+   */
   means?: string;
   /** The type of its request, if that is not its name. */
   request?: string;

@@ -80,7 +80,7 @@ interface MeaningIndex {
   /** By event. It is undefined if the event needs no translation. */
   subjectAt(row: number): Subject | undefined;
   columns: Pick<History, 'tx' | 'clock' | 'txName'>;
-  /** The completions whose result is not the end of the matter. */
+  /** The `ok` completions whose result says that the operation had no effect, or may still have one. */
   effects: Map<number, TranslatedResult['effect']>;
   unknownWords: UnknownResultWord[];
 }
@@ -88,10 +88,8 @@ interface MeaningIndex {
 function meaningIndexOf(recorded: History): MeaningIndex {
   return getOrCreate(recorded.readings, meaningIndexOf, () => {
     const subjectAt = assignSubjects(recorded);
-    const index: MeaningIndex = {
-      ...{ recorded, subjectAt, columns: translateColumns(recorded, subjectAt) },
-      ...{ effects: new Map(), unknownWords: [] },
-    };
+    const columns = translateColumns(recorded, subjectAt);
+    const index: MeaningIndex = { recorded, subjectAt, columns, effects: new Map(), unknownWords: [] };
     for (let row = 0; row < recorded.length; row++) {
       const { role, meaning, operation } = subjectAt(row) ?? {};
       if (role !== 'result' || (meaning!.results === undefined && !meaning!.isService)) continue;
@@ -282,6 +280,8 @@ function translateOperationNames(spec: SystemSpec): SystemSpec {
     Object.fromEntries(Object.entries(map).map(([name, value]) => [rename(name), value]));
   const renameValues = <Section extends object>(section: Section) =>
     Object.fromEntries(Object.entries(section).map(([key, name]) => [key, rename(name)])) as Section;
+  // A ledger has `totals` by default, but its operation named `transfer` may well mean `post`.
+  const keepRole = (name: string, role: string) => (rename(name) === role ? role : name);
   const own = Object.keys(spec.meanings!.operations ?? {});
   // A guarantee holds for a meaning only if every operation with that meaning gives it.
   const renameList = (names: readonly string[]) =>
@@ -290,7 +290,9 @@ function translateOperationNames(spec: SystemSpec): SystemSpec {
       .map((name) => (operationMeaningOf(spec, name) ? rename(name) : name));
   return {
     ...spec,
-    ...(totals && { totals: renameValues(totals) }),
+    ...(totals && {
+      totals: { read: keepRole(totals.read, 'balances'), transfer: keepRole(totals.transfer, 'transfer') },
+    }),
     ...(changes && { changes: renameKeys(changes) }),
     ...(readOnly && { readOnly: renameKeys(readOnly) }),
     ...(recency && {

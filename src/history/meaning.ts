@@ -70,8 +70,18 @@ export function vocabularyEntryOf(name: string): VocabularyEntry | undefined {
   return Object.hasOwn(VOCABULARY, name) ? VOCABULARY[name] : undefined;
 }
 
-/** As `answers` of a reply type: it is shared by several types of request, or a function builds the request. */
-export const ANY_REQUEST = '*';
+export function isMoneyOperation(name: string | undefined): boolean {
+  return name !== undefined && vocabularyEntryOf(name)?.state === 'money';
+}
+
+/** The checks of what each client saw. They read the operations of a store or of a ledger. */
+export const SESSION_CHECKS: readonly string[] = [
+  'read-your-writes',
+  'monotonic-reads',
+  'monotonic-writes',
+  'writes-follow-reads',
+  'causal-order',
+];
 
 type WithMeanings = Pick<SystemSpec, 'meanings'>;
 

@@ -368,9 +368,8 @@ export function firstTransactionId(
   { meaning }: Pick<ClientOperation, 'meaning'> = {},
 ): string | undefined {
   const path = meaning?.rename?.tx;
-  return ask.map(({ body }) => (path && readFieldPath(body, path)) ?? body.tx).find((tx) => typeof tx === 'string') as
-    | string
-    | undefined;
+  const ids = ask.map(({ body }) => (path && readFieldPath(body, path)) ?? body.tx);
+  return ids.find((tx) => typeof tx === 'string');
 }
 
 /** Explains from the last reply why an operation has no result. */

@@ -74,6 +74,47 @@ describe('a register in its own words', () => {
   });
 });
 
+describe('a ledger', () => {
+  const ACCOUNTS = "accounts: {a: 9, b: 9, c: 9}, config: {consistency: 'linearizable'}";
+  /** `reply` may use `done`. With `isLossy`, the fourth update that it acknowledges has no effect. */
+  const serve = (reply = "{result: done ? 'applied' : 'refused'}", isLossy = false) => `(b, data) => {
+    const book = data.get(0) ?? data.set(0, {a: 9, b: 9, c: 9}).get(0);
+    if (b.title) return {result: 'published'};
+    if (!b.legs && !b.amount) return b.account ? {balance: book[b.account]} : {balances: {...book}};
+    const legs = b.legs ?? [{account: b.from, change: -b.amount}, {account: b.to, change: b.amount}];
+    const done = legs.every(({account, change}) => book[account] + change >= 0);
+    if (done) data.set(1, (data.get(1) ?? 0) + 1);
+    if (done && !(${isLossy} && data.get(1) === 4)) for (const {account, change} of legs) book[account] += change;
+    return ${reply};
+  }`;
+  const PAY = "pay: {means: 'transfer'}";
+
+  test.each([
+    ["transfer: {means: 'post'}", "balance: {means: 'balances'}"],
+    [PAY, "balances: {means: 'balance'}"],
+    [PAY, "balances: {}, post: {args: {title: {const: 'hi'}}, readOnly: true}"],
+  ])('may use the names of the vocabulary for other things: %s, %s', (...operations) => {
+    expect(simulateWithServer(operations, ACCOUNTS, serve())).toMatchObject({ verdict: 'pass' });
+    expect(simulateWithServer(operations, ACCOUNTS, serve(undefined, true))).toMatchObject({ verdict: 'fail' });
+  });
+
+  test('is not blamed for a status that its file does not map, unless that explains nothing', () => {
+    const run = (isLossy: boolean) =>
+      simulateWithServer([PAY, 'balances: {}'], ACCOUNTS, serve("{status: done ? 'booked' : 'declined'}", isLossy));
+    const advice = expect.stringContaining('status: "declined" means a refusal. Write "rename: {result: status}"');
+    expect(run(false)).toMatchObject({ verdict: 'unknown', because: advice });
+    expect(run(true)).toMatchObject({ verdict: 'fail' });
+  });
+});
+
+test('a shared reply type answers only the operations that share it', () => {
+  const operations = ["a: {replyType: 'done'}", "b: {replyType: 'done'}"];
+  const run = (...others: string[]) =>
+    simulateWithServer([...operations, ...others], "checks: ['progress']", "() => ({type: 'done'})");
+  expect(run().rules).toEqual([]);
+  expect(run('c: {}').rules).toContain('protocol/reply');
+});
+
 test("the user's rules see the user's words", () => {
   const pay = "pay: {means: 'deposit', rename: {amount: 'cents'}, results: {booked: 'applied'}}";
   const rule =

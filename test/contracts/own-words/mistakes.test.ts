@@ -1,8 +1,10 @@
 /** A mistake in a system file or scenario is refused before anything runs, and what is no mistake works in every command. */
 
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { recoverScenario } from '../../../src/app/recorded-scenario.js';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
@@ -79,7 +81,18 @@ test('refuses a check that cannot apply, and names the operations that lack a me
 
 test('refuses such a check in a scenario too, unless it is optional', async () => {
   const steps = [{ do: { submit: {} }, expect: 'ok' }];
-  const run = (check: unknown) => simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps, checks: [check] });
+  const run = (check: unknown) =>
+    simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps, checks: [check] });
   expect(await run('mutual-exclusion')).toMatchObject({ code: 2, err: expect.stringContaining('"mutualExclusion"') });
   expect((await run({ 'mutual-exclusion': { optional: true } })).code).not.toBe(2);
+});
+
+test('reads the scenario of a stored history, although it would be refused today', async () => {
+  const steps = [{ do: { submit: {} }, expect: 'ok' }];
+  const { out } = await simulate('nested-reference', { system: './jobs.yaml', nodes: 1, steps });
+  const file = /history +(\S+history\.jsonl)/.exec(out)![1]!;
+  const header = JSON.parse(readFileSync(file, 'utf8').split('\n')[0]!);
+  Object.assign(header.scenario, { checks: ['read-your-writes'], emits: [{ event: 'undeclared', count: 0 }] });
+  const system = openSystemFile(join(folder, 'nested-reference/jobs.yaml'));
+  expect(recoverScenario({ header }, file, system)).toEqual({ scenario: expect.anything() });
 });

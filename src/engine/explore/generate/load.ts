@@ -1,3 +1,4 @@
+import { SESSION_CHECKS } from '../../../history/meaning.js';
 import { traitsOf } from '../../../history/traits.js';
 import { parseDuration } from '../../../runtime/node-api/duration.js';
 import { sum } from '../../../support/numbers.js';
@@ -15,15 +16,7 @@ const MAX_EXTRA_LOAD = 3;
  */
 const READ_ONLY_CALM_SHARE = 0.3;
 /** These follow each client's operations, and a system may give their guarantees only to a client that stays with one node. */
-const SESSION_CHECKS = [
-  'read-your-writes',
-  'monotonic-reads',
-  'monotonic-writes',
-  'writes-follow-reads',
-  'causal-order',
-  'serializability',
-  'message-log',
-];
+const CHECKS_OF_ONE_CLIENT = [...SESSION_CHECKS, 'serializability', 'message-log'];
 
 /**
  * Draws a workload without its length. A client that waits for a reply sends nothing to a deposed leader or to its
@@ -34,7 +27,7 @@ export function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, p
   const perNode = draw.pick(profile.failoverMessages.length > 0 || assumesFailover ? [2, 3, 4] : [1, 2, 3]);
   const clients = setup.clients ?? Math.max(setup.nodes * perNode, minClients);
   const usual = draw.pick(operationsPerScale) * Math.max(1, scale / longestScaleMs);
-  const mayMove = setup.anyNode === true || !pilot.checks.some(({ name }) => SESSION_CHECKS.includes(name));
+  const mayMove = setup.anyNode === true || !pilot.checks.some(({ name }) => CHECKS_OF_ONE_CLIENT.includes(name));
   const redirect = redirects === true && mayMove && profile.answeredShare < 1;
   const operations = redirect ? usual : usual * Math.min(MAX_EXTRA_LOAD, 1 / profile.answeredShare);
   const weights = setup.mix ?? pilot.workload!.mix;

@@ -28,6 +28,7 @@ export function resolveChecks(
   system: Pick<System, 'spec' | 'checkers' | 'operations'> | undefined,
   isRelevant: (check: string) => boolean,
   configuredOptions: SystemSpec['checkOptions'] = {},
+  isRecorded = false,
 ): Checks {
   // Any other check would see acknowledged requests undone.
   if ('trials' in document.value) return ['compare', 'protocol'].map((name) => ({ name, options: {}, named: false }));
@@ -44,7 +45,8 @@ export function resolveChecks(
       });
     seen.add(name);
     const merged = { ...defaultOptions(name), ...options };
-    const unmet = optional || system === undefined ? undefined : findUnmetInOwnSystem(name, merged, system);
+    const unmet =
+      optional || isRecorded || system === undefined ? undefined : findUnmetInOwnSystem(name, merged, system);
     if (unmet !== undefined)
       document.report({
         path: ['checks', i],

@@ -16,7 +16,9 @@ export function resolveEmits(
     return undefined;
   }
   // An entry about an event that never occurs may hold, so a typo would pass. A system file can declare every event.
-  const declared = { ...names, allowsOtherEvents: names.allowsOtherEvents && system?.file === undefined };
+  const declared = { ...names, allowsUndeclaredNames: false };
+  const hasAllNames = (entry: Record<string, unknown>) =>
+    entry.event === undefined ? system?.spec.listsAllMessages : system?.file !== undefined;
   return (document.value.emits as Record<string, unknown>[]).map((entry, i) => {
     const path = ['emits', i];
     if (entry.message === undefined && entry.event === undefined)
@@ -29,7 +31,7 @@ export function resolveEmits(
         ]),
       );
     return {
-      pattern: resolveTriggerPattern(document, declared, entry, path),
+      pattern: resolveTriggerPattern(document, hasAllNames(entry) ? declared : names, entry, path),
       having: resolveValues('having'),
       expect: resolveValues('expect'),
       ...(entry.count !== undefined && { count: resolveValueRule(document, [...path, 'count'], entry.count) }),

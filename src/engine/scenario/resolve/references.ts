@@ -56,6 +56,7 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
   const operation = operations[name];
   if (operation === undefined) return [];
   const sources = [...new Set([...Object.keys(operations), ...earlier])];
+  const isMistyped = (reference: string) => !allowUnknownNames && isMistypedReference(operation, reference, sources);
   return Object.entries(args).flatMap(([key, value]) => {
     const constant = operation.constants?.[key];
     const takesReference = operation.references?.includes(readReference(constant) ?? '');
@@ -69,7 +70,7 @@ export function resolveReferences(scope: ReferenceScope, name: string, args: Fie
       if (isOperation) {
         const message = `${name} needs {from: ${reference}}, but no earlier step sends ${source}`;
         document.report({ path, message, expected: `such a step, or "given: [${source}]" in this scenario` });
-      } else if (takesReference || violatesSchema(reference) || isMistypedReference(operation, reference, sources))
+      } else if (takesReference || violatesSchema(reference) || isMistyped(reference))
         document.report({ path, ...unknownNameFields('operation or step', source, sources) });
       return false;
     });

@@ -66,8 +66,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
       system === undefined
         ? []
         : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
-    allowsOtherMessages: traits.allowsUndeclaredNames && !system?.spec.listsAllMessages,
-    allowsOtherEvents: traits.allowsUndeclaredNames,
+    allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,
     groups: nameMembersByGroup(plans.members?.members),
@@ -111,14 +110,18 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     allowUnknownNames: registries.allowUnknownNames === true,
   });
   requireWorkloadOrSteps(document);
-  const emits = resolveEmits(document, names, system);
+  // A recorded scenario has run already, so it is too late to refuse it.
+  const current = registries.allowUnknownNames ? undefined : system;
+  const emits = resolveEmits(document, names, current);
   const finalStates = resolveFinally(document, accounts);
   // Migration is optional, so a scenario without it does not list its check as not exercised.
   const isRelevant = (check: string) =>
     (check !== 'resharding' || features.includes(MIGRATION_FEATURE)) &&
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
-  const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
+  const checks = document.isValid(['checks'])
+    ? resolveChecks(document, system, isRelevant, checkOptions, current === undefined)
+    : [];
   const workloadRevision =
     (value.revision as number | undefined) ??
     (traits.predatesRevisionKey ? guessRevision(document, checks) : undefined);
@@ -152,7 +155,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...stepsAndTrials,
     ...(program && { program }),
     ...(features.length > 0 && { features }),
-    ...resolveRequirements(document, registries.allowUnknownNames ? undefined : system),
+    ...resolveRequirements(document, current),
     ...(emits && { emits }),
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },

@@ -28,9 +28,8 @@ export interface KnownNames extends FaultTargets {
   messages: readonly string[];
   events: readonly string[];
   services: readonly string[];
-  /** True if a pattern may also name other message types, or other kinds of events. */
-  allowsOtherMessages?: boolean | undefined;
-  allowsOtherEvents?: boolean | undefined;
+  /** True if nodes may also use types and kinds of their own. */
+  allowsUndeclaredNames?: boolean | undefined;
   /** True if role names cannot be checked, because they depend on a configuration that has errors. */
   areRolesUnknown: boolean;
   host: unknown;
@@ -202,7 +201,7 @@ function resolveEventTrigger(
 ): TriggerPattern {
   rejectKeys(document, when, path, 'event', ['message', 'from', 'to']);
   const event = when.event as string;
-  if (!names.allowsOtherEvents && names.events.length > 0 && !names.events.includes(event)) {
+  if (!names.allowsUndeclaredNames && names.events.length > 0 && !names.events.includes(event)) {
     document.report({ path: [...path, 'event'], ...unknownNameFields('local event', event, names.events) });
   }
   return { event, ...resolveNodeAndNth(document, names, when, path) };
@@ -251,8 +250,8 @@ export function resolveMessagePattern(
 }
 
 function resolveMessageType(document: ScenarioDocument, names: KnownNames, word: string, path: FieldPath): string {
-  const { messages, allowsOtherMessages } = names;
-  if (allowsOtherMessages || messages.length === 0 || messages.includes(word)) return word;
+  const { messages, allowsUndeclaredNames } = names;
+  if (allowsUndeclaredNames || messages.length === 0 || messages.includes(word)) return word;
   const corrected = messages.find((type) => type.toLowerCase() === word.toLowerCase());
   if (corrected === undefined) document.report({ path, ...unknownParticipant('message type', word, messages) });
   return corrected ?? word;

@@ -14,6 +14,7 @@ import { type OperationDefinition, SPEC_SECTIONS, type SystemDocument } from './
 import { declareErrors } from './errors.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
+import { compileBalancesRead } from './ledger.js';
 import { applyMeanings, renameRequiredFields } from './meanings.js';
 import { declarePrintedEvents } from './member-terminals.js';
 import { compileMembers } from './members.js';
@@ -67,9 +68,10 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const others = checks.checks.filter((name) => !checkers.some((own) => own.name === name && own.acceptsFinalReads));
   const setup = compileSetup(source, document, operations, checks);
   validateGiven(source.report, document.given ?? [], operations);
-  const configuration = compileConfiguration(source, { ...document, operations: definitions }, base);
+  const configuration = compileConfiguration(source, document, base);
   const finalRead =
-    configuration.finalRead ?? compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
+    compileBalancesRead(source, { ...document, operations: definitions }, operations) ??
+    compileFinalRead(source, document, operations, { ...spec, ...checks, checks: others });
   const requests = compileRequests(source, document, definitions, operationNames);
   const limits = fitLimitsToRequests(source, document.limits, requests);
   const cluster = compileMembers(source, document, spec, configuration.configSchema, base, requests);

@@ -3,7 +3,7 @@ import type { System } from '../../../systems/api/system.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import type { SystemDocument } from './definition.js';
-import { compileBalancesRead, describesLedger, selectChecksByLevel } from './ledger.js';
+import { describesLedger, selectChecksByLevel } from './ledger.js';
 import type { SystemFileSource } from './source.js';
 
 type Fields = Record<string, unknown>;
@@ -28,10 +28,9 @@ export function compileConfiguration(
   source: SystemFileSource,
   document: SystemDocument,
   base: System | undefined,
-): Pick<System, 'configSchema' | 'configure' | 'accounts' | 'isDefaultCheck' | 'finalRead'> {
+): Pick<System, 'configSchema' | 'configure' | 'accounts' | 'isDefaultCheck'> {
   const { config: defaults = {}, accounts } = document;
   const isLedger = describesLedger(document);
-  const finalRead = compileBalancesRead(document);
   const { properties: inherited = {} } = (base?.configSchema ?? {}) as { properties?: Record<string, GrammarSchema> };
   const isInherited = (key: string) => Object.hasOwn(inherited, key);
   const pick = (config: Fields, inheritedKeys: boolean) =>
@@ -53,7 +52,6 @@ export function compileConfiguration(
     accounts?.perNode === undefined ? accounts : Object.fromEntries(nodes.map((node) => [node, accounts.perNode]));
   return {
     ...(isLedger && { isDefaultCheck: selectChecksByLevel(document) }),
-    ...(finalRead && { finalRead }),
     configSchema: recordSchema(
       { ...(accounts && { balances: BALANCES_SCHEMA }), ...Object.fromEntries(own), ...known },
       [],

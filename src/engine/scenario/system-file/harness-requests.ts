@@ -81,7 +81,7 @@ function mayLag({ checks }: Checks, result: Record<string, unknown>, ended: read
   });
 }
 
-function requiredArgumentsOf(operation: Operations[string] | undefined): string[] {
+export function requiredArgumentsOf(operation: Operations[string] | undefined): string[] {
   return (operation?.arguments as { required?: string[] } | undefined)?.required ?? [];
 }
 

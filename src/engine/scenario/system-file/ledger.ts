@@ -1,10 +1,21 @@
-/** A system file with `accounts` and an operation on money describes a ledger. It gets the checks of `bank` without extending it. */
+/**
+ * A system file describes a ledger if it has `accounts`, a read of balances, and a check that reads them. It then gets the checks
+ * of `bank` without extending it. A file may also have accounts only for its generators, and check them with rules of its own.
+ */
 
 import { CHECKS_OF_LEVELS, isCheckOfLevel } from '../../../history/bank-consistency.js';
 import type { SystemSpec } from '../../../history/header.js';
-import { vocabularyEntryOf } from '../../../history/meaning.js';
+import { isMoneyOperation, SESSION_CHECKS } from '../../../history/meaning.js';
 import type { FinalRead, System } from '../../../systems/api/system.js';
 import type { SystemDocument } from './definition.js';
+import { requiredArgumentsOf } from './harness-requests.js';
+import type { SystemFileSource } from './source.js';
+
+const BALANCE_READERS = [
+  ...['default', 'money-conservation', 'snapshot-consistency', 'linearizability', 'serializability'],
+  ...SESSION_CHECKS,
+];
+const MONEY_SECTIONS = ['totals', 'changes', 'transit', 'postings', 'snapshots', 'recency'] as const;
 
 function meaningIn({ operations = {} }: SystemDocument, name: string): string {
   return operations[name]?.means ?? name;
@@ -14,21 +25,26 @@ function findOperation(document: SystemDocument, meaning: string): string | unde
   return Object.keys(document.operations ?? {}).find((name) => meaningIn(document, name) === meaning);
 }
 
-/** A file may have accounts only for its generators, and check them with rules of its own. */
-function wantsLedgerChecks(document: SystemDocument): boolean {
-  const readers = ['default', 'money-conservation', 'snapshot-consistency', ...CHECKS_OF_LEVELS];
-  const listsReader = document.checks === undefined || readers.some((name) => listsCheck(document, name));
-  return listsReader || findBalancesRead(document) !== undefined;
+function asksForMoneyChecks(document: SystemDocument): boolean {
+  const { checks, operations = {}, delivery } = document;
+  if (checks === undefined || Object.values(operations).some((one) => isMoneyOperation(one?.means))) return true;
+  // With `delivery`, causal order is about messages.
+  return BALANCE_READERS.some((name) => listsCheck(document, name) && !(name === 'causal-order' && delivery));
 }
 
 export function describesLedger(document: SystemDocument): boolean {
-  const { accounts, operations = {}, transit, finalRead } = document;
-  if (accounts === undefined || document.extends !== undefined || !wantsLedgerChecks(document)) return false;
+  const { accounts, transit, finalRead, totals } = document;
+  if (accounts === undefined || document.extends !== undefined || !asksForMoneyChecks(document)) return false;
   // Nodes that report their debits and credits are checked by those events, unless they end with a read of balances.
   if (transit !== undefined && finalRead === undefined && transit.debit !== undefined) return false;
   if (transit !== undefined) return findBalancesRead(document) !== undefined;
-  const isOnMoney = (name: string) => vocabularyEntryOf(meaningIn(document, name))?.state === 'money';
-  return Object.keys(operations).some(isOnMoney);
+  return (totals ?? findOperation(document, 'balances') ?? findOperation(document, 'balance')) !== undefined;
+}
+
+/** Whether a built-in check may take an operation such as `transfer` for what its name says. */
+export function hasMoneyChecks(document: SystemDocument): boolean {
+  if (document.extends !== undefined || describesLedger(document)) return true;
+  return document.accounts !== undefined && MONEY_SECTIONS.some((section) => document[section] !== undefined);
 }
 
 /** Returns the operation for the final read, unless `finalRead` names some that do not read balances. */
@@ -64,13 +80,26 @@ export function selectChecksByLevel(document: SystemDocument): NonNullable<Syste
   return (name, config) => listsCheck(document, name) || isCheckOfLevel(name, config);
 }
 
-export function compileBalancesRead(document: SystemDocument): FinalRead | undefined {
+/** Returns undefined unless the file describes a ledger, and its read of balances needs no argument but an account. */
+export function compileBalancesRead(
+  source: SystemFileSource,
+  document: SystemDocument,
+  operations: System['operations'],
+): FinalRead | undefined {
   const name = findBalancesRead(document);
   if (name === undefined || !describesLedger(document)) return undefined;
   const meaning = meaningIn(document, name);
+  const { args, means } = document.operations![name] ?? {};
+  const unknown = requiredArgumentsOf(operations[name]).find((one) => one !== 'account' || meaning !== 'balance');
+  if (unknown !== undefined && means !== undefined && document.finalRead === undefined)
+    source.report({
+      path: ['operations', name, 'args', unknown],
+      message: `${name} is the final read, which has no value for "${unknown}"`,
+      expected: '{const: VALUE}, or another operation under "finalRead"',
+    });
+  if (unknown !== undefined) return undefined;
   const hasAccountPerNode = document.accounts!.perNode !== undefined;
   // A node that has its own account needs no argument to find it.
-  const { args } = document.operations![name] ?? {};
   const namesAccount = args === undefined ? !hasAccountPerNode : typeof args === 'function' || 'account' in args;
   return {
     operations: [name],

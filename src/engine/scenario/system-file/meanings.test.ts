@@ -49,6 +49,11 @@ test.each([
     `${LEDGER}balance: {means: snapshot}\nsnapshots: {begin: balance, marker: m, record: r, channel: c}`,
     /cannot be called balance/,
   ],
+  [
+    'accounts: {a: 1}\noperations: {all: {means: balances, args: {page: {int: [1, 2]}}}}',
+    /final read, which has no value for "page"/,
+  ],
+  ['operations: {transfer: , balance: }\nchecks: [money-conservation]', /expected "accounts"/],
   ['operations: {work: }\nevents: [got it]', /cannot report an event of the kind "got it"/],
 ])('refuses %j', (text, error) => {
   expect(() => load(text)).toThrow(error);
@@ -81,6 +86,15 @@ test('args replace, add to and leave out what a meaning supplies', () => {
 test('without accounts, an operation named post moves no money', () => {
   const system = load('operations: {post: , send: }');
   expect([draw(system, 'post'), system.spec.meanings]).toEqual([{}, undefined]);
+});
+
+test.each([
+  ['has no read of balances', '', 'default'],
+  ['lists no check that reads them', ', balance: {args: {id: account}}', 'progress'],
+])('a file with accounts that %s is no ledger', (_title, read, check) => {
+  const system = load(`accounts: {a: 1, b: 1}\noperations: {transfer: , send: ${read}}\nchecks: [${check}]`);
+  expect(system.spec.checks).not.toContain('money-conservation');
+  expect([draw(system, 'send'), system.spec.meanings, system.finalRead]).toEqual([{}, undefined, undefined]);
 });
 
 test('an inherited operation keeps the keys that the file does not set', () => {

@@ -1,12 +1,13 @@
 import { operationsReadBy } from '../../../../checkers/analysis/operation-fields.js';
 import type { SystemSpec } from '../../../history/header.js';
-import { vocabularyEntryOf } from '../../../history/meaning.js';
+import { isMoneyOperation, SESSION_CHECKS, vocabularyEntryOf } from '../../../history/meaning.js';
 import type { Meanings, OperationMeaning, Rename } from '../../../history/meaning-spec.js';
 import { renameSchemaFields } from '../../../history/rename.js';
 import { listRequestPlaceholders } from '../../../runtime/members/api/requests.js';
 import type { System } from '../../../systems/api/system.js';
 import type { MessageDefinition, OperationDefinition, SystemDocument } from './definition.js';
 import { mergeFieldSchemas } from './field-schemas.js';
+import { hasMoneyChecks } from './ledger.js';
 import { keepsExchange } from './operations.js';
 import { declaresRequest } from './requests.js';
 import type { SystemFileSource } from './source.js';
@@ -15,7 +16,7 @@ import type { SystemFileSource } from './source.js';
  * Completes the operations of a system file from their meanings, and writes those meanings down for the header.
  *
  * Without `means`, an operation means its own name only if a check could read it that way: `post` moves no money in a
- * forum that has no accounts.
+ * forum that has no accounts, or whose accounts only its own rules check.
  */
 
 type Fields = Record<string, unknown>;
@@ -41,14 +42,13 @@ const REPLIES: Readonly<Record<string, object>> = {
   balances: { required: ['balances'], properties: { balances: { type: ['object', 'array'] } } },
 };
 
-/** The checks that read the operations of a store, besides those that `operationsReadBy` knows. */
-const SESSION_CHECKS = [
-  'read-your-writes',
-  'monotonic-reads',
-  'monotonic-writes',
-  'writes-follow-reads',
-  'causal-order',
-];
+/** A forum may have a `post` too, and a chat a `send`. Without this argument, such an operation moves no money. */
+const DEFINING_ARGUMENTS: Readonly<Record<string, string>> = {
+  post: 'legs',
+  send: 'amount',
+  deposit: 'amount',
+  withdraw: 'amount',
+};
 
 interface MeaningScope {
   document: SystemDocument;
@@ -71,7 +71,7 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
   const operations: Record<string, OperationMeaning> = {};
   for (const [name, definition] of Object.entries(written)) {
     const means = findMeaning(scope, name, definition);
-    const isMoney = vocabularyEntryOf(means ?? '')?.state === 'money';
+    const isMoney = isMoneyOperation(means);
     if (isMoney && !hasAccounts(scope))
       source.report({
         path: ['operations', name, 'means'],
@@ -80,7 +80,7 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
       });
     // Such an operation keeps its name in the checks' view, where it would be mistaken for the one of the vocabulary.
     const isOfSnapshots = name === document.snapshots?.begin || name === document.snapshots?.collect;
-    if (isOfSnapshots && vocabularyEntryOf(name)?.state === 'money' && name !== (means ?? name))
+    if (isOfSnapshots && isMoneyOperation(name) && name !== (means ?? name))
       source.report({
         path: ['operations', name],
         key: true,
@@ -91,7 +91,9 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
     definitions[name] = isUsable ? completeDefinition(scope, name, definition, means) : definition;
     const parent = base?.operations[name];
     const meaning = parent && keepsExchange(definition, parent) ? undefined : describeMeaning(name, definition, means);
-    if (meaning !== undefined) operations[name] = meaning;
+    const isNamesake = means === undefined && isMoneyOperation(name) && hasMoneyChecks(document);
+    if (isNamesake) operations[name] = { ...meaning, means: `own ${name}` };
+    else if (meaning !== undefined) operations[name] = meaning;
   }
   const parts = { operations, messages: collectRenames(document.messages), events: collectRenames(document.events) };
   const filled = Object.entries(parts).filter(([, part]) => Object.keys(part).length > 0);
@@ -100,13 +102,17 @@ export function applyMeanings(source: SystemFileSource, document: SystemDocument
 
 const hasAccounts = ({ document, base }: MeaningScope) => document.accounts !== undefined || base !== undefined;
 
-function findMeaning(scope: MeaningScope, name: string, { means }: OperationDefinition): string | undefined {
+function findMeaning(scope: MeaningScope, name: string, { means, args }: OperationDefinition): string | undefined {
   if (means !== undefined) return means;
   const { base, checks, document } = scope;
   if (name === (document.totals ?? base?.spec.totals)?.read) return 'balances';
   const state = vocabularyEntryOf(name)?.state;
   if (state === undefined) return undefined;
-  if (state === 'money') return hasAccounts(scope) ? name : undefined;
+  if (state === 'money') {
+    const needed = Object.hasOwn(base?.operations ?? {}, name) ? undefined : DEFINING_ARGUMENTS[name];
+    const lacksArgument = needed !== undefined && typeof args === 'object' && !(needed in args);
+    return hasMoneyChecks(document) && !lacksArgument ? name : undefined;
+  }
   const isRead = [...checks].some(
     ([check, options]) => SESSION_CHECKS.includes(check) || operationsReadBy({ name: check, options }).has(name),
   );
@@ -138,7 +144,9 @@ function completeDefinition(
   const { args = {}, reply, rename, result, program } = definition;
   const isDeclared = definition.means !== undefined;
   const { readOnly = vocabularyEntryOf(means)!.readOnly } = definition;
-  const completed = { ...definition, ...(readOnly !== undefined && (isDeclared || means !== name) && { readOnly }) };
+  // `isUpdate` recognizes the other reads by their names.
+  const statesReadOnly = readOnly !== undefined && (isDeclared || means === 'balances');
+  const completed = { ...definition, ...(statesReadOnly && { readOnly }) };
   if (isDeclared && Object.hasOwn(REPLIES, means) && !declaresRequest(definition) && !result && !program)
     completed.reply = mergeFieldSchemas(renameSchemaFields(REPLIES[means]!, rename, 'own'), reply);
   if (typeof args === 'function') return completed;

@@ -1,6 +1,5 @@
 import { HTTP_STATUS } from '../../../history/event.js';
 import type { MessageSpec } from '../../../history/header.js';
-import { ANY_REQUEST } from '../../../history/meaning.js';
 import { sourceOfReference } from '../../../history/references.js';
 import { toOwnFields } from '../../../history/rename.js';
 import type { ClientOperation, ClientProgram, SingleRequestOperation } from '../../../runtime/clients/operation.js';
@@ -66,16 +65,16 @@ export function compileOperations(
       );
     validateFieldSchema(source, reply, ['operations', name, 'reply']);
     const body = { type: 'object', ...reply };
-    const earlier = Object.hasOwn(messages, replyType) ? messages[replyType]!.body : undefined;
-    const isShared = earlier !== undefined && messages[replyType]!.answers !== request;
+    const earlier = Object.hasOwn(messages, replyType) ? messages[replyType] : undefined;
     // Nodes may forward a request to each other, and return the reply.
     messages[request] = { says, from: 'any', to: 'node', body: {} };
     messages[replyType] = {
       says: `the reply to ${request}`,
       from: 'node',
       to: 'any',
-      answers: isShared || typeof definition.request === 'function' ? ANY_REQUEST : request,
-      body: earlier === undefined ? body : { anyOf: [earlier, body] },
+      answers: request,
+      ...listOtherRequests(earlier, request, definition),
+      body: earlier === undefined ? body : { anyOf: [earlier.body, body] },
     };
     const exchange = compileExchange(source, name, definition, args);
     operations[name] = {
@@ -94,6 +93,18 @@ export function compileOperations(
   }
   rejectCycle(source, operations);
   return { operations, messages };
+}
+
+/** `earlier` is the reply type as the operations before this one have declared it. */
+function listOtherRequests(
+  earlier: MessageSpec | undefined,
+  request: string,
+  definition: OperationDefinition,
+): Pick<MessageSpec, 'alsoAnswers'> {
+  const { answers = request, alsoAnswers = [] } = earlier ?? {};
+  if (typeof definition.request === 'function' || alsoAnswers === 'any') return { alsoAnswers: 'any' };
+  const others = [answers, ...alsoAnswers].filter((type) => type !== request);
+  return others.length === 0 ? {} : { alsoAnswers: others };
 }
 
 /** The keys that say how an operation is sent, and what its reply looks like. */

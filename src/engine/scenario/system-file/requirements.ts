@@ -28,10 +28,16 @@ function withSection(name: keyof SystemSpec): Way {
   return { holds: (spec) => spec[name] !== undefined, advice: `a section "${name}"` };
 }
 
+/** A ledger has `totals`, even if its file does not. */
+function tracksMoney(spec: SystemSpec): boolean {
+  return (spec.totals ?? spec.transit ?? spec.postings) !== undefined || traitsOf(spec).prescribesProtocol;
+}
+
 const MONEY_UPDATES = ['transfer', 'post', 'send', 'deposit', 'withdraw'];
 
 const LEDGER: Way = {
-  ...withMeanings(MONEY_UPDATES, ['balance', 'balances']),
+  holds: (spec, meanings) =>
+    tracksMoney(spec) && withMeanings(MONEY_UPDATES, ['balance', 'balances']).holds(spec, meanings),
   advice: '"accounts", with operations that mean transfer and balance',
 };
 const LEDGER_WITH_FULL_READS: Way = {
@@ -98,13 +104,15 @@ export function findUnmetRequirement(
   if (ways === undefined || ways.some(({ holds }) => holds(spec, meanings))) return undefined;
   const needed = ways.flatMap(({ advice }) => advice ?? []).join(', or ');
   const unknown = names.filter((_, i) => vocabularyEntryOf(meanings[i]!) === undefined);
-  const isHelpedByMeanings = unknown.length > 0 && ways.some(({ holds }) => holds(spec, Object.keys(VOCABULARY)));
+  const asLedger = { ...spec, totals: { read: 'balances', transfer: 'transfer' } };
+  const isHelpedByMeanings = unknown.length > 0 && ways.some(({ holds }) => holds(asLedger, Object.keys(VOCABULARY)));
   const hint = isHelpedByMeanings ? `. Add "means" to ${joinWithOr(unknown)}` : '';
   return `${needed}${hint}; see docs/own-system.md`;
 }
 
 /** The section `totals` also names the operations of a ledger. */
 function meaningWithTotals(spec: SystemSpec, operation: string): string {
-  if (operation === spec.totals?.read) return 'balances';
-  return operation === spec.totals?.transfer ? 'transfer' : meaningOf(spec, operation);
+  const meaning = meaningOf(spec, operation);
+  if (meaning === spec.totals?.read) return 'balances';
+  return meaning === spec.totals?.transfer ? 'transfer' : meaning;
 }
