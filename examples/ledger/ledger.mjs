@@ -48,7 +48,7 @@ serve((node, { balances, bug }) => {
     pay(request) {
       const { money, seenUpTo = {} } = request.body;
       whenAt(seenUpTo, () => {
-        if (bug === 'small-payments-unlocked' && money.cents <= 5) return book(request);
+        if (bug === 'small-payments-unlocked' && money.cents <= 8) return book(request);
         if (payments.push(request) === 1) node.send(lockServer, { type: 'want' });
       });
     },
