@@ -16,8 +16,9 @@ export function checkInterpretations<Log extends Interpretation<Log>>(
   log: Log,
   check: (log: Log) => Findings,
   { rule, holds, fails } = LINEARIZABILITY,
+  alternatives = log.alternatives ?? [],
 ): Findings {
-  const { alternatives = [], inconclusive, rival, stricter } = log;
+  const { inconclusive, rival, stricter } = log;
   const strict = check(log);
   if (rival !== undefined) {
     const other = check(rival.log());

@@ -8,7 +8,7 @@ import { getOrCreate } from '../support/collections.js';
  */
 
 /** The latest revision. All changes between two releases share one. */
-export const WORKLOAD_REVISION = 8;
+export const WORKLOAD_REVISION = 9;
 
 export const REVISION_CHANGES = {
   randomPace: [2, 'The gaps between paced operations are random, not even.'],
@@ -120,6 +120,8 @@ export const REVISION_CHANGES = {
     8,
     "A member's exception is placed in the application, also if only the exception that wraps it shows that.",
   ],
+
+  singleWriterKeys: [9, 'By default, most keys of a store with session checks have a single writer.'],
 } as const satisfies Record<string, readonly [firstRevision: number, description: string]>;
 
 /** Whether a run has each change. */

@@ -72,6 +72,19 @@ test.each(Object.keys(HISTORIES))('%s', (name) => {
   expect(symbols.join('')).toBe(expected);
 });
 
+test.each([
+  ['c2 put x 1; c1 put x 2; c1 get x 1', ['read-your-writes', 'causal-order'], 'had made the later write put(x, 2)'],
+  ['c1 put x 1; c2 put x 2; c3 get x 2; c3 get x 1', ['monotonic-reads', 'causal-order'], 'had read the later write'],
+  ['c2 put& x 1; c1 put x 2; c1 get x 1', [], ''],
+  ['c2 put? x 1; c1 put x 2; c1 get x 1', [], ''],
+  ['c2 put x 1; c1 put x 2; c3 get x 1; c3 get x 2', [], ''],
+])('a pass has a note if only real time shows a stale read: %s', (calls, noted, text) => {
+  const verdicts = checkCalls(calls).filter(({ coverage }) => coverage.warnings.length > 0);
+  expect(verdicts.map(({ checker, verdict, coverage }) => [checker, verdict, ...coverage.warnings])).toEqual(
+    noted.map((checker) => [checker, 'pass', expect.stringContaining(text)]),
+  );
+});
+
 test('a violation names the write, the read and the chain between them', () => {
   const texts = Object.entries(HISTORIES).flatMap(([name, [, calls]]) =>
     checkCalls(calls)

@@ -18,7 +18,7 @@ import { oncePerHistory } from '../once-per-history.js';
 import { clientOperationsOf } from '../operations.js';
 import { CLIENT_RULES, type ClientGuarantee } from './anomalies.js';
 import { firstAboveIn } from './columns.js';
-import { countComparisons, STORE_NEEDS } from './coverage.js';
+import { countComparisons, findOlderReads, STORE_NEEDS } from './coverage.js';
 import { createStoreExplainer } from './explain.js';
 import { convertObjectLog, convertSetLog, convertTransactionLog } from './imported.js';
 import { linkReads, type StoreLinks } from './links.js';
@@ -50,7 +50,9 @@ export function checkStore(history: History, checker: Pick<Checker, 'name' | 'ru
       holds: `satisfies ${guarantee}`,
       fails: `violates ${guarantee}`,
     };
-    return checkInterpretations(objects, check, property);
+    // Only Knossos takes a successful read of nil for an unknown result, and it has no session checks.
+    const alternatives = objects.alternatives?.filter(({ ignoresNilReads }) => !ignoresNilReads);
+    return checkInterpretations(objects, check, property, alternatives);
   }
   const analysis = analysisOf(history);
   return 'unsupported' in analysis
@@ -90,6 +92,7 @@ function analyze(history: History, log: StoreLog, assumedInitialValue?: string) 
     links,
     assumedInitialValue,
     counts: countComparisons(links),
+    olderReads: findOlderReads(links),
     resolve: createResolver(links, nodeOf),
     explainer: createStoreExplainer(history, links, nodeOf),
   };
@@ -125,6 +128,10 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
     const why = `several writes may explain what ${explainer.formatOwned(links.access[resolution.link])} returned, and there are too many such reads to try every choice. ${UNIQUE_VALUES}, and delete less often`;
     findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
   } else if (resolution.is === 'too-large') findings.unjudged(rules.stale, 'budget', TOO_STALE, 'memory-limit');
+  else {
+    const [olderRead] = KNOWN_WRITES[guarantee].flatMap((how) => analysis.olderReads[how] ?? []);
+    if (olderRead !== undefined) findings.qualify(`${explainer.describeOlderRead(olderRead)} ${UNPROVEN}`);
+  }
   for (const one of links.unwritten) {
     const hasFailed = log.failedWrites.has(one.version);
     if (log.isStartFree && !hasFailed) continue;
@@ -146,6 +153,17 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
   return { ...findings.done(counts), needs: { pairs: STORE_NEEDS[guarantee] } };
 }
 
+/** The writes of a key behind which a session's reads must not fall. */
+const KNOWN_WRITES: Readonly<Record<ClientGuarantee, readonly ('written' | 'read')[]>> = {
+  'read-your-writes': ['written'],
+  'monotonic-reads': ['read'],
+  'monotonic-writes': [],
+  'writes-follow-reads': [],
+  'causal-order': ['written', 'read'],
+};
+
+const UNPROVEN =
+  'That is a bug if the store has one primary, but not if its replicas may order concurrent writes differently. A workload with "singleWriterKeys: 100%" can tell';
 const UNIQUE_VALUES = 'Write each value only once, as with "value: unique"';
 const TOO_STALE = 'reads lag too far behind the writes of too many sessions';
 const UNCLEAR_READS: Readonly<Record<NonNullable<StoreLinks['unclear']>['why'], string>> = {

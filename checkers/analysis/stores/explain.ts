@@ -4,6 +4,7 @@ import { type Explanation, failingStep, step } from '../../core/findings.js';
 import type { ViolationStep } from '../../core/verdict.js';
 import type { ClientGuarantee, NodeOfOperation, StoreAnomaly } from './anomalies.js';
 import type { LinkChain, StoreGraph } from './causal-graph.js';
+import type { OlderRead } from './coverage.js';
 import type { StoreLinks } from './links.js';
 import { ACCESS } from './log.js';
 import { findOverwriteChain } from './resolve.js';
@@ -122,6 +123,12 @@ export function createStoreExplainer(history: History, links: StoreLinks, nodeOf
   return {
     explainAnomaly,
     formatOwned,
+    describeOlderRead({ link, newer }: OlderRead): string {
+      const read = access[link];
+      const observed = `${formatRead(read, 'returned', log.valueName(log.version[read]))} (event ${log.end[owner[read]]})`;
+      const known = log.session[newer] === log.session[owner[read]] ? 'made' : 'read';
+      return `${observed}, although ${clientOf(owner[read])} had ${known} the later write ${formatCall(writeOf(newer, link))}.`;
+    },
     explainCycle(cycle: LinkChain, sources: Int32Array): Explanation {
       const write = writeOf(sources[cycle[0]], cycle[0]);
       const summary = `${formatOwned(access[cycle[0]])} returned the value of ${formatOwned(write)}, which causally follows that read.`;

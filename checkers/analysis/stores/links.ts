@@ -118,6 +118,8 @@ export function linkReads(log: StoreLog) {
     /** For each access: its operation, and the cell that it writes or -1. */
     owner,
     cellOf: writes.cellOf,
+    /** Whether a key holds a set, a list or a string of appends. */
+    hasElements: writes.hasElements,
     /** The links of operation i are [first[i], first[i + 1]). */
     first,
     /** For each link: its cell, the operation that it read from, and its read. */

@@ -126,3 +126,54 @@ test.each(['unique', 'repeated', 'set', 'list'] as const)('agrees with the defin
   // A repeated value nearly always has a write that satisfies writes-follow-reads.
   expect(outcomes.size).toBeGreaterThanOrEqual(2 * CLIENT_GUARANTEES.length - Number(shape === 'repeated'));
 });
+
+interface Transaction {
+  client: string;
+  reads: number[];
+  hasFailed: boolean;
+}
+
+/** Transactions overlap in pairs. Transaction i writes i to a key of its own, and may read what any other one writes. */
+function drawTransactions(seed: number): Transaction[] {
+  const random = randomSequence(keyedRandom(seed, 'transactions', 'reads'));
+  const count = 2 * integerIn(random(), 1, 4);
+  return Array.from({ length: count }, (_, i) => ({
+    client: `c${(i % 2) + 2 * integerIn(random(), 0, 1)}`,
+    reads: [...Array(count).keys()].filter((w) => w !== i && random() < (w === (i ^ 1) ? 0.5 : w < i ? 0.3 : 0.02)),
+    hasFailed: random() < 0.08,
+  }));
+}
+
+function listBrokenRules(transactions: readonly Transaction[]): string[] {
+  const committed = [...transactions.keys()].filter((i) => !transactions[i].hasFailed);
+  const isWritten = (w: number, reader: number) => committed.includes(w) && w <= (reader | 1);
+  const predecessors = (b: number) =>
+    committed.filter(
+      (a) =>
+        (a < b && transactions[a].client === transactions[b].client) ||
+        (transactions[b].reads.includes(a) && isWritten(a, b)),
+    );
+  const isOnCycle = (path: number[]): boolean =>
+    predecessors(path.at(-1)!).some((a) => a === path[0] || (!path.includes(a) && isOnCycle([...path, a])));
+  return [
+    ...(committed.some((i) => isOnCycle([i])) ? ['cycle'] : []),
+    ...(committed.some((i) => transactions[i].reads.some((w) => !isWritten(w, i))) ? ['unwritten-value'] : []),
+  ];
+}
+
+test('agrees with the definitions of cycles and unwritten values', () => {
+  const outcomes = new Set<string>();
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const transactions = drawTransactions(seed);
+    const calls = transactions.map(({ client, reads, hasFailed }, i): StoreCall => {
+      const ops = [...reads.map((w) => ['r', `k${w}`, w]), ['w', `k${i}`, i]];
+      const outcome = hasFailed ? 'fail' : 'ok';
+      return { client, request: { do: 'txn', ops }, result: { ops }, outcome, overlapsNext: i % 2 === 0 };
+    });
+    const { violations } = checkClientGuarantees(historyOfStoreCalls(calls)).at(-1)!;
+    const rules = [...new Set(violations.map(({ rule }) => rule))].sort();
+    expect({ seed, rules }).toEqual({ seed, rules: listBrokenRules(transactions) });
+    outcomes.add(rules.join());
+  }
+  expect(outcomes.size).toBe(4);
+});

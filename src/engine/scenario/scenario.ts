@@ -145,6 +145,8 @@ export interface ScenarioWorkload {
   /** The share of all operations that are transfers between clusters. If it is set, so is `keys`. */
   crossShard?: number;
   keys?: KeyDistribution;
+  /** The share of a store's keys that only one client overwrites. */
+  singleWriterKeys?: number;
   /** The relative weight of each operation, by name. */
   mix: Record<string, number>;
   /** The minimum and maximum amount of a generated operation. */

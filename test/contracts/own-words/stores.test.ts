@@ -3,6 +3,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openSystemFile } from '../../../src/engine/run/open-system.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
@@ -45,8 +46,8 @@ test.each<[string, string, Operation[], number, string]>([
   ['a register', 'read-your-writes', [write(0, '1'), write(0, '2'), read(0, '2')], 0, 'PASS'],
   ['a register', 'read-your-writes', [write(0, '1'), write(0, '2'), read(0, '1')], 1, 'stale-read'],
   ['a register', 'monotonic-reads', [write(0, '1'), write(0, '2'), read(1, '2'), read(1, '1')], 1, 'went-back'],
-  ['a read of nil', 'read-your-writes', [write(0, '7'), read(0, 'nil')], 3, '--nil-reads'],
-  ['a read of nil', 'read-your-writes --nil-reads absent', [write(0, '7'), read(0, 'nil')], 1, 'stale-read'],
+  ['a read of nil', 'read-your-writes', [write(0, '7'), read(0, 'nil')], 1, 'stale-read'],
+  ['a read of nil', 'read-your-writes --nil-reads ignore', [write(0, '7'), read(0, 'nil')], 3, 'returned nil'],
   ['an unwritten value', 'causal-order', [read(1, '5'), write(0, '7'), read(0, '7')], 3, '--preloaded'],
   ['an unwritten value', 'causal-order --initial 5', [read(1, '5'), write(0, '7'), read(0, '7')], 0, 'PASS'],
   ['a set', 'monotonic-writes', [[0, 'add', '1'], [0, 'add', '2'], read(1, '#{1}')], 0, 'PASS'],
@@ -80,4 +81,15 @@ test.each<[string, string, Operation[], number, string]>([
   const { code, out } = await runCli(['check', join(folder, 'history.edn'), '--checker', ...flags.split(' ')]);
   expect(out).toContain(text);
   expect(code).toBe(expected);
+});
+
+test('a session check applies to a set, but not to a counter', () => {
+  function open(argument: string) {
+  const operations = { add: { args: { [argument]: 'unique' } }, read: {} };
+  const file = join(folder, `${argument}.yaml`);
+  writeFileSync(file, JSON.stringify({ name: 'tally', operations, checks: ['read-your-writes'] }));
+  return openSystemFile(file);
+  }
+  expect(open('element').spec.checks).toContain('read-your-writes');
+  expect(() => open('delta')).toThrow('operations that mean write and read');
 });

@@ -23,6 +23,7 @@ import {
 import { drawMemberIncident, favoursIncidents } from './member-incidents.js';
 import { createLongestOutage, drawNodeIncident } from './node-incidents.js';
 import type { RunShape } from './run-shape.js';
+import { generateSlowLinks } from './slow-links.js';
 
 interface RunPlan {
   seeds: Partial<Record<RunShape['subject'], (run: RunBasis) => boolean>>;
@@ -59,6 +60,11 @@ const RUN_PLANS: readonly RunPlan[] = [
     // The longest outage, which outlasts leases and retry limits.
     seeds: { nodes: (run) => isDue(run, { seed: 9, every: 50 }) },
     generate: (run) => generateIncident(run, createLongestOutage(run.context)),
+  },
+  {
+    // Chains of writes and reads that overtake a slow link, for the session guarantees and causal order.
+    seeds: { nodes: areSlowLinksDue, realMembers: areSlowLinksDue, simulatedMembers: areSlowLinksDue },
+    generate: generateSlowLinks,
   },
   {
     // Slow programs get requests all at once, with rests in between.
@@ -110,6 +116,10 @@ const isSlow = ({ profile }: RunBasis) => profile.shape.minLimitsMs !== undefine
 /** The interval doubles for a cluster with a leader, because failovers leave far more to try in storms. */
 function isDue(run: RunBasis, { seed, every }: { seed: number; every: number }): boolean {
   return (run.seed - seed) % (run.isLeaderCluster ? 2 * every : every) === 0;
+}
+
+function areSlowLinksDue(run: RunBasis): boolean {
+  return isDue(run, { seed: 2, every: 3 });
 }
 
 function isIncidentDue(run: RunBasis): boolean {

@@ -1,6 +1,7 @@
 import { isUnavailableCode } from '../../../history/error-codes.js';
 import { USER_ARGUMENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
+import { listOverwrittenKeys } from '../../../history/overwrites.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';
@@ -17,7 +18,8 @@ export interface RequestGenerator {
   /**
    * Returns a client's nth operation. Its name, accounts and amount depend only on the seed, the client, the ordinal and
    * the period at `position`, which is the time in the schedule. It goes to the `target` if that node can serve it.
-   * An operation that needs a result which does not exist yet is replaced by its source.
+   * An operation that needs a result which does not exist yet is replaced by its source. With `singleWriterKeys`, an update gets
+   * other arguments if its key is another client's, and is replaced by a read if it finds no key.
    */
   generate(
     client: string,
@@ -44,6 +46,8 @@ type RequestTarget = Pick<OperationRequest, 'at' | 'name'>;
 
 /** How often `generateFor` draws arguments, to find some that the node can serve. */
 const MAX_DRAWS = 100;
+/** How often an update draws arguments, to find a key that its client may write. */
+const MAX_KEY_DRAWS = 8;
 /** The share of the draws that the operations of a contended period have in common. */
 const SHARED_DRAWS = 0.8;
 
@@ -71,6 +75,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
   const start = context.now();
   const { reads } = splitMix(mix, operations);
   const readerMix = reads.length > 0 ? Object.fromEntries(reads.map((name) => [name, mix[name]!])) : mix;
+  const mayOverwrite = createKeyOwners(workload);
 
   function generate(
     client: string,
@@ -91,23 +96,17 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     const at = nodeSampler?.pair(drawArgument)[0] ?? pickNode(nodes);
     const name = target?.name ?? pickWeighted(draw('mix'), clientIndex < (period?.readers ?? 0) ? readerMix : mix);
     const operation = operations[name]!;
-    const args = operation.draw({
-      at,
-      client,
-      clientIndex,
-      indefinite: indefinite.get(client) ?? 0,
-      draw: drawArgument,
-      drawDistinct: draw,
-      nodes,
-      accounts,
-      sampler,
-      placement: placement.latest,
-      amount,
-      config,
-      workloadRevision,
-      state,
-      ordinal: generated++,
-    });
+    const generation = {
+      ...{ at, client, clientIndex, indefinite: indefinite.get(client) ?? 0, ordinal: generated++ },
+      ...{ draw: drawArgument, drawDistinct: draw },
+      ...{ nodes, accounts, sampler, placement: placement.latest, amount, config, workloadRevision, state },
+    };
+    let args = operation.draw(generation);
+    const isAllowed = () => mayOverwrite(clientIndex, operation.meaning?.means ?? name, args);
+    for (let draws = 1; draws < MAX_KEY_DRAWS && !isAllowed(); draws++)
+      args = operation.draw({ ...generation, draw: (purpose) => draw(`${purpose}, draw ${draws}`) });
+    if (target === undefined && reads.length > 0 && !isAllowed())
+      return generate(client, clientIndex, ordinal, position, { at, name: pickWeighted(draw('read'), readerMix) });
     const { users } = operation;
     if (users !== undefined) args[USER_ARGUMENT] = users[Math.floor(draw('user') * users.length)];
     const map = placement.of(client);
@@ -169,6 +168,21 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
       }
     },
   };
+}
+
+/** Returns whether a client may send an operation. The keys that get a single writer go to the clients in turn, as they first occur. */
+function createKeyOwners({ singleWriterKeys: share = 0, clients }: ScenarioWorkload) {
+  const EVERYONE = -1;
+  const owners = new Map<string | undefined, number>();
+  function chooseOwner(): number {
+    const owned = Math.floor(owners.size * share);
+    return Math.floor((owners.size + 1) * share) > owned ? owned % clients : EVERYONE;
+  }
+  return (clientIndex: number, meaning: string, args: Record<string, unknown>): boolean =>
+    share === 0 ||
+    listOverwrittenKeys(meaning, args).every((key) =>
+      [EVERYONE, clientIndex].includes(getOrCreate(owners, JSON.stringify(key), chooseOwner)),
+    );
 }
 
 /** Returns the names of the operations that a mix uses, by whether they may change the state. */

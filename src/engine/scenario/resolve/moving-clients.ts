@@ -7,6 +7,7 @@ import type { PlannedFault } from '../../../runtime/faults/fault.js';
 import type { DurationDistribution } from '../../../runtime/node-api/duration.js';
 import { sum } from '../../../support/numbers.js';
 import type { Scenario } from '../scenario.js';
+import { MEASURING_KEYS } from './workload.js';
 
 /** The share of `limits.timeout` that the scenario may use up. The rest is for retransmissions and slow nodes. */
 const TIMEOUT_SHARE = 0.25;
@@ -14,8 +15,6 @@ const TIMEOUT_SHARE = 0.25;
 const EXPONENTIAL_TAIL = 10;
 /** Without a delay, every write arrives before its client. It is constant, so that it reorders nothing. In ns. */
 const DEFAULT_DELAY: DurationDistribution = { constant: 10e6 };
-/** `bench` writes at least one of these keys. */
-const MEASURING_KEYS = ['rate', 'warmup', 'reads'];
 
 /** In a system with `movesClients`, gives a workload without a `route` the route `any`, and the network a default delay. */
 export function withMovingClients(scenario: Scenario): Scenario {

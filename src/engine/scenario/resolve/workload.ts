@@ -1,3 +1,6 @@
+import { revisionOf } from '../../../history/revisions.js';
+import { SESSION_CHECKS } from '../../../history/meaning.js';
+import { hasOverwrites } from '../../../history/overwrites.js';
 import { areNodeAccounts, type KeyDistribution } from '../../../runtime/clients/account-sampler.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import { transferShareOf } from '../../../runtime/clients/operation.js';
@@ -27,6 +30,7 @@ interface WorkloadFields
   reshard?: ReshardFields & { at?: number | string };
   reads?: Share;
   crossShard?: Share;
+  singleWriterKeys?: Share;
   keys?:
     | 'uniform'
     | 'zipf'
@@ -53,6 +57,12 @@ const CONFLICTS = [
 
 /** The keys that describe a benchmark. In a sharded system, any of them makes `sticky` the default route. */
 const BENCHMARK_KEYS = ['duration', 'warmup', 'rate', 'reads', 'crossShard', 'keys'] as const;
+
+/** `bench` writes at least one of these keys. */
+export const MEASURING_KEYS = ['rate', 'warmup', 'reads'] as const;
+
+/** Of three keys, one is left for concurrent writes. */
+const SINGLE_WRITER_SHARE = 0.7;
 
 const MAX_SECONDS = 100 * 24 * 3600;
 /** Allows for rounding when shares are compared, as in 1 - 0.9 < 0.1. */
@@ -96,6 +106,7 @@ export function resolveWorkload(
     ...(raw.redirect && { redirect: true }),
     ...(raw.adaptive && { adaptive: true }),
     ...(raw.calm && { calm: raw.calm }),
+    ...resolveSingleWriterKeys(document, raw, system),
   };
   if ((raw.keys ?? raw.crossShard) !== undefined) workload.keys = resolveKeys(document, raw.keys);
   if (raw.crossShard !== undefined) {
@@ -118,6 +129,29 @@ export function resolveWorkload(
       expected: 'more clusters',
     });
   return workload;
+}
+
+function resolveSingleWriterKeys(
+  document: ScenarioDocument,
+  raw: WorkloadFields,
+  system: AnySystem | undefined,
+): Pick<ScenarioWorkload, 'singleWriterKeys'> {
+  if (system === undefined) return {};
+  if (raw.singleWriterKeys !== undefined) {
+    if (!hasOverwrites(system))
+      document.report({
+        path: ['workload', 'singleWriterKeys'],
+        key: true,
+        message: `no operation of ${system.name} overwrites a key`,
+        expected: 'an operation that means write, or a workload without singleWriterKeys',
+      });
+    return { singleWriterKeys: resolveShare(document, ['singleWriterKeys'], raw.singleWriterKeys) };
+  }
+  const isDefault =
+    revisionOf({ workloadRevision: document.value.revision as number | undefined }).singleWriterKeys &&
+    MEASURING_KEYS.every((key) => raw[key] === undefined) &&
+    system.spec.checks.some((name) => SESSION_CHECKS.includes(name));
+  return isDefault && hasOverwrites(system) ? { singleWriterKeys: SINGLE_WRITER_SHARE } : {};
 }
 
 function resolvePeriods(document: ScenarioDocument, periods: NonNullable<WorkloadFields['periods']>): WorkloadPeriod[] {

@@ -149,6 +149,11 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
       reads: { ...SHARE_SCHEMA, description: 'The share of operations that read a balance, instead of `mix`.' },
       crossShard: { ...SHARE_SCHEMA, description: 'The share of all operations that are transfers between clusters.' },
       keys: keyDistribution,
+      singleWriterKeys: {
+        ...SHARE_SCHEMA,
+        description:
+          "The share of a store's keys that only one client overwrites, so that no concurrent write can excuse a stale read. Default: 70% if the system lists a session guarantee or causal-order and the workload has no rate, warmup or reads, and otherwise 0%.",
+      },
       mix: {
         description:
           "The relative weight of each operation. Default: the system's own mix, or else equal weights for all but `migrate`.",

@@ -11,7 +11,7 @@ import type { System } from '../../../systems/api/system.js';
 /** One way to support a check. */
 interface Way {
   /** Whether a system with this spec, whose operations have these meanings, supports it. */
-  holds(spec: SystemSpec, meanings: readonly string[]): boolean;
+  holds(spec: SystemSpec, meanings: readonly string[], hasCounter?: boolean): boolean;
   /** What the system file must have. The ways of the built-in banks are not recommended, and have none. */
   advice?: string;
 }
@@ -49,8 +49,11 @@ const MARKER_SNAPSHOTS: Way = {
   holds: ({ snapshots, transit }) => snapshots !== undefined && transit !== undefined,
   advice: 'the sections "snapshots" and "transit"',
 };
+const STORE_UPDATES = ['write', 'put', 'cas', 'append', 'broadcast'];
 const STORE: Way = {
-  ...withMeanings(['write', 'put', 'cas', 'append', 'add', 'broadcast'], ['read', 'get']),
+  // The value of a counter does not show which adds it includes.
+  holds: (spec, meanings, hasCounter) =>
+    withMeanings([...STORE_UPDATES, ...(hasCounter ? [] : ['add'])], ['read', 'get']).holds(spec, meanings),
   advice: 'operations that mean write and read',
 };
 const TRANSACTIONS = withMeanings(['txn']);
@@ -101,13 +104,18 @@ export function findUnmetRequirement(
   const ways = checker === 'linearizability' ? listWaysOfModel(model) : WAYS_BY_CHECK[checker];
   const names = Object.keys(operations);
   const meanings = names.map((name) => meaningWithTotals(spec, name));
-  if (ways === undefined || ways.some(({ holds }) => holds(spec, meanings))) return undefined;
+  const hasCounter = names.some((name, i) => meanings[i] === 'add' && 'delta' in listArguments(operations[name]!));
+  if (ways === undefined || ways.some(({ holds }) => holds(spec, meanings, hasCounter))) return undefined;
   const needed = ways.flatMap(({ advice }) => advice ?? []).join(', or ');
   const unknown = names.filter((_, i) => vocabularyEntryOf(meanings[i]!) === undefined);
   const asLedger = { ...spec, totals: { read: 'balances', transfer: 'transfer' } };
   const isHelpedByMeanings = unknown.length > 0 && ways.some(({ holds }) => holds(asLedger, Object.keys(VOCABULARY)));
   const hint = isHelpedByMeanings ? `. Add "means" to ${joinWithOr(unknown)}` : '';
   return `${needed}${hint}; see docs/own-system.md`;
+}
+
+function listArguments(operation: { arguments: { properties?: object } }): object {
+  return operation.arguments.properties ?? {};
 }
 
 /** The section `totals` also names the operations of a ledger. */
