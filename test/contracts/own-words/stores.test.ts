@@ -85,10 +85,10 @@ test.each<[string, string, Operation[], number, string]>([
 
 test('a session check applies to a set, but not to a counter', () => {
   function open(argument: string) {
-  const operations = { add: { args: { [argument]: 'unique' } }, read: {} };
-  const file = join(folder, `${argument}.yaml`);
-  writeFileSync(file, JSON.stringify({ name: 'tally', operations, checks: ['read-your-writes'] }));
-  return openSystemFile(file);
+    const operations = { add: { args: { [argument]: 'unique' } }, read: {} };
+    const file = join(folder, `${argument}.yaml`);
+    writeFileSync(file, JSON.stringify({ name: 'tally', operations, checks: ['read-your-writes'] }));
+    return openSystemFile(file);
   }
   expect(open('element').spec.checks).toContain('read-your-writes');
   expect(() => open('delta')).toThrow('operations that mean write and read');

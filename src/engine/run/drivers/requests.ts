@@ -1,7 +1,7 @@
 import { isUnavailableCode } from '../../../history/error-codes.js';
 import { USER_ARGUMENT } from '../../../history/event.js';
-import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { listOverwrittenKeys } from '../../../history/overwrites.js';
+import { listReferences, sourceOfReference } from '../../../history/references.js';
 import { isUpdate } from '../../../history/updates.js';
 import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../../runtime/clients/account-sampler.js';
 import { accountsInArguments, nodesServing, transferShareOf } from '../../../runtime/clients/operation.js';

@@ -1,6 +1,6 @@
-import { revisionOf } from '../../../history/revisions.js';
 import { SESSION_CHECKS } from '../../../history/meaning.js';
 import { hasOverwrites } from '../../../history/overwrites.js';
+import { revisionOf } from '../../../history/revisions.js';
 import { areNodeAccounts, type KeyDistribution } from '../../../runtime/clients/account-sampler.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import { transferShareOf } from '../../../runtime/clients/operation.js';
