@@ -141,7 +141,7 @@ function nameOtherUnknowns(results: readonly [CheckResult, Obligation][]): Oblig
   return results.map(([, obligation]) => {
     const [first, ...others] = blocking.filter(([, { kind }]) => kind === obligation.kind);
     if (first?.[1] !== obligation || others.length === 0) return obligation;
-    const names = others.map(([{ checker, reason }]) => `${checker} (${reason})`).join(', ');
+    const names = others.map(([{ checker, reason = 'not exercised' }]) => `${checker} (${reason})`).join(', ');
     return { ...obligation, why: `${obligation.why}. Also unknown: ${names}` };
   });
 }
