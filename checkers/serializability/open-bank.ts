@@ -11,14 +11,15 @@ import { type BankCall, listReadsOfTransfers, openBankOf, refuteLimits } from '.
 import { areStampsConfirmed, bankEvidenceOf } from '../analysis/open-bank/evidence.js';
 import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
+import { guessSerialOrder } from '../analysis/open-bank/serial-order.js';
 import type { Findings, TimeBudget } from '../core/checker.js';
 import { createFindings, type Diagnosis } from '../core/findings.js';
 import { explainBankAnomaly } from '../diagnosis/bank-anomaly.js';
 import { checkOpenBankOrder, isLinearizableBank, toAccountGroup } from '../linearizability/bank/open-bank.js';
 import { createBankPartition } from '../linearizability/bank/partitions.js';
 import { DEFAULT_SEARCH_LIMITS, type SearchLimits, searchInTurns } from '../linearizability/take-turns.js';
+import { findEarlyFork } from './bank-fork.js';
 import { findSessionOrder } from './bank-sessions.js';
-import { guessSerialOrder } from './bank-witness.js';
 import { describeMissedConflict, hasConcurrentBankConflict } from './conflicts.js';
 import { levelImplies, type SelectableLevel } from './levels.js';
 
@@ -139,7 +140,8 @@ function findSerialOrder(history: History, limits: SearchLimits): Diagnosis | 'f
   if (declaredLevelOf(history.header) === undefined && search(() => false) === 'linearizable') return 'found';
   if (search(({ is }) => is === 'read' || is === 'refused') === 'linearizable') return 'found';
   const outcome = search(() => true);
-  if (outcome !== 'violation') return outcome === 'linearizable' ? 'found' : 'undecided';
+  if (outcome === 'linearizable') return 'found';
+  if (outcome !== 'violation') return findEarlyFork(history) ?? 'undecided';
   const [, ...suspects] = (calls.length > MAX_CALLS_SHOWN && explainBankAnomaly(history)) || [''];
   return [
     `no serial order of the ${calls.length} ${openBankOf(history).noun}s and reads explains all their results, even if real time is ignored.`,

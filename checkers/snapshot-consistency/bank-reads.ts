@@ -18,7 +18,7 @@ import {
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';
 import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
 import { callStep, formatCallResult } from '../analysis/open-bank/format.js';
-import { hasIndependentNodes, hasOneOrder } from '../analysis/open-bank/one-order.js';
+import { hasIndependentNodes, mayHaveOneOrder } from '../analysis/open-bank/one-order.js';
 import { matchAnyPrefix, type PrefixMatch, TOO_MANY_DOUBTS } from '../analysis/open-bank/prefixes.js';
 import { findMovements } from '../analysis/open-bank/subsets.js';
 import type { Findings, TimeBudget } from '../core/checker.js';
@@ -72,7 +72,7 @@ function createCutMatcher(
   const allowance = { steps: SUBSET_STEPS };
   return (read) => {
     const { is } = matchPrefix(read);
-    if (is === 'found' || hasOneOrder(history)) return is;
+    if (is === 'found' || mayHaveOneOrder(history)) return is;
     const requested = transfers.filter(({ invoke }) => invoke < read.end);
     const subset = findMovements(limitsOf(read), (account) => initial.get(account)!, requested, allowance);
     if (subset === 'none') return subset;

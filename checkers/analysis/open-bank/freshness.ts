@@ -8,9 +8,11 @@ import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBal
 import { type BankCall, limitsOf, openBankOf, refuteLimits, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
-import { hasOneOrder, suggestsOneOrder } from './one-order.js';
+import { changeBy } from './legs.js';
+import { claimsOneOrder, mayHaveOneOrder, suggestsOneOrder } from './one-order.js';
 import { createPrefixSearch, matchAnyPrefix, type PrefixFloor, TOO_MANY_DOUBTS } from './prefixes.js';
 import { type Counter, formatStamps } from './stamps.js';
+import { findMovements } from './subsets.js';
 
 /** A guarantee of the form "a read is at least as new as certain earlier operations". */
 export interface FreshnessGuarantee {
@@ -61,7 +63,7 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
       (): Past => ({ cut: 0, stamps: new Map(), sums: new Map(), ...(isByAccount && { floors: new Map() }) }),
     );
   const readCuts = new Map<BankCall, number>();
-  const reportUnmatched = createUnmatchedReporter(findings);
+  const reportUnmatched = createUnmatchedReporter(findings, guarantee);
   /** Without a floor from reads, the search for a prefix starts where the last one of the scope ended. */
   const starts = new Map<number, number>();
   let next = 0;
@@ -94,10 +96,10 @@ export function checkBankFreshness(history: History, guarantee: FreshnessGuarant
     const floor: PrefixFloor = { cut, isRequired };
     const match = search.find(call, floor, guarantee.after.includes('read') ? undefined : starts.get(scopeOf(call)));
     if (match.is === 'none') {
-      if (latest !== undefined) reportUnmatched(rule, call, latest, guarantee);
+      if (latest !== undefined) reportUnmatched(rule, call, latest, isRequired);
       continue;
     }
-    if (match.is === 'undecided' && hasOneOrder(history)) findings.unjudged(rule, 'budget', TOO_MANY_DOUBTS);
+    if (match.is === 'undecided' && mayHaveOneOrder(history)) findings.unjudged(rule, 'budget', TOO_MANY_DOUBTS);
     readCuts.set(call, match.cut);
     starts.set(scopeOf(call), match.cut);
   }
@@ -170,16 +172,51 @@ function findMissingAmount(
   ];
 }
 
+/** With more transfers than this, some subset of them gives nearly any balances. */
+const MAX_SUBSET_TRANSFERS = 64;
+const SUBSET_STEPS = 2e6;
+
+/**
+ * Returns a function that proves a read of several accounts stale, whatever the order: some set of transfers gives all its
+ * balances, but none that has the required ones. At a weak level, a read may show part of a transfer, so that proves nothing.
+ */
+function createOmissionSearch(history: History) {
+  const { initial, transfers, noun } = openBankOf(history);
+  const allowance = { steps: SUBSET_STEPS };
+  const horizon = transfers[MAX_SUBSET_TRANSFERS]?.invoke ?? Infinity;
+  return (call: BankCall, isRequired: PrefixFloor['isRequired']): Explanation | undefined => {
+    if (call.is !== 'read' || call.end > horizon || declaredLevelOf(history.header) !== undefined) return undefined;
+    const requested = transfers.filter(({ invoke }) => invoke < call.end);
+    function findSetWith(included: readonly TransferCall[]) {
+      const balanceOf = (account: string) =>
+        included.reduce((sum, transfer) => sum + changeBy(transfer, account), initial.get(account)!);
+      const optional = requested.filter((transfer) => !included.includes(transfer));
+      return findMovements(limitsOf(call), balanceOf, optional, allowance);
+    }
+    const required = requested.filter(isRequired);
+    const stale = required.length > 0 && findSetWith(required) === 'none' && findSetWith([]);
+    if (!Array.isArray(stale)) return undefined;
+    const isShown = (transfer: TransferCall) => call.balances.some(([account]) => changeBy(transfer, account) !== 0);
+    const missing = required.findLast((transfer) => isShown(transfer) && !stale.includes(transfer))!;
+    return [
+      `${formatCallResult(call)}. That matches a state without ${missing.client}'s ${formatTransferCall(missing)}, and none with all the ${noun}s that it must reflect.`,
+      callStep(missing),
+      callStep(call),
+    ];
+  };
+}
+
 /** Returns a function that reports an observation which matches no prefix that is new enough. */
-function createUnmatchedReporter(findings: FindingsBuilder) {
+function createUnmatchedReporter(findings: FindingsBuilder, { after }: FreshnessGuarantee) {
   const { history } = findings;
   const matchStale = matchAnyPrefix(history);
-  return (rule: string, call: BankCall, latest: BankCall, { after }: FreshnessGuarantee): void => {
+  const findOmission = createOmissionSearch(history);
+  return (rule: string, call: BankCall, latest: BankCall, isRequired: PrefixFloor['isRequired']): void => {
     const earlier =
       latest.is === 'read'
         ? `what ${latest.client} had read before`
         : `${latest.client}'s ${formatTransferCall(latest)}`;
-    if (hasOneOrder(history)) {
+    if (claimsOneOrder(history)) {
       const verdict =
         matchStale(call).is === 'found'
           ? `That is stale: the bank had such a state only before ${earlier}`
@@ -187,13 +224,15 @@ function createUnmatchedReporter(findings: FindingsBuilder) {
       const explain = (): Explanation => [`${formatCallResult(call)}. ${verdict}.`, callStep(latest), callStep(call)];
       return findings.lazyViolation(rule, explain);
     }
+    const omission = findOmission(call, isRequired);
+    if (omission !== undefined) return findings.violation(rule, ...omission);
     // Replicas that accept transfers independently may hold any subset of them, so nothing is proved. But if every
     // other result suggests a single order, the read is too suspicious for a pass.
     if (!suggestsOneOrder(history) && after.includes('applied'))
       return findings.warn(
         `the replicas apply ${openBankOf(history).noun}s in different orders, so only gross omissions can be detected`,
       );
-    const why = `${formatCallResult(call)} (event ${call.end}), which seems older than ${earlier}. Balances prove that only if ${openBankOf(history).noun}s have one order; if they do, set "consistency: sequential"`;
+    const why = `${formatCallResult(call)} (event ${call.end}), which seems older than ${earlier}. Balances prove that only if ${openBankOf(history).noun}s have one order; if they do, set "config: {consistency: sequential}"`;
     findings.unjudged(rule, 'ambiguous', why);
   };
 }

@@ -66,7 +66,9 @@ export function formatLegs(
   const [from, to] = [first, second].map(({ account }) => nameOf(account));
   if (legs.length === 1 && first.change !== 0)
     return `${amount} ${Math.abs(first.change)}, ${first.change > 0 ? 'to' : 'from'} ${noun}${from}`;
-  if (legs.length === 1 || (legs.length === 2 && first.change === -second.change && second.needs === 0))
+  // Both changes are NaN if the request had no amount.
+  const areOpposite = first.change === -second.change || (Number.isNaN(first.change) && Number.isNaN(second.change));
+  if (legs.length === 1 || (legs.length === 2 && areOpposite && second.needs === 0))
     return `${amount} ${second.change || first.needs}, ${noun}${from} → ${to}`;
   return formatChanges(legs, nameOf);
 }

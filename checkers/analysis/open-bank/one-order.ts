@@ -8,10 +8,18 @@ import { clientRepliesOf } from '../replies.js';
 import { openBankOf } from './calls.js';
 import { matchAnyPrefix } from './prefixes.js';
 
-/** Whether transfers take effect in one order, and reads return its prefixes. Without a level, that holds unless the run says otherwise. */
-export function hasOneOrder(history: History): boolean {
-  const level = declaredLevelOf(history.header);
-  return level === undefined ? suggestsOneOrder(history) : BANK_LEVELS[level].hasOneOrder;
+/** Whether the bank's level says that transfers take effect in one order, and that reads return its prefixes. */
+export function claimsOneOrder({ header }: History): boolean {
+  const level = declaredLevelOf(header);
+  return level !== undefined && BANK_LEVELS[level].hasOneOrder;
+}
+
+/**
+ * Without a level, the run may suggest such an order. That can leave a check undecided, but never proves a violation: a replica
+ * that has a client's own transfer, and lacks an equal one of another client, looks just like a stale one.
+ */
+export function mayHaveOneOrder(history: History): boolean {
+  return declaredLevelOf(history.header) === undefined ? suggestsOneOrder(history) : claimsOneOrder(history);
 }
 
 /** Whether every result fits some prefix, however old, and the nodes do not accept transfers independently. */

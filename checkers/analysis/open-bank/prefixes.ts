@@ -97,4 +97,4 @@ export function matchAnyPrefix(history: History): (call: BankCall) => PrefixMatc
   };
 }
 
-export const TOO_MANY_DOUBTS = 'too many transfers are concurrent or in doubt to try all their combinations';
+export const TOO_MANY_DOUBTS = 'too many updates are concurrent or in doubt to try all their combinations';

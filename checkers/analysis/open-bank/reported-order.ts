@@ -58,7 +58,7 @@ function createLayers(calls: readonly BankCall[]): Map<BankCall, Layer[]> | Expl
     for (const { value, call } of all) {
       if (layer?.value === value && isWrite(call)) {
         const both = [layer.calls[0], call].map((one) => `${formatCall(one)} at ${one.node}`).join(' and ');
-        const summary = `two applied transfers have ${formatStamps({ ...call, stamps: [[counter, value]] })}: ${both}. Each must have its own.`;
+        const summary = `two applied ${call.is !== 'read' && call.name === 'transfer' ? 'transfer' : 'transaction'}s have ${formatStamps({ ...call, stamps: [[counter, value]] })}: ${both}. Each must have its own.`;
         return [summary, callStep(layer.calls[0], true), callStep(call, true)];
       }
       if (layer === undefined || layer.value !== value || isWrite(layer.calls[0])) {

@@ -27,6 +27,7 @@ import type { BankRefutation } from './search-bank.js';
 export function explainBankRefutation(refutation: BankRefutation, group: AccountGroup, history: History): Diagnosis {
   const { accounts, tasks } = group;
   const noun = nounOf(tasks);
+  const keepsTotal = `${noun === 'transfer' ? 'Transfers' : 'These transactions'} do not change the total.`;
   const stepOf = ({ op, invoke, end, line }: BankTask) =>
     step(
       `${nodeAt(history, invoke)} ${formatBankOp(history, op)}${end === undefined ? ', with an unknown result' : ''}${formatLine(line)}`,
@@ -45,11 +46,11 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
     refutation.is === 'violation' ? lastReadBefore(task, tasks) : refutation.base && tasks[refutation.base.task];
   const baseSteps = base === undefined ? [] : [stepOf(base)];
   if (refutation.is === 'total') {
-    const summary = `a read returned a total of ${refutation.observed}, but the total was ${refutation.expected}. Transfers do not change the total.`;
+    const summary = `a read returned a total of ${refutation.observed}, but the total was ${refutation.expected}. ${keepsTotal}`;
     return [summary + citeLines(task), ...baseSteps, stepOf(task)];
   }
   if (refutation.is === 'joint-total') {
-    const summary = `the balances of ${accounts.length} accounts that pay only each other add up to ${refutation.observed}, but their total was ${refutation.expected}. Transfers do not change the total.`;
+    const summary = `the balances of ${accounts.length} accounts that pay only each other add up to ${refutation.observed}, but their total was ${refutation.expected}. ${keepsTotal}`;
     return [summary + citeLines(base, task), ...baseSteps, stepOf(task)];
   }
   const involved = refutation.is === 'balance' ? [accounts[refutation.account]] : accountsOfBankOp(op);
@@ -227,7 +228,7 @@ function guessCause(
         return `The read appears to miss ${formatTransferOp(history, op)}.`;
     }
   }
-  if (relevant.length === 0) return 'No transfer had involved the account.';
+  if (relevant.length === 0) return `No ${nounOf(tasks)} had involved the account.`;
   const last = relevant.find(({ result }) => result !== 'refused');
   if (last === undefined)
     return `The account never changed, because every ${nounOf(tasks)} that involved it was refused.`;

@@ -4,7 +4,7 @@ import type { Findings } from '../../../core/checker.js';
 import { createFindings } from '../../../core/findings.js';
 import { oncePerHistory } from '../../once-per-history.js';
 import { CLIENT_RULES } from '../../stores/anomalies.js';
-import { isOpenBank } from '../calls.js';
+import { isOpenBank, openBankOf } from '../calls.js';
 import { formatCallResult } from '../format.js';
 import { explainUnexplainedRead } from './explain.js';
 import type { LedgerGuarantee } from './requirements.js';
@@ -48,7 +48,8 @@ export function checkLedgerCausality(history: History, guarantee: LedgerGuarante
   else if (outcome !== 'holds') {
     const explanation = explainUnexplainedRead(guarantee, outcome.sessions, outcome);
     const observed = formatCallResult(outcome.sessions.reads[outcome.read].call);
-    const why = `${observed}, which may include part of a transfer. The order of transfers can be checked only if each is visible whole`;
+    const { noun } = openBankOf(history);
+    const why = `${observed}, which may include part of a ${noun}. The order of ${noun}s can be checked only if each is visible whole`;
     const mayBePartial = declaredLevelOf(history.header) === 'saga' || history.header.spec.transit !== undefined;
     if (explanation === undefined || mayBePartial) findings.unjudged(rule, 'ambiguous', why, 'unstated-assumption');
     else findings.violation(rule, ...explanation);
@@ -60,7 +61,7 @@ export function checkLedgerCausality(history: History, guarantee: LedgerGuarante
 }
 
 const TOO_MANY_CUTS =
-  'the balances do not show which transfers each read includes, and there are too many choices to try. Use fewer clients or operations, or more different amounts';
+  'the balances do not show which updates each read includes, and there are too many choices to try. Use fewer clients or operations, or more different amounts';
 
 type Outcome = 'holds' | 'undecided' | ({ sessions: LedgerSessions } & UnexplainedRead);
 

@@ -49,7 +49,7 @@ export function explainUnexplainedRead(
     return [summary, ...[transfer.call, ...found.chain].map((one) => callStep(one)), last];
   }
   const before = reads[previous]?.call;
-  const summary = `${formatCallResult(call)}. Every set of transfers that gives such a result violates ${guarantee}, given the earlier reads.`;
+  const summary = `${formatCallResult(call)}. Every set of updates that gives such a result violates ${guarantee}, given the earlier reads.`;
   return [summary, ...(before === undefined ? [] : [callStep(before)]), last];
 }
 

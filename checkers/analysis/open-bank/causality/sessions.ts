@@ -2,8 +2,8 @@ import { HARNESS } from '../../../../src/history/event.js';
 import type { History } from '../../../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../../../src/support/collections.js';
 import { clientOperationsOf } from '../../operations.js';
-import { lastRepliesOf } from '../../replies.js';
 import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../calls.js';
+import { guessSerialOrder, replyEventOf } from '../serial-order.js';
 
 /** The `count`th transfer of a chain. */
 export interface SessionTransfer {
@@ -26,7 +26,7 @@ export interface SessionRead {
 /**
  * Which transfers form a chain. `session` suits every state that has monotonic writes, and `none` allows any subset. `node`
  * assumes that a replica applies each node's transfers in the order in which that node acknowledged them, and `all`
- * assumes that of all transfers together.
+ * assumes one order of all transfers: the serial order if one was found, and otherwise that of the replies.
  */
 export type Chaining = 'session' | 'node' | 'all' | 'none';
 
@@ -76,9 +76,11 @@ export function readLedgerSessions(history: History, chaining: Chaining): Ledger
     }
   }
   const chains = [...groupByKey([...chainKeys.keys()], (transfer) => chainKeys.get(transfer)).values()];
-  const repliedAt = ({ call }: SessionTransfer) => lastRepliesOf(history).get(call.end)?.row ?? call.end;
+  const serialOrder = chaining === 'all' ? guessSerialOrder(history) : undefined;
+  const ranks = new Map(serialOrder?.map((call, rank) => [call, rank]));
+  const rankOf = ({ call }: SessionTransfer) => ranks.get(call) ?? replyEventOf(history, call);
   for (const [chain, transfers] of chains.entries()) {
-    if (chaining === 'node' || chaining === 'all') transfers.sort((a, b) => repliedAt(a) - repliedAt(b));
+    if (chaining === 'node' || chaining === 'all') transfers.sort((a, b) => rankOf(a) - rankOf(b));
     for (const [i, transfer] of transfers.entries()) Object.assign(transfer, { chain, count: i + 1 });
   }
   return { initial, chains, reads };

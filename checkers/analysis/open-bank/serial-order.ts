@@ -3,28 +3,33 @@
  * order in which one node hears of them, or in that of the replies. Such a guess is replayed, so a wrong one costs only time.
  */
 
-import type { History } from '../../src/history/history.js';
-import { getOrCreate, groupByKey } from '../../src/support/collections.js';
-import { rowsOfKind, txAt } from '../analysis/event-index.js';
-import { oncePerHistory } from '../analysis/once-per-history.js';
-import { type BankCall, openBankOf, type ReadCall, type TransferCall } from '../analysis/open-bank/calls.js';
-import { finalBankStateOf } from '../analysis/open-bank/final-state.js';
-import { isUncovered } from '../analysis/open-bank/legs.js';
-import { lastRepliesOf } from '../analysis/replies.js';
+import type { History } from '../../../src/history/history.js';
+import { getOrCreate, groupByKey } from '../../../src/support/collections.js';
+import { rowsOfKind, txAt } from '../event-index.js';
+import { oncePerHistory } from '../once-per-history.js';
+import { lastRepliesOf } from '../replies.js';
+import { type BankCall, openBankOf, type ReadCall, type TransferCall } from './calls.js';
+import { finalBankStateOf } from './final-state.js';
+import { isUncovered } from './legs.js';
 
-/** Whether a guessed order explains every result. */
-export const guessSerialOrder = oncePerHistory((history): boolean => {
+/** Returns an order of the transfers that explains every result, if one of the guesses does. */
+export const guessSerialOrder = oncePerHistory((history): TransferCall[] | undefined => {
   const { reads: finalReads } = finalBankStateOf(history);
   const { transfers } = openBankOf(history);
   const acknowledged = transfers.filter(({ is }) => is === 'applied');
   const candidates = acknowledged.length < transfers.length ? [transfers, acknowledged] : [transfers];
-  return listTimings(history).some((timeOf) =>
-    candidates.some((chosen) => {
+  for (const timeOf of listTimings(history))
+    for (const chosen of candidates) {
       const order = chosen.toSorted((a, b) => timeOf(a) - timeOf(b));
-      return explainsResults(history, order, finalReads);
-    }),
-  );
+      if (explainsResults(history, order, finalReads)) return order;
+    }
+  return undefined;
 });
+
+/** Returns the event at which a node replied to a transfer, or its invocation if it is in doubt. */
+export function replyEventOf(history: History, { invoke, end }: TransferCall): number {
+  return end === Infinity ? invoke : (lastRepliesOf(history).get(end)?.row ?? end);
+}
 
 /** Returns functions that give the event at which a transfer may have taken effect. */
 function listTimings(history: History): ((transfer: TransferCall) => number)[] {
@@ -35,8 +40,7 @@ function listTimings(history: History): ((transfer: TransferCall) => number)[] {
     const arrivals = getOrCreate(arrivalsByNode, history.process[row], () => new Map());
     getOrCreate(arrivals, txAt(history, send), () => row);
   }
-  const replies = lastRepliesOf(history);
-  const repliedAt = ({ invoke, end }: TransferCall) => (end === Infinity ? invoke : (replies.get(end)?.row ?? end));
+  const repliedAt = (transfer: TransferCall) => replyEventOf(history, transfer);
   const byArrival = Array.from(
     arrivalsByNode.values(),
     (arrivals) => (transfer: TransferCall) => arrivals.get(transfer.tx) ?? repliedAt(transfer),
