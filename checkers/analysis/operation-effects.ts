@@ -24,7 +24,7 @@ const MAX_REFUSAL_BYTES = 1024;
 export const operationEffectsOf = oncePerHistory((history: History): Uint8Array => {
   const { ending, end, args, result } = clientOperationsOf(history);
   if (history.header.host === 'import') return ending.map((one) => (one === ENDED_OK ? TOOK_EFFECT : UNANSWERED));
-  const errors = findErrorReplies(history);
+  const errors = errorRepliesOf(history);
 
   function isRefusal(operation: number): boolean {
     if (!history.isParsed && history.bodyLength(end[operation]) > MAX_REFUSAL_BYTES) return false;
@@ -45,7 +45,7 @@ export const operationEffectsOf = oncePerHistory((history: History): Uint8Array 
 const OTHER_REPLY = -1;
 
 /** For each operation: the `send` of its last reply, if all its replies were errors. Otherwise a number below 1. */
-function findErrorReplies(history: History): Int32Array {
+export const errorRepliesOf = oncePerHistory((history: History): Int32Array => {
   const { count, invoke, end, session } = clientOperationsOf(history);
   const { process, ref, type } = history;
   const errors = new Int32Array(count);
@@ -61,4 +61,4 @@ function findErrorReplies(history: History): Int32Array {
     if (errors[operation] !== OTHER_REPLY) errors[operation] = type[reply] === errorType ? reply : OTHER_REPLY;
   }
   return errors;
-}
+});

@@ -59,6 +59,7 @@ const HISTORIES: Readonly<Record<string, readonly [verdicts: string, calls: stri
   'fail-value-of-failed-write': ['----F', 'c1 put! x 1; c2 get x 1'],
   'fail-cycle': ['---?F', 'c1 txn& [["r","x",1],["w","y",1]]; c2 txn [["r","y",1],["w","x",1]]'],
   'unknown-string-splits-twice': ['?---?', 'c1 append x "1"; c1 append x "11"; c1 get x "111"'],
+  'unknown-element-deleted': ['?????', 'c1 add s 1; c1 add s 2; c1 delete s 2; c1 get s [1]'],
   'unknown-update': ['?????', 'c1 put x 7; c1 expire x; c1 get x null'],
 };
 
@@ -83,6 +84,32 @@ test.each([
   expect(verdicts.map(({ checker, verdict, coverage }) => [checker, verdict, ...coverage.warnings])).toEqual(
     noted.map((checker) => [checker, 'pass', expect.stringContaining(text)]),
   );
+});
+
+test.each([
+  ['unknown', [{ id: 1 }, { id: 2 }, { id: 1 }]],
+  ['fail', [{ id: 1 }, { id: 1 }, { id: 1 }]],
+  ['fail', [{ quorum: 1 }, { quorum: 2 }, { quorum: 3 }]],
+])(
+  'two writes and a read of the first have the verdict %s with the arguments %j',
+  (expected, [first, second, read]) => {
+    const history = historyOfStoreCalls([
+      { client: 'c1', request: { do: 'put', value: 1, ...first } },
+      { client: 'c1', request: { do: 'put', value: 2, ...second } },
+      { client: 'c1', request: { do: 'get', ...read }, result: { value: 1 } },
+    ]);
+    expect(checkClientGuarantees(history)[0].verdict).toBe(expected);
+  },
+);
+
+test.each([
+  ['unknown', 'x', { ok: false }],
+  ['unknown', 'x', { ok: false, status: 404 }],
+  ['pass', 'x', { ok: false, status: 429 }],
+  ['pass', 'y', { ok: false }],
+])('after a write of x, the verdict is %s if a read of %s returns %j', (expected, key, result) => {
+  const calls = [...parseStoreCalls('c1 put x 7; c1 get x 7'), { client: 'c1', request: { do: 'get', key }, result }];
+  expect(checkClientGuarantees(historyOfStoreCalls(calls))[0].verdict).toBe(expected);
 });
 
 test('a violation names the write, the read and the chain between them', () => {

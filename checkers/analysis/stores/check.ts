@@ -23,8 +23,9 @@ import { createStoreExplainer } from './explain.js';
 import { convertObjectLog, convertSetLog, convertTransactionLog } from './imported.js';
 import { linkReads, type StoreLinks } from './links.js';
 import type { StoreLog } from './log.js';
-import { isStoreOperation, readRecordedStore } from './recorded.js';
+import { isStoreOperation, type RecordedStore, readRecordedStore } from './recorded.js';
 import { createResolver } from './resolve.js';
+import { findUnnamedKey } from './unnamed-keys.js';
 
 /** Whether the history has operations on a store, and no accounts. */
 export const isStoreHistory = oncePerHistory((history): boolean => {
@@ -38,44 +39,45 @@ export const isStoreHistory = oncePerHistory((history): boolean => {
 /** `checker` must be named after a guarantee. */
 export function checkStore(history: History, checker: Pick<Checker, 'name' | 'rules' | 'needs'>): Findings {
   const guarantee = checker.name as ClientGuarantee;
+  const property = {
+    rule: CLIENT_RULES[guarantee].stale,
+    holds: `satisfies ${guarantee}`,
+    fails: `violates ${guarantee}`,
+  };
+  const check = (key: object, create: () => StoreAnalysis) =>
+    checkAnalysis(getOrCreate(analysesOf(history), key, create), guarantee);
   const objects = objectLogOf(history);
   if (objects?.kind === 'register' || objects?.kind === 'map') {
-    const check = (log: ObjectLog) =>
-      checkAnalysis(
-        getOrCreate(objectAnalysesOf(history), log, () => analyze(history, convertObjectLog(history, log))),
-        guarantee,
-      );
-    const property = {
-      rule: CLIENT_RULES[guarantee].stale,
-      holds: `satisfies ${guarantee}`,
-      fails: `violates ${guarantee}`,
-    };
     // Only Knossos takes a successful read of nil for an unknown result, and it has no session checks.
     const alternatives = objects.alternatives?.filter(({ ignoresNilReads }) => !ignoresNilReads);
-    return checkInterpretations(objects, check, property, alternatives);
+    const checkObjects = (log: ObjectLog) => check(log, () => analyze(history, convertObjectLog(history, log)));
+    return checkInterpretations(objects, checkObjects, property, alternatives);
   }
-  const analysis = analysisOf(history);
-  return 'unsupported' in analysis
-    ? unsupportedFindings(checker, analysis.unsupported)
-    : checkAnalysis(analysis, guarantee);
+  const store = storeOf(history);
+  if ('unsupported' in store) return unsupportedFindings(checker, store.unsupported);
+  const checkLog = (log: RecordedStore) => check(log, () => analyze(history, log, store.assumedInitialValue));
+  return checkInterpretations(store.log, checkLog, property);
 }
 
 type StoreAnalysis = ReturnType<typeof analyze>;
 
-const objectAnalysesOf = oncePerHistory(() => new Map<ObjectLog, StoreAnalysis>());
+/** The five checks share the analysis of each log. */
+const analysesOf = oncePerHistory(() => new WeakMap<object, StoreAnalysis>());
 
-const analysisOf = oncePerHistory((history): StoreAnalysis | { unsupported: string } => {
-  const workload = importedWorkloadLogOf(history);
-  if (workload?.kind === 'set') return analyze(history, convertSetLog(history, workload));
-  const log = isConvertedLog(history) ? 'transactions' : readRecordedStore(history);
-  if (log !== 'transactions') return 'unsupported' in log ? log : analyze(history, log);
-  const transactions = transactionsOf(history);
-  if ('unsupported' in transactions)
-    return {
-      unsupported: `this check requires registers, maps, sets or transactions, but ${transactions.unsupported}`,
-    };
-  return analyze(history, convertTransactionLog(transactions), transactions.assumedInitialValue);
-});
+const storeOf = oncePerHistory(
+  (history): { log: RecordedStore; assumedInitialValue?: string | undefined } | { unsupported: string } => {
+    const workload = importedWorkloadLogOf(history);
+    if (workload?.kind === 'set') return { log: convertSetLog(history, workload) };
+    const log = isConvertedLog(history) ? 'transactions' : readRecordedStore(history);
+    if (log !== 'transactions') return 'unsupported' in log ? log : { log };
+    const transactions = transactionsOf(history);
+    if ('unsupported' in transactions)
+      return {
+        unsupported: `this check requires registers, maps, sets or transactions, but ${transactions.unsupported}`,
+      };
+    return { log: convertTransactionLog(transactions), assumedInitialValue: transactions.assumedInitialValue };
+  },
+);
 
 function analyze(history: History, log: StoreLog, assumedInitialValue?: string) {
   const links = linkReads(log);
@@ -112,7 +114,14 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
       'unstated-assumption',
     );
   const resolution = analysis.resolve(guarantee, MAX_LISTED_VIOLATIONS);
-  if (resolution.is === 'violated') {
+  const unnamedKey =
+    resolution.is === 'violated' && 'graph' in resolution.refutation && !isConvertedLog(history)
+      ? findUnnamedKey(history, resolution.refutation.graph, resolution.refutation.anomalies)
+      : undefined;
+  if (unnamedKey !== undefined) {
+    const why = `a read misses a write with another "${unnamedKey}", which may be part of the key. If it is the key, add "rename: {key: ${unnamedKey}}" to the operations, and call it "key" under "args"`;
+    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
+  } else if (resolution.is === 'violated') {
     const { refutation, isGuessed } = resolution;
     const note = isGuessed ? ' Values repeat, but every other choice of their writes has a violation too.' : '';
     if ('cycle' in refutation) {

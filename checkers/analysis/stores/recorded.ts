@@ -1,13 +1,18 @@
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner, matchesAscii } from '../../../src/history/json/field-scanner.js';
 import { inOwnWords, ownFieldAt, ownNameAt, vocabularyEntryOf } from '../../../src/history/meaning.js';
+import type { Interpretation } from '../../../src/history/object-log.js';
 import { createJsonCursor, JSON_VALUE, readJsonScalar } from '../../../src/history/transactions/json-cursor.js';
 import { createTokenTable, type TokenTable, type ValueToken } from '../../../src/history/transactions/tokens.js';
+import { errorRepliesOf } from '../operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../operations.js';
 import { tokenOfJson } from '../workloads/recorded.js';
 import { ACCESS, createStoreDraft, type StoreDraft, type StoreLog } from './log.js';
 
 type Fields = Record<string, unknown>;
+
+export interface RecordedStore extends StoreLog, Interpretation<RecordedStore> {}
 
 /** The kind of access of each simple update, and the argument that it writes. */
 const UPDATES: Readonly<Record<string, readonly [kind: number, argument?: string]>> = {
@@ -21,16 +26,37 @@ const UPDATES: Readonly<Record<string, readonly [kind: number, argument?: string
 };
 const MICRO_OPERATIONS: Readonly<Record<string, number>> = { r: ACCESS.read, w: ACCESS.write, append: ACCESS.append };
 
+const isRead = (name: unknown) => name === 'read' || name === 'get';
+
 export function isStoreOperation(name: string): boolean {
-  return name === 'read' || name === 'get' || name === 'txn' || Object.hasOwn(UPDATES, name);
+  return isRead(name) || name === 'txn' || Object.hasOwn(UPDATES, name);
 }
+
+/** Whether a read without a result may have meant "no such key". Another HTTP status than 404 does not. */
+function mayMeanAbsent(history: History, operation: number): boolean {
+  const { ending, result } = clientOperationsOf(inOwnWords(history));
+  if (ending[operation] !== ENDED_OK) {
+    const error = errorRepliesOf(history)[operation];
+    return error > 0 && history.body(error).code === ERROR_CODES.keyDoesNotExist.code;
+  }
+  const { status } = result(operation);
+  return typeof status !== 'number' || status === NOT_FOUND;
+}
+
+const NOT_FOUND = 404;
+const isRefusal = (reply: Fields) => reply.ok === false || reply.result === 'refused';
 
 /**
  * Reads the operations on a store from a history in Touchstone's own format. An update that is not understood might
  * explain any result, so nothing is checked then. The harness's reads belong to no session, and are left out. Returns
  * `transactions` if their writes report versions, which only `transactionsOf` understands.
+ *
+ * A read that was declined is left out too. If that may have meant "no such key", the log's `stricter` version has it return null.
  */
-export function readRecordedStore(history: History): StoreLog | { unsupported: string } | 'transactions' {
+export function readRecordedStore(
+  history: History,
+  isStrict = false,
+): RecordedStore | { unsupported: string } | 'transactions' {
   const { count, byEnd, session, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
   const writer = createAccessWriter();
   const order = new Int32Array(count);
@@ -38,6 +64,7 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
   for (let operation = 0, next = byEnd.length; next < count; operation++)
     if (end[operation] < 0) order[next++] = operation;
   let hasVersions = false;
+  let declined: number | undefined;
 
   /** Returns what is wrong with the operation, if anything. */
   function add(operation: number): string | undefined {
@@ -48,7 +75,7 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
       return isHarmless || isHarness(operation) || ending[operation] === ENDED_FAIL ? undefined : UNKNOWN_OPERATION;
     }
     const reply = result(operation);
-    const hasFailed = ending[operation] === ENDED_FAIL || reply.ok === false || reply.result === 'refused';
+    const hasFailed = ending[operation] === ENDED_FAIL || isRefusal(reply);
     const isOk = ending[operation] === ENDED_OK && !hasFailed;
     const hasResults = isOk && !isHarness(operation);
     const lacks = (what: string, field: string) => `has no ${what} "${ownFieldAt(history, invoke[operation], field)}"`;
@@ -63,7 +90,12 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
         hasVersions ||= op[0] === 'w' && op.length > 3;
         if (op[0] !== 'r' || hasResults) writer.access(MICRO_OPERATIONS[op[0]], op[1], op[2]);
       }
-    } else if (name === 'read' || name === 'get') {
+    } else if (isRead(name) && hasFailed && !isHarness(operation) && mayMeanAbsent(history, operation)) {
+      declined ??= invoke[operation];
+      if (!isStrict) return undefined;
+      writer.begin(session[operation], invoke[operation], end[operation], -1);
+      writer.access(ACCESS.read, request.key, null);
+    } else if (isRead(name)) {
       if (!hasResults) return undefined;
       if (!('value' in reply || 'messages' in reply)) return `${lacks('result', 'value')}; use null if there is none`;
       begin();
@@ -71,6 +103,7 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
     } else {
       const [kind, argument] = UPDATES[name];
       if (name === 'add' && 'delta' in request) return COUNTER;
+      if (name === 'delete' && (request.element ?? request.value ?? null) !== null) return PARTIAL_DELETE;
       if (argument !== undefined && !(argument in request)) return lacks('argument', argument);
       begin();
       // Maelstrom's `cas` may create a missing key, whatever it expects.
@@ -90,12 +123,20 @@ export function readRecordedStore(history: History): StoreLog | { unsupported: s
     const row = invoke[operation];
     return { unsupported: `the operation "${ownNameAt(history, row)}" (event ${row}) ${problem}` };
   }
-  return hasVersions ? 'transactions' : writer.done();
+  if (hasVersions) return 'transactions';
+  const log = writer.done();
+  if ('unsupported' in log || declined === undefined || isStrict) return log;
+  const why = `"${ownNameAt(history, declined)}" ${DECLINED_READ}`;
+  return { ...log, stricter: { why, log: () => readRecordedStore(history, true) as StoreLog } };
 }
 
+const DECLINED_READ =
+  'was declined, although its key must have had a value. If that reply means "no such key", map it to null, as in "errors: {404: {value: null}}" or "errors: {20: {value: null}}"';
 const UNKNOWN_OPERATION =
   'may have changed the store in an unknown way. Give it "means", as in "means: put", or "readOnly: true"';
 const UNKNOWN_MICRO_OPERATION = 'has a micro-operation other than ["r", key, value], "w" or "append"';
+const PARTIAL_DELETE =
+  'removes one element or value, but "delete" means that the whole key is removed. Leave it out of the workload with "weight: 0"';
 const COUNTER = 'adds to a counter, whose value does not show which adds it includes. Use the check "counter"';
 
 /** Adds accesses with JSON values to a draft. */
@@ -170,13 +211,13 @@ function createPlainScanner(history: History, { tokens, draft }: { tokens: Token
     if (!request.scan(invoke) || !reply.scan(end) || reply.offsets.some(isOtherField)) return false;
     const bytes = request.bytes();
     const name = request.offsets[0];
-    const isRead = matchesAscii(bytes, name, '"read"') || matchesAscii(bytes, name, '"get"');
-    if (!isRead && !matchesAscii(bytes, name, '"write"') && !matchesAscii(bytes, name, '"put"')) return false;
+    const isGet = matchesAscii(bytes, name, '"read"') || matchesAscii(bytes, name, '"get"');
+    if (!isGet && !matchesAscii(bytes, name, '"write"') && !matchesAscii(bytes, name, '"put"')) return false;
     const key = request.offsets[1] < 0 ? Number.NaN : tokenAt(bytes, request.offsets[1]);
-    const value = isRead ? tokenAt(reply.bytes(), reply.offsets[0]) : tokenAt(bytes, request.offsets[2]);
+    const value = isGet ? tokenAt(reply.bytes(), reply.offsets[0]) : tokenAt(bytes, request.offsets[2]);
     if (key === undefined || value === undefined) return false;
     draft.begin(history.process[invoke], invoke, end);
-    draft.access(isRead ? ACCESS.read : ACCESS.write, key, value);
+    draft.access(isGet ? ACCESS.read : ACCESS.write, key, value);
     return true;
   };
 }

@@ -93,3 +93,24 @@ test('a session check applies to a set, but not to a counter', () => {
   expect(open('element').spec.checks).toContain('read-your-writes');
   expect(() => open('delta')).toThrow('operations that mean write and read');
 });
+
+test.each([
+  [{}, 3, 'errors:'],
+  [{ 20: { value: null } }, 1, 'stale-read'],
+])('a read that gets error 20 after a write, with the errors %j, exits with %d', async (errors, expected, text) => {
+  const system = `module.exports = {
+    name: 'forgetful',
+    operations: { save: { means: 'write' }, load: { means: 'read', errors: ${JSON.stringify(errors)} } },
+    checks: ['read-your-writes'],
+    program: (node) => ({
+      save: (request) => node.reply(request, { type: 'save_ok' }),
+      load: (request) => node.reply(request, { type: 'error', code: 20 }),
+    }),
+  };`;
+  const steps = [{ save: { value: 7 } }, { load: {} }].map((operation) => ({ client: 'c1', do: operation }));
+  writeFileSync(join(folder, `forgetful-${expected}.cjs`), system);
+  writeFileSync(join(folder, 'forgetful.yaml'), JSON.stringify({ system: `./forgetful-${expected}.cjs`, steps }));
+  const { code, out } = await simulate('forgetful.yaml');
+  expect(out).toContain(text);
+  expect(code).toBe(expected);
+});

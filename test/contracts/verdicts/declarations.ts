@@ -77,7 +77,11 @@ export const DECLARATIONS: readonly Declaration[] = [
   ['scenario.workload', ['workload'], 'clients periods reshard'],
   ['scenario.workload', ['recovery', 'serving'], 'calm'],
   ['scenario.workload', ['workload'], 'reads crossShard'],
-  ['scenario.workload', 'setting', 'duration episodes warmup pace keys amount think route redirect adaptive'],
+  [
+    'scenario.workload',
+    'setting',
+    'duration episodes warmup pace keys singleWriterKeys amount think route redirect adaptive',
+  ],
   ['scenario.workload.keys', 'setting', 'zipf hotspot clustered'],
   ['scenario.workload.keys.hotspot', 'setting', 'accounts accesses'],
   ['scenario.workload.keys.clustered', 'setting', 'size locality'],

@@ -1,0 +1,33 @@
+/**
+ * If a system file does not name an argument `key`, the writes of different keys seem to overwrite each other. A correct store
+ * must not be accused of that. An argument is certainly not part of the key if some read returned a write that had another value of it.
+ */
+
+import type { History } from '../../../src/history/history.js';
+import { clientOperationsOf } from '../operations.js';
+import type { StoreAnomaly } from './anomalies.js';
+import type { StoreGraph } from './causal-graph.js';
+import { firstAboveIn } from './columns.js';
+
+/** The fields of an invocation that Touchstone sets, or whose meaning is known. */
+const KNOWN_FIELDS = ['do', 'at', 'intended', 'key', 'value', 'from', 'to', 'ops'];
+
+/** Returns an argument that may be part of the key, and in which a stale read differs from the write that it misses. */
+export function findUnnamedKey(
+  history: History,
+  { links, operation }: StoreGraph,
+  anomalies: readonly StoreAnomaly[],
+): string | undefined {
+  const { invoke, args } = clientOperationsOf(history);
+  const argsOf = (one: number) => args(firstAboveIn(invoke, 0, invoke.length, links.log.invoke[one] - 1));
+  const readerOf = (link: number) => links.owner[links.access[link]];
+  function listDifferences(link: number, write: number): string[] {
+    const [ofRead, ofWrite] = [readerOf(link), write].map(argsOf);
+    const shared = Object.keys(ofRead).filter((name) => name in ofWrite && !KNOWN_FIELDS.includes(name));
+    return shared.filter((name) => JSON.stringify(ofRead[name]) !== JSON.stringify(ofWrite[name]));
+  }
+  const suspects = new Set(anomalies.flatMap(({ link, newer }) => listDifferences(link, operation[newer])));
+  for (let link = 0; link < links.source.length && suspects.size > 0; link++)
+    if (links.source[link] >= 0) for (const name of listDifferences(link, links.source[link])) suspects.delete(name);
+  return [...suspects][0];
+}
