@@ -3,7 +3,8 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import type { Checker, Findings } from '../core/checker.js';
-import { endSentence, unsupportedFindings } from '../core/findings.js';
+import { blameSystemFile, endSentence, unsupportedFindings } from '../core/findings.js';
+import { findFileMistake } from './file-mistakes.js';
 import {
   describeOpaqueSetup,
   describeSuspectRenames,
@@ -32,6 +33,20 @@ export function checkWithMapping(
 ): Findings {
   const { header } = history;
   if (header.spec.definedAt === undefined) return check(history);
+  const findings = checkWithKnownFields(checker, options, history, check);
+  const isAboutMeaning = !checker.isCustom && !checker.readsRecordedEvents && checker.name !== 'progress';
+  const mistake =
+    isAboutMeaning && findings.violations.length > 0 && findFileMistake({ checker, history, findings, check });
+  return mistake ? blameSystemFile(checker, mistake) : findings;
+}
+
+function checkWithKnownFields(
+  checker: Checker,
+  options: CheckRequest['options'],
+  history: History,
+  check: (history: History) => Findings,
+): Findings {
+  const { header } = history;
   const known = operationsReadBy({ name: checker.name, options });
   if (known.size === 0 || !traitsOf(header.spec).hasOwnOperations) return check(history);
 

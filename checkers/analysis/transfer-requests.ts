@@ -185,10 +185,11 @@ export function balanceChangeOf(
 export function formatTransferTerms(
   history: History,
   { operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>,
+  amountField = 'amount',
 ): string {
   return to === ''
-    ? `${operationNoun(operation)} ${tx} (amount ${amount})`
-    : `transfer ${tx} (amount ${amount}, account ${formatAccount(history, account)} → ${formatAccount(history, to)})`;
+    ? `${operationNoun(operation)} ${tx} (${amountField} ${amount})`
+    : `transfer ${tx} (${amountField} ${amount}, account ${formatAccount(history, account)} → ${formatAccount(history, to)})`;
 }
 
 /** Like `formatTransferTerms`, but names the client of a deposit or withdrawal: `c1's deposit c1-3 (amount 170)`. */

@@ -4,7 +4,7 @@ import { ownNameAt, SESSION_CHECKS, vocabularyEntryOf } from '../../src/history/
 import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import type { Checker, Findings } from '../core/checker.js';
-import { uncheckedFindings } from '../core/findings.js';
+import { blameSystemFile } from '../core/findings.js';
 import { findUnreadRefusal } from '../money-conservation/unread-refusals.js';
 import { oncePerHistory } from './once-per-history.js';
 import { isOpenBank } from './open-bank/calls.js';
@@ -37,11 +37,6 @@ export function checkWithKnownUpdates(checker: Checker, history: History, check:
   if (suspect !== undefined) return leaveUndecided(suspect);
   const excuse = isLedger ? findUnreadRefusal(history) : undefined;
   return excuse === undefined ? findings : blameSystemFile(checker, excuse);
-}
-
-function blameSystemFile(checker: Checker, why: string): Findings {
-  const findings = uncheckedFindings(checker, 'bad-evidence', why);
-  return { ...findings, unjudged: findings.unjudged.map((rule) => ({ ...rule, code: 'unstated-assumption' })) };
 }
 
 function describeUpdate(history: History, row: number): string {

@@ -1,6 +1,8 @@
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { parseExactJson } from '../../src/history/json/exact-json.js';
 import { createFieldScanner, skipJsonValue, sliceText } from '../../src/history/json/field-scanner.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
@@ -71,7 +73,7 @@ function addReported(
     const message = byId.get(identify(row));
     if (message !== undefined && message < row) add(message, row);
     // It may be the delivery of any message, including one that came too early.
-    else if (message === undefined && id.some((field) => history.body(row)[field] === undefined))
+    else if (message === undefined && id.some((field) => readNamedField(history.body(row), field) === undefined))
       findings.unjudged(
         order,
         'bad-evidence',
@@ -127,6 +129,12 @@ function readMessages(history: History, { messages: types, id }: DeliverySpec) {
 }
 
 function createIdentity(history: History, id: readonly string[]): (row: number) => string {
+  // The scanner finds only fields at the top level.
+  if (id.some((field) => field.includes('.')))
+    return (row) => {
+      const body = parseExactJson(history.bodyText(row) || '{}');
+      return JSON.stringify(id.map((field) => readNamedField(body, field)));
+    };
   const fields = createFieldScanner(history, id);
   return (row) => {
     if (!fields.scan(row)) return '';

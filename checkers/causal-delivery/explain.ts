@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { truncateText } from '../../src/support/format-text.js';
 import { firstAbove } from '../../src/support/numbers.js';
@@ -85,7 +86,7 @@ export function sendStep(history: History, sent: number, note = '') {
 /** A message is identified by its transaction, by a single `id` field of the spec, or else by its sequence number. */
 function formatTypeAndId(history: History, sent: number): string {
   const fields = history.header.spec.delivery?.id ?? [];
-  const id = fields.length === 1 ? history.body(sent)[fields[0]] : undefined;
+  const id = fields.length === 1 ? readNamedField(history.body(sent), fields[0]) : undefined;
   const name = typeof id === 'string' || typeof id === 'number' ? truncateText(String(id), 40) : history.seq[sent];
   return `${history.types[history.type[sent]]} ${history.txName(history.tx[sent]) || name}`;
 }

@@ -1,3 +1,4 @@
+import { readNamedField } from '../../src/history/rename.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -66,7 +67,7 @@ export function findRequestedSends(
     const requests = (requestsByServerOf(history).get(member) ?? []).filter((i) => isUpdateIn(spec, args(i)));
     const requested = own.toReversed().flatMap(({ row, body }): [number, number][] => {
       // Random sleeps may reorder the lines, so a request that has the message's text is the better guess.
-      const texts = (spec.delivery!.id ?? []).map((field) => String(body![field]));
+      const texts = (spec.delivery!.id ?? []).map((field) => String(readNamedField(body, field)));
       const hasText = (i: number) =>
         texts.length === 1 &&
         Object.values(args(i)).some(

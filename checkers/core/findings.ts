@@ -221,6 +221,12 @@ export function uncheckedFindings(
   return { violations: [], counts, unjudged: Object.keys(rules).map((rule) => ({ rule, reason, why })) };
 }
 
+/** Returns the findings of a checker whose violations may be due to a mistake in the system file. */
+export function blameSystemFile(checker: Pick<Checker, 'rules' | 'needs'>, why: string): Findings {
+  const findings = uncheckedFindings(checker, 'bad-evidence', why);
+  return { ...findings, unjudged: findings.unjudged.map((rule) => ({ ...rule, code: 'unstated-assumption' })) };
+}
+
 /** Returns the findings of a checker that does not apply, because the system's spec lacks what it needs. */
 export function unsupportedFindings(checker: Pick<Checker, 'rules' | 'needs'>, why: string): Findings {
   return { ...uncheckedFindings(checker, 'unsupported', why), misplaced: true };

@@ -47,5 +47,11 @@ function listKnownFields({ events, messages, hashChain, delivery }: SystemSpec, 
     isMessage ? messages[String(body!.type)]?.body : events[kind].fields,
   );
   const identity = isMessage || kind === delivery?.deliver ? (delivery?.id ?? []) : [];
-  return [...(isMessage ? ROUTE_FIELDS : []), ...COMMON_FIELDS, ...identity, ...required, ...Object.keys(properties)];
+  return [
+    ...(isMessage ? ROUTE_FIELDS : []),
+    ...COMMON_FIELDS,
+    ...identity.flatMap((path) => [path, path.split('.')[0]]),
+    ...required,
+    ...Object.keys(properties),
+  ];
 }

@@ -10,7 +10,7 @@ import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis
 import { warnStillActive } from '../analysis/member-order.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
-import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
+import { blameSystemFile, createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import { findMissedContention } from './contention.js';
 import { checkLeases } from './leases.js';
@@ -67,8 +67,24 @@ function check(history: History): Findings {
       `the spec of ${spec.name} does not say which events enter and leave the critical section`,
     );
   }
-  if (spec.mutualExclusion.lease !== undefined) return checkLeases(history, spec.mutualExclusion);
-  return suggestLease(history, spec.mutualExclusion, checkLocks(history, spec.mutualExclusion));
+  const checkSections = spec.mutualExclusion.lease === undefined ? checkLocks : checkLeases;
+  const findings = checkSections(history, spec.mutualExclusion);
+  const mistake = findings.violations.length > 0 && findSwappedEvents(history, spec.mutualExclusion, checkSections);
+  if (mistake) return blameSystemFile(mutualExclusion, mistake);
+  return checkSections === checkLocks ? suggestLease(history, spec.mutualExclusion, findings) : findings;
+}
+
+/** If every node begins by leaving, the system file may have exchanged the two events. */
+function findSwappedEvents(history: History, spec: MutualExclusionSpec, checkSections: typeof checkLocks) {
+  const place = history.header.spec.definedAt?.mutualExclusion;
+  const { enter, leave } = spec;
+  if (place === undefined || leave === undefined) return undefined;
+  const [enters, leaves] = [enter, leave].map((kind) => rowsOfKind(history, 'node', kind));
+  const firstLeaves = new Map([...leaves].reverse().map((row) => [history.process[row], row]));
+  const followsLeave = (row: number) => (firstLeaves.get(history.process[row]) ?? row) < row;
+  if (enters.length === 0 || !enters.every(followsLeave)) return undefined;
+  if (checkSections(history, { ...spec, enter: leave, leave: enter }).violations.length > 0) return undefined;
+  return `${place}: every node reports "${leave}" before "${enter}". If "${leave}" begins a critical section, the history has no violation. In that case, exchange mutualExclusion.enter and mutualExclusion.leave`;
 }
 
 /** The rules that a correct lease violates if it is checked as a lock. */

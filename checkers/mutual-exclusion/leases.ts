@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { parseDuration } from '../../src/support/parse-duration.js';
 import { actorAt, UNKNOWN_MEMBER } from '../analysis/asked-members.js';
@@ -161,7 +162,10 @@ function checkGuardedWork(state: State, row: number): void {
   if (node === UNKNOWN_MEMBER) return state.qualify(UNKNOWN_SERVER);
   if (state.silent.has(node))
     return state.lacksEvent('outside', spec.enter, `${node} used the critical section but did not report entering it`);
-  const named = spec.key !== undefined && spec.key in history.body(row) ? lockAt(history, spec, row) : undefined;
+  const named =
+    spec.key !== undefined && readNamedField(history.body(row), spec.key) !== undefined
+      ? lockAt(history, spec, row)
+      : undefined;
   const own = (named === undefined ? [...state.holders.values()] : [state.holders.get(named)])
     .flatMap((holders) => holders?.get(node) ?? [])
     .filter((lease) => isAnswer || lease.process === history.process[row]);

@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -39,7 +40,9 @@ export function findRepeatedLines(
         `the pattern for "${kindOf(repeats[0])}" matches several lines in a row, so only the ${kept} of them counts`,
       );
   }
-  const users = [...groupByKey(lines, ({ member, life, body }) => `${member} ${life} ${body![key]}`).values()];
+  const users = [
+    ...groupByKey(lines, ({ member, life, body }) => `${member} ${life} ${readNamedField(body, key)}`).values(),
+  ];
   const runsByUser = users.map((own) => splitIntoRuns(own.filter((line) => kindOf(line) !== request)));
   // The end of the history may cut a member's last run short.
   const enters = runsByUser.flatMap((runs) => runs.slice(0, -1)).filter(([line]) => kindOf(line) === enter);

@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
@@ -25,7 +26,7 @@ export interface CriticalSection {
 
 /** Returns the `lock` of the section that an event belongs to. */
 export function lockAt(history: History, { key }: MutualExclusionSpec, row: number): string {
-  return key === undefined ? '' : JSON.stringify(history.body(row)[key] ?? null);
+  return key === undefined ? '' : JSON.stringify(readNamedField(history.body(row), key) ?? null);
 }
 
 export function formatLock({ lock }: Pick<CriticalSection, 'lock'>): string {

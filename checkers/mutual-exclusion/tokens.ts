@@ -1,6 +1,7 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { parseExactInteger, parseExactJson } from '../../src/history/json/exact-json.js';
+import { readNamedField } from '../../src/history/rename.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
@@ -28,7 +29,7 @@ interface TokenUse {
 export function tokenAt(history: History, row: number): Token | undefined {
   const field = history.header.spec.mutualExclusion!.token;
   if (field === undefined) return undefined;
-  const value = Object(parseExactJson(history.bodyText(row) || '{}'))[field];
+  const value = readNamedField(parseExactJson(history.bodyText(row) || '{}'), field);
   if (typeof value === 'string' && /^\d+$/.test(value)) return Number.isSafeInteger(+value) ? +value : BigInt(value);
   return typeof value === 'number' ? value : parseExactInteger(value);
 }

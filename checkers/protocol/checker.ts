@@ -19,6 +19,7 @@ import {
 } from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
 import { createClientMessageCheck } from './maelstrom-messages.js';
+import { explainMisnamedField, explainMisnamedReply } from './misnamed.js';
 import { hasReceivedMsgId } from './received-ids.js';
 import { checkRecvEvents } from './recv-events.js';
 import { checkEnvelope, describeGarbled } from './relay-errors.js';
@@ -164,6 +165,9 @@ function onMessage(state: State, row: number, node: string): void {
   if (message === undefined && traitsOf(spec).allowsUndeclaredNames && role === 'unknown')
     return report('direction', `a message of type "${type}" to ${to}, which is neither a node nor a client`);
   if (message === undefined) {
+    const mistake = explainMisnamedReply(history, row);
+    const why = mistake && `${mistake}${describeExpectedReply(history, row)}`.replace(/\.$/, '');
+    if (why) return noteFileMistake(state, row, 'unknown-type', why, { messages: [type] });
     noteDefect(state, row, `a message of the unknown type "${type}"`, () => ({
       messages: [type, ...typesOnLink(state, row)],
     }));
@@ -174,6 +178,8 @@ function onMessage(state: State, row: number, node: string): void {
       step(`${node} sends "${type}" (known types: ${Object.keys(spec.messages).join(', ')})`, row),
     );
   }
+  const mistake = problem && explainMisnamedField(history, row, message.body);
+  if (mistake) return noteFileMistake(state, row, 'malformed', mistake, { messages: [type] });
   const mismatch = problem === undefined ? findTermsProblem(history, row, message.body) : undefined;
   if (mismatch !== undefined || (problem !== undefined && isUnreadableBody(history, row, message.body)))
     noteDefect(state, row, `a malformed "${type}" message`, () => ({ messages: [type] }));
@@ -242,6 +248,8 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   }
   const problem = findBodyProblem(state, row, kind, schema);
   checkEnvelope(state, row, problem, () => `${node} reported "${kind}"`);
+  const mistake = problem && explainMisnamedField(history, row, schema);
+  if (mistake) return noteFileMistake(state, row, 'malformed', mistake, { events: [kind] });
   const mismatch = problem === undefined ? findTermsProblem(history, row, schema) : undefined;
   if (problem === undefined && mismatch === undefined) return;
   if (mismatch !== undefined || isUnreadableBody(history, row, schema))
@@ -262,6 +270,18 @@ function noteDefect(
     rows: [],
     ...affected(),
   })).rows!.push(row);
+}
+
+/** Records a publication that the system file describes wrongly. No check can read it, but its node is not to blame. */
+function noteFileMistake(
+  state: State,
+  row: number,
+  rule: string,
+  why: string,
+  affected: Omit<EvidenceDefect, 'why'>,
+): void {
+  if (!state.defects.has(why)) state.unjudged(rule, 'bad-evidence', why);
+  getOrCreate(state.defects, why, () => ({ why, rows: [], ...affected })).rows!.push(row);
 }
 
 /** The types that an unreadable message could stand for: all that its sender may send to its recipient. */

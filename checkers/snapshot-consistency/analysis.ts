@@ -3,6 +3,7 @@ import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
+import { ownFieldAt } from '../../src/history/meaning.js';
 import type { SnapshotSpec } from '../../src/history/snapshot-spec.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
@@ -297,13 +298,8 @@ export function formatChannelTransfer(
 ): string {
   const tx = history.txName(history.tx[sent[index]]);
   const name = tx === '' ? `at event ${sent[index]}` : tx;
-  return formatTransferTerms(history, {
-    operation: 'transfer',
-    tx: name,
-    account: from.name,
-    to: to.name,
-    amount: amounts[index],
-  });
+  const terms = { operation: 'transfer', tx: name, account: from.name, to: to.name, amount: amounts[index] };
+  return formatTransferTerms(history, terms, ownFieldAt(history, sent[index], 'amount'));
 }
 
 /** The state that the rules share while they check one snapshot. */

@@ -163,6 +163,8 @@ export interface SystemSpec {
   definedAt?: Record<string, string>;
   /** For a system file: what its operations, messages and events mean to the checks. */
   meanings?: Meanings;
+  /** For a system file: the field that its `session` names. */
+  sessionField?: string;
   /** In histories from before `meanings`: the `rename` of each operation. Their events already have the checks' names. */
   renames?: Record<string, Record<string, string>>;
   /** For a system file: the rows of `errors` that give a result, by operation. */

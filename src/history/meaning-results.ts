@@ -94,6 +94,12 @@ function withBalanceTable(fields: Fields): Fields {
   return { ...fields, balances: Object.fromEntries(balances.map(({ account, balance }) => [account, balance])) };
 }
 
+/** Returns the value of the `session` field in a reply. The adapter of a service wraps the reply. */
+export function readSessionToken(reply: Fields, field: string): unknown {
+  const values = [reply.body, reply[WHOLE_RESULT], reply].map((fields) => readFieldPath(fields, field));
+  return reply.type === 'error' ? undefined : values.find((one) => one !== undefined);
+}
+
 /** Returns a result with the checks' names beside the user's. A service keeps its `status` and `body`. */
 export function withCheckNames(result: Fields, meaning: OperationMeaning | undefined): Fields {
   if (meaning === undefined) return result;

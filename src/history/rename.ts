@@ -43,6 +43,11 @@ export function readFieldPath(value: unknown, path: string | Path): unknown {
   return found;
 }
 
+/** Returns the field that a section of a spec names. The name is a path, unless a field has it with its dots. */
+export function readNamedField(body: unknown, name: string): unknown {
+  return readFieldPath(body, [name]) ?? readFieldPath(body, name);
+}
+
 /** Returns a copy with the value at the path. */
 export function withFieldPath(fields: unknown, [key, ...rest]: Path, value: unknown): Fields {
   const parent = isFieldMap(fields) ? fields : {};
@@ -60,6 +65,11 @@ function withoutInnerField(value: unknown, path: Path, depth: number): unknown {
   return Object.keys(others).length === 0 ? undefined : others;
 }
 
+/** A store that has no record for a key has no value in it either, so `{card: null}` gives null for `value: card.note`. */
+function endsAtNull(fields: Fields, path: Path): boolean {
+  return path.some((_, depth) => readFieldPath(fields, path.slice(0, depth)) === null);
+}
+
 /** Reads only from the original, because two fields may swap their names. This runs for every body of a history. */
 function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'check' | 'own'): Fields {
   const into = from === 'own' ? 'check' : 'own';
@@ -71,7 +81,8 @@ function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'ch
     if (rest !== undefined && key !== '__proto__') moved[key] = rest;
   }
   for (const move of moves) {
-    const value = readFieldPath(fields, move[from]);
+    const isValue = from === 'own' && move.check[0] === 'value';
+    const value = isValue && endsAtNull(fields, move.own) ? null : readFieldPath(fields, move[from]);
     const path = move[into];
     if (value !== undefined) moved[path[0]!] = path.length === 1 ? value : withFieldPath(moved, path, value)[path[0]!];
   }

@@ -77,11 +77,12 @@ export function formatExploreProgress({ generator, definition }: ScenarioSource,
 }
 
 /** Names the newest finding, so that a mistake in a system file shows before a long search has ended. */
-function formatViolationsSoFar({ rules, knownRuns }: SeedTally): string {
+function formatViolationsSoFar({ rules, knownRuns, unknown }: SeedTally): string {
   const findings = Object.entries(rules).sort(([, a], [, b]) => b.seeds[0]! - a.seeds[0]!);
-  if (findings.length === 0) return knownRuns > 0 ? 'nothing new failed' : 'nothing failed';
+  const undecided = unknown === 0 ? '' : `${formatThousands(unknown)} undecided, `;
+  if (findings.length === 0) return undecided + (knownRuns > 0 ? 'nothing new failed' : 'nothing failed');
   const [id, { seeds }] = findings[0]!;
-  return `${pluralize(findings.length, 'rule')} violated (${ruleOfFinding(id)} on seed ${seeds[0]})`;
+  return `${undecided}${pluralize(findings.length, 'rule')} violated (${ruleOfFinding(id)} on seed ${seeds[0]})`;
 }
 
 /** Formats the outcome and its warnings. */

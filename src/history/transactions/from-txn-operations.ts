@@ -1,4 +1,5 @@
 import type { History } from '../history.js';
+import { ownNameAt } from '../meaning.js';
 import { clientEventCodes, createSessionNumbering, findOpenInvokes, INVOKE_CODE } from './client-events.js';
 import {
   beginTransaction,
@@ -9,7 +10,13 @@ import {
 } from './draft.js';
 import { readsUnwrittenNumber, treatZerosAsInitial } from './initial-values.js';
 import { createJsonCursor, type JsonCursor } from './json-cursor.js';
-import { addTxnOps, detectTxnModel, enterTxnOps, InvalidTransactionError } from './micro-operations.js';
+import {
+  addTxnOps,
+  detectTxnModel,
+  enterTxnOps,
+  InvalidTransactionError,
+  MixedWritesError,
+} from './micro-operations.js';
 import type { UnsupportedTransactions } from './model.js';
 import { type Transactions, TX_OUTCOME } from './model.js';
 import { createTokenTable } from './tokens.js';
@@ -68,9 +75,17 @@ export function extractTxnTransactions(history: History): Transactions | Unsuppo
     treatZerosAsInitial(transactions, 'always');
     return readsUnwrittenNumber(transactions) ? { unsupported: NO_ACKNOWLEDGED_WRITE } : transactions;
   } catch (error) {
-    if (error instanceof InvalidTransactionError) return { unsupported: `${error.message} (event ${currentRow})` };
-    throw error;
+    if (!(error instanceof InvalidTransactionError)) throw error;
+    const advice = error instanceof MixedWritesError ? adviseOnGeneratedWrites(history, currentRow) : '';
+    return { unsupported: `${error.message} (event ${currentRow})${advice}` };
   }
+}
+
+function adviseOnGeneratedWrites(history: History, row: number): string {
+  const name = ownNameAt(history, row);
+  const place = history.header.spec.definedAt?.[`operations.${name}`];
+  if (place === undefined) return '';
+  return `. The requests and replies of "${name}" (${place}) must use one kind of write. It sends "w" unless "args" has a generator for "ops", such as that for "append" in docs/reference/system-checks.md#transactions`;
 }
 
 /** Describes the draft's duplicate write, or returns undefined if it has none. */

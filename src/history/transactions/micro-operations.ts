@@ -22,6 +22,9 @@ import { internKey, internVersion } from './version-table.js';
 /** Thrown if a body contains a malformed micro-operation. */
 export class InvalidTransactionError extends Error {}
 
+/** A log has both writes and appends. */
+export class MixedWritesError extends InvalidTransactionError {}
+
 const OPEN = 91;
 const CLOSE = 93;
 const COMMA = 44;
@@ -82,9 +85,7 @@ export function addTxnOps(draft: TransactionsDraft, cursor: JsonCursor, hasResul
     if (kind === 'r') parseRead(draft, cursor, key, hasResults && hasValue);
     else if (kind === (draft.model === 'append' ? 'append' : 'w')) parseWrite(draft, cursor, key, hasResults, hasValue);
     else
-      throw new InvalidTransactionError(
-        `a "${kind}" micro-operation is not allowed in a log of ${draft.model} transactions`,
-      );
+      throw new MixedWritesError(`a "${kind}" micro-operation is not allowed in a log of ${draft.model} transactions`);
     while (!consumeJsonByte(cursor, CLOSE)) if (!consumeJsonByte(cursor, COMMA)) skipCursorValue(cursor);
   } while (consumeJsonByte(cursor, COMMA));
 }

@@ -3,6 +3,7 @@ import { ADAPTER_NAME } from '../../../history/event.js';
 import type { DeliverySpec } from '../../../history/header.js';
 import { parseExactJson } from '../../../history/json/exact-json.js';
 import type { CapturedMessage } from '../../../history/member-messages.js';
+import { readNamedField } from '../../../history/rename.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import { matchesSubject } from '../../../history/traffic/message-pattern.js';
 import { type NatsWireMessage, readNatsHeader } from '../../../history/traffic/nats/message.js';
@@ -40,7 +41,7 @@ export function createReplyCapture(): (
 /** The rest of the payload may hold secrets, so it stays out of the history. */
 function readId(message: NatsWireMessage, names: readonly string[]): CapturedMessage['id'] {
   const fields: Record<string, unknown> = { subject: message.subject, ...parseFields(message.payload) };
-  return Object.fromEntries(names.map((name) => [name, fields[name] ?? readNatsHeader(message, name)]));
+  return Object.fromEntries(names.map((name) => [name, readNamedField(fields, name) ?? readNatsHeader(message, name)]));
 }
 
 function parseFields(payload: Buffer): object {

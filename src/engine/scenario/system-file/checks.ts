@@ -5,7 +5,9 @@ import { type Checker, CheckerError } from '../../../../checkers/core/checker.js
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../../checkers/core/custom-checker.js';
 import { BASIC_CHECKS, CHECKERS, isReservedCheckerName, OPERATION_CHECKS } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
+import { SESSION_CHECKS } from '../../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
+import { traitsOf } from '../../../history/traits.js';
 import { listMemberGroups } from '../../../runtime/members/api/members.js';
 import { listPatternFields, listPrintPatterns } from '../../../runtime/members/api/prints.js';
 import type { System } from '../../../systems/api/system.js';
@@ -100,7 +102,9 @@ export function compileChecks(
       promiseOf(
         checker,
         operationsOf(checker),
-        describeSubjectEvidence(checker.name, system.spec) ?? evidence[checker.name],
+        describeSubjectEvidence(checker.name, system.spec) ??
+          evidence[checker.name] ??
+          describeEvidence(checker, system.spec),
       ),
     );
   return {
@@ -141,23 +145,30 @@ function listImpliedChecks(document: SystemDocument, spec: SystemSpec): string[]
 }
 
 /** A check that the file lists is a property of the system, so a run that cannot decide it does not pass. */
-function promiseOf(checker: ListedChecker, operations: string[], needed: string | undefined): PromiseSpec {
+function promiseOf(checker: ListedChecker, operations: string[], evidence: string): PromiseSpec {
   const { name, says, rules } = checker;
   return {
     says,
     rules: Object.keys(rules).map((rule) => `${name}/${rule}`),
     by: operations,
-    evidence: needed ?? describeEvidence(checker),
+    evidence,
   };
 }
 
 /** Completes the sentence "This could be checked if". */
-function describeEvidence({ name, needs, evidence }: ListedChecker): string {
-  if (OPERATION_CHECKS.includes(name))
+function describeEvidence({ name, needs, evidence }: ListedChecker, spec: SystemSpec): string {
+  if (readsOnlyOperations(name, spec))
     return 'the run has the operations and fields that this check expects (see docs/own-system.md)';
   if (evidence !== undefined) return evidence;
   if (!Object.hasOwn(CHECKERS, name)) return `the checker finds ${Object.values(needs).join(' and ')} in the history`;
   return 'nodes report their local events and what they have received (see docs/own-system.md)';
+}
+
+/** Local events cannot help such a check. */
+function readsOnlyOperations(name: string, spec: SystemSpec): boolean {
+  if (OPERATION_CHECKS.includes(name)) return true;
+  if (traitsOf(spec).prescribesProtocol || (name === 'causal-order' && spec.delivery !== undefined)) return false;
+  return SESSION_CHECKS.includes(name);
 }
 
 function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPath): CustomChecker | undefined {

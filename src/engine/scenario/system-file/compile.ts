@@ -196,7 +196,7 @@ function compileSpec(
   const paths = [
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
-    ...(['setup', 'finalRead', 'members', 'adapter'] as const).flatMap((key) =>
+    ...(['setup', 'finalRead', 'members', 'adapter', 'session'] as const).flatMap((key) =>
       document[key] === undefined ? [] : [[key]],
     ),
   ];
@@ -211,6 +211,7 @@ function compileSpec(
     ...Object.fromEntries(sections),
     name: document.name,
     definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
+    ...(document.session !== undefined && { sessionField: document.session }),
     ...(Array.isArray(document.setup) && { setup: listSetupRequests(document.setup) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },

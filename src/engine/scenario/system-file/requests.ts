@@ -165,8 +165,11 @@ function compileRequest(scope: Scope, definition: OperationDefinition): Declared
   const [unsent] = unused;
   if (body !== undefined && !isPlainMap(body) && unsent !== undefined)
     reject(scope, ['body'], `the argument "${unsent}" is never sent`, `"{${unsent}}" in the request`);
+  const { session } = scope.document;
+  const placesSession = session !== undefined && listRequestPlaceholders([target, headers, body]).includes(session);
   return {
     ...{ method, target, headers, body, consumed, keyPlaceholders, form, retries },
+    ...(placesSession && { sessionPlaceholder: session }),
     ...chooseDestination(scope, definition),
     envelope: envelope ?? (isPlainMap(nats) ? 'nestjs' : undefined),
     timeoutMs: timeout === undefined ? undefined : (parseDuration(timeout) ?? 0) / 1e6,

@@ -107,12 +107,12 @@ function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionS
   const replyTypes = Object.keys(spec.messages).filter((type) => spec.messages[type]!.answers !== undefined);
   for (const [i, type] of (guards?.answers ?? []).entries())
     requireKnownName(source, 'reply type', type, replyTypes, ['mutualExclusion', 'guards', 'answers', i]);
-  const needed = { required: key === undefined ? [] : [key], properties: { request: { type: 'integer' } } };
+  const needed = { properties: { request: { type: 'integer' } } };
   const kinds = [request, enter, leave].filter((kind) => kind !== undefined);
   for (const kind of kinds.filter((one) => Object.hasOwn(events, one)))
-    events[kind] = { ...events[kind]!, fields: mergeFieldSchemas(needed, events[kind]!.fields) };
+    events[kind] = { ...events[kind]!, fields: withRequiredPath(mergeFieldSchemas(needed, events[kind]!.fields), key) };
   if (token !== undefined && Object.hasOwn(events, enter))
-    events[enter] = { ...events[enter]!, fields: mergeFieldSchemas({ required: [token] }, events[enter]!.fields) };
+    events[enter] = { ...events[enter]!, fields: withRequiredPath(events[enter]!.fields, token) };
   if (leave === undefined && typeof lease !== 'string')
     source.report({
       path: ['mutualExclusion'],
@@ -134,6 +134,16 @@ function linkMutualExclusion(source: SystemFileSource, section: MutualExclusionS
       path: ['mutualExclusion', 'order'],
       message: 'the order of requests can be checked only with "request" and "messages", and without "key"',
     });
+}
+
+/** Returns the schema with a required field, such as `place.aisle`. What it says about that field stays. */
+function withRequiredPath(schema: { properties?: Record<string, object> }, path: string | undefined): object {
+  if (path === undefined) return schema;
+  const [name = '', ...rest] = path.split('.');
+  const merged = mergeFieldSchemas({ required: [name] }, schema);
+  if (rest.length === 0) return merged;
+  const inner = withRequiredPath(schema.properties?.[name] ?? {}, rest.join('.'));
+  return { ...merged, properties: { ...schema.properties, [name]: inner } };
 }
 
 function requireFields(

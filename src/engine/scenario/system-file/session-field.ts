@@ -1,5 +1,5 @@
-import { WHOLE_RESULT } from '../../../history/event.js';
-import { readFieldPath, withFieldPath } from '../../../history/rename.js';
+import { readSessionToken } from '../../../history/meaning-results.js';
+import { withFieldPath } from '../../../history/rename.js';
 import type { ClientOperation, OperationCoroutine, SessionMemory } from '../../../runtime/clients/operation.js';
 import type { Body } from '../../../runtime/node-api/message.js';
 
@@ -12,10 +12,8 @@ export function withSessionField(operation: ClientOperation, field: string): Cli
   const attach = (body: Body, memory: SessionMemory) =>
     MEMORY_KEY in memory ? (withFieldPath(body, path, memory[MEMORY_KEY]) as Body) : body;
   function remember(reply: Body, memory: SessionMemory): void {
-    // The adapter of a service wraps the reply.
-    const values = [reply.body, reply[WHOLE_RESULT], reply].map((fields) => readFieldPath(fields, path));
-    const value = values.find((one) => one !== undefined);
-    if (value !== undefined && reply.type !== 'error') memory[MEMORY_KEY] = value;
+    const value = readSessionToken(reply, field);
+    if (value !== undefined) memory[MEMORY_KEY] = value;
   }
   if (!('program' in operation))
     return {

@@ -3,6 +3,7 @@ import { formatIncarnation, runMilestonesOf } from '../../../../checkers/analysi
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { MutualExclusionSpec } from '../../../history/header.js';
 import type { History } from '../../../history/history.js';
+import { readNamedField } from '../../../history/rename.js';
 import { renderFigure } from './figure.js';
 import { type PictureInterval, renderIntervals } from './intervals.js';
 
@@ -42,7 +43,8 @@ const EXPLANATIONS: Record<string, (first: Section, second: Section) => string> 
 
 function readSection(history: History, spec: MutualExclusionSpec, entered: number) {
   const process = history.process[entered]!;
-  const lockAt = (row: number) => (spec.key === undefined ? '' : JSON.stringify(history.body(row)[spec.key]));
+  const lockAt = (row: number) =>
+    spec.key === undefined ? '' : JSON.stringify(readNamedField(history.body(row), spec.key));
   const isSameUse = (row: number) => history.process[row] === process && lockAt(row) === lockAt(entered);
   const { request } = history.body(entered);
   // Without request numbers, the events do not show which request an enter belongs to.

@@ -17,6 +17,8 @@ export interface DeclaredRequest {
   consumed: string[];
   /** The placeholders in the keys of the body. Their arguments are consumed too. */
   keyPlaceholders?: string[];
+  /** The field of `session`, if a placeholder names it. The token is then sent only there. */
+  sessionPlaceholder?: string;
   form?: boolean | undefined;
   envelope?: 'nestjs' | 'none' | undefined;
   retries: number;

@@ -1,6 +1,7 @@
 import { unescape as decodePercents } from 'node:querystring';
 import { GIVEN_CLIENT, USER_ARGUMENT } from '../../../history/event.js';
 import { describeReachedPaths, followReference, sourceOfReference } from '../../../history/references.js';
+import { toCheckFields } from '../../../history/rename.js';
 import { type AdapterRequest, UnsentRequestError } from '../adapter/adapter.js';
 import {
   type DeclaredRequest,
@@ -66,8 +67,11 @@ export function buildDeclaredRequest(
   { type: operation, [TYPE_ARGUMENT]: type, [USER_ARGUMENT]: _user, ...fields }: AdapterRequest,
   scope: PlaceholderScope,
 ): BuiltRequest {
-  const args = { ...fields, ...(type !== undefined && { type }) };
-  const find = (name: string) => findValue(name, operation, args, scope);
+  const { sessionPlaceholder } = declared;
+  const all = { ...fields, ...(type !== undefined && { type }) };
+  const { $token, ...args }: Fields = sessionPlaceholder ? toCheckFields(all, { $token: sessionPlaceholder }) : all;
+  const token: Found = $token === undefined ? { why: 'no reply has had it yet', omitsHeader: true } : { value: $token };
+  const find = (name: string) => (name === sessionPlaceholder ? token : findValue(name, operation, args, scope));
   const pathPlaceholder = declared.method && findLeadingPlaceholder(declared.target);
   function lookUp(name: string): unknown {
     const found = find(name);
