@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../src/history/history.js';
+import { meaningOf } from '../../src/history/meaning.js';
 import { isConvertedLog } from '../../src/history/transactions/from-history.js';
 import { hasTxnOperations } from '../../src/history/transactions/from-txn-operations.js';
 import { pluralize } from '../../src/support/pluralize.js';
@@ -23,7 +24,7 @@ export const mismatchedRepliesOf = oncePerHistory((history: History): Mismatched
   const hasTransactions =
     host === 'import'
       ? !isConvertedLog(history) && hasTxnOperations(history)
-      : spec.messages.txn !== undefined || custom?.operations.includes('txn');
+      : spec.messages.txn !== undefined || custom?.operations.some((name) => meaningOf(spec, name) === 'txn');
   if (!hasTransactions) return [];
   const { count, args, result } = clientOperationsOf(history);
   const mismatched: MismatchedReply[] = [];
@@ -31,7 +32,8 @@ export const mismatchedRepliesOf = oncePerHistory((history: History): Mismatched
     const { do: name, ops: requested } = args(operation);
     if (name !== 'txn' || !Array.isArray(requested)) continue;
     const { ops: returned } = result(operation);
-    const difference = Array.isArray(returned) ? describeDifference(requested, returned) : undefined;
+    if (!Array.isArray(returned)) continue;
+    const difference = describeDifference(spec.definedAt ? withAppendsOf(returned, requested) : requested, returned);
     if (difference !== undefined) mismatched.push({ operation, difference });
   }
   return mismatched;
@@ -43,6 +45,13 @@ export function describeMismatchedReply(history: History): string | undefined {
   if (first === undefined) return undefined;
   const event = clientOperationsOf(history).end[first.operation];
   return `a reply does not match its transaction: ${first.difference} (event ${event})`;
+}
+
+/** `means: txn` generates writes, so a user's store that only appends is not to blame for treating them as appends. */
+function withAppendsOf(returned: readonly unknown[], requested: readonly unknown[]): unknown[] {
+  return requested.map((step, i) =>
+    Array.isArray(step) && step[0] === 'w' && Object(returned[i])[0] === 'append' ? step.with(0, 'append') : step,
+  );
 }
 
 function describeDifference(requested: readonly unknown[], returned: readonly unknown[]): string | undefined {

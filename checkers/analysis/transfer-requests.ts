@@ -1,6 +1,7 @@
 import { formatAccount } from '../../src/history/account-names.js';
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { ownFieldAt } from '../../src/history/meaning.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
@@ -194,9 +195,8 @@ export function formatTransferTerms(
 
 /** Like `formatTransferTerms`, but names the client of a deposit or withdrawal: `c1's deposit c1-3 (amount 170)`. */
 export function formatTransferRequest(history: History, request: TransferRequest): string {
-  return request.to === ''
-    ? `${request.client}'s ${formatTransferTerms(history, request)}`
-    : formatTransferTerms(history, request);
+  const terms = formatTransferTerms(history, request, ownFieldAt(history, request.row, 'amount'));
+  return request.to === '' ? `${request.client}'s ${terms}` : terms;
 }
 
 /** Formats a transfer as its client requested it, or as `transfer TX` if no client did. */

@@ -166,8 +166,7 @@ function onMessage(state: State, row: number, node: string): void {
     return report('direction', `a message of type "${type}" to ${to}, which is neither a node nor a client`);
   if (message === undefined) {
     const mistake = explainMisnamedReply(history, row);
-    const why = mistake && `${mistake}${describeExpectedReply(history, row)}`.replace(/\.$/, '');
-    if (why) return noteFileMistake(state, row, 'unknown-type', why, { messages: [type] });
+    if (mistake) return noteFileMistake(state, row, 'unknown-type', mistake, { messages: [type] });
     noteDefect(state, row, `a message of the unknown type "${type}"`, () => ({
       messages: [type, ...typesOnLink(state, row)],
     }));

@@ -122,6 +122,6 @@ export function explainMisnamedReply(history: History, row: number): string | un
     const replies = rowsOfKind(history, 'relay', 'send').filter((one) => isReply(one) && type[one] !== error);
     if (replies.length === 0 || replies.some((one) => type[one] !== type[row])) return undefined;
     const actual = types[type[row]];
-    return `${place}: every reply to ${request} has the type "${actual}". If that is right, set operations.${operation}.replyType to ${actual}.`;
+    return `${place}: every reply to ${request} has the type "${actual}". If that is right, set operations.${operation}.replyType to ${actual}`;
   });
 }

@@ -21,7 +21,7 @@ import { decide, isNote, type Obligation, obligate, sortObligations } from './ob
 import { listOperationObligations } from './operations.js';
 import { listPropertyObligations } from './properties.js';
 import { listRecoveryObligations } from './recovery.js';
-import { listReplyObligations, requireKnownResults } from './replies.js';
+import { listReplyObligations, requireKnownResults, requireMatchingNames } from './replies.js';
 import type { RunFacts, ScenarioAuthor } from './run-facts.js';
 import { listServingObligations } from './serving.js';
 import { listUntoleratedHarm } from './untolerated.js';
@@ -72,6 +72,7 @@ export function concludeRun(
   const listed = hasTrials(history)
     ? [...listTrialObligations(history), ...noteSupervisedExits(history), ...listCheckObligations(facts)]
     : [
+        ...requireMatchingNames(facts),
         ...requireKnownResults(history),
         ...listEvidenceObligations(facts),
         ...listOperationObligations(facts),

@@ -70,6 +70,16 @@ export function requireKnownResults(history: History): Obligation[] {
 
 const MAX_QUOTED_WORDS = 3;
 
+/** For `protocol`, evidence is bad only if a name in the system file matches nothing. Other checks then lack that evidence. */
+export function requireMatchingNames({ history, checks }: RunFacts): Obligation[] {
+  const unjudged = checks.find(({ checker }) => checker === 'protocol')?.coverage.unjudged ?? [];
+  const obligation = obligate('check', 'the names in the system file match the nodes', systemSourceOf(history));
+  const group = 'a name in the system file matches nothing that the nodes sent';
+  return unjudged
+    .filter(({ reason }) => reason === 'bad-evidence')
+    .map(({ why }) => obligation.open(why, { group, isRootCause: true, cause: 'defect' }));
+}
+
 /** A bank's client turns to the next node after an error, so its operations succeed even if one node is broken. */
 function requireIntactNodes(history: History): Obligation[] {
   if (history.typeOf('error') < 0 || findUntoleratedFault(history) !== undefined) return [];

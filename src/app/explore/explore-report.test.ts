@@ -33,6 +33,11 @@ test('the progress line names the newest finding', () => {
   expect(formatExploreProgress(scenario, exploration)).toMatch(/2 rules violated \(progress\/unrecovered on seed 2\)$/);
 });
 
+test('the progress line counts the undecided runs', () => {
+  const exploration = { ...explore([died('a')]), tally: { ...createSeedTally(), runs: 20, unknown: 17 } };
+  expect(formatExploreProgress(scenario, exploration)).toMatch(/, 17 undecided, nothing failed$/);
+});
+
 test('a report points to the seeds on which a node died with another message', () => {
   const exploration = explore(
     [

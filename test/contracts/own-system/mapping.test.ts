@@ -153,13 +153,13 @@ test.each([
   );
 });
 
-test('a reply of another type names the expected type and its line', () => {
+test('replies that all have another type point to replyType and its line', () => {
   const { because } = simulateWithServer(
     ['read: {}', "generate: {replyType: 'genrate_ok'}"],
     "checks: ['unique-ids']",
     '() => ({id: 1})',
   );
-  expect(because).toContain('The reply to generate must have the type "genrate_ok" (system.cjs:3).');
+  expect(because).toMatch(/^system.cjs:3: .* set operations.generate.replyType to generate_ok/);
 });
 
 test('a counter whose adds are all 0 is undecided', () => {

@@ -43,6 +43,13 @@ describe('a request', () => {
       { target: '/%2E%2E/%2F%3F%7Ba%7D?q=%26%C3%A9', payload: '{"d":9007199254740993}' },
     ],
     [{ method: 'GET', target: '/?x=1' }, { a: [1, LARGE], b: null }, { target: '/?x=1&a=1&a=9007199254740993' }],
+    [
+      { method: 'GET', target: '/', headers: { rev: '{meta.rev}' }, sessionPlaceholder: 'meta.rev' },
+      { a: 1, meta: { rev: 7 } },
+      { target: '/?a=1', headers: { rev: '7' } },
+    ],
+    [{ headers: { rev: '{rev}' }, sessionPlaceholder: 'rev' }, { a: 1, rev: 7 }, { payload: '{"a":1}' }],
+    [{ headers: { rev: '{rev}' }, sessionPlaceholder: 'rev' }, { a: 1 }, { payload: '{"a":1}' }],
     [{ form: true }, { user: { name: 'a b' }, $type: 1 }, { payload: 'user%5Bname%5D=a%20b&type=1' }],
     [
       { body: { list: ['{a}', '\\{a}{a}'] }, consumed: ['a'] },
