@@ -70,8 +70,8 @@ function listSets(
 
 function explainFork(first: ExplainedRead, second: ExplainedRead, transfers: readonly TransferCall[]): Diagnosis {
   const findExtra = (set: number, other: number) => transfers[31 - Math.clz32(set & ~other)];
-  const [a, b] = [first.sets[0], second.sets[0]];
-  const [onlyFirst, onlySecond] = [findExtra(a, b), findExtra(b, a)];
+  const onlyFirst = findExtra(first.sets[0], second.sets[0]);
+  const onlySecond = findExtra(second.sets[0], first.sets[0]);
   const others = first.sets.length + second.sets.length > 2 ? ' Every other match conflicts in the same way.' : '';
   return [
     `${formatCallResult(first.read)}, and ${formatCallResult(second.read)}. No serial order explains both: only the first matches a state with ${formatTransferCall(onlyFirst)}, and only the second one with ${formatTransferCall(onlySecond)}.${others}`,

@@ -11,8 +11,8 @@ test('a scenario guessed from the README runs, and the report names what a bank 
   const file = join(PACKAGE_ROOT, 'src/engine/scenario/testdata/first-guess.yaml');
   const { out } = await runCli(['run', file, '--sim', '--out', folder]);
   expect(out).toMatch(/^UNKNOWN.*first-guess\.yaml:12.*1 of 1 fault hit/s);
-  for (const check of ['causal-order', 'mutual-exclusion']) expect(out).toMatch(new RegExp(`unknown +${check}`));
-  expect(out).toMatch(/pass +money-conservation.*not exercised: read-your-writes/s);
+  expect(out).toMatch(/unknown +mutual-exclusion/);
+  expect(out).toMatch(/pass +money-conservation.*not exercised: causal-order.*not exercised: read-your-writes/s);
 });
 
 test.each([

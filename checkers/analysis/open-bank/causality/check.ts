@@ -3,6 +3,7 @@ import type { History } from '../../../../src/history/history.js';
 import type { Findings } from '../../../core/checker.js';
 import { createFindings } from '../../../core/findings.js';
 import { oncePerHistory } from '../../once-per-history.js';
+import { describeMissedLag } from '../../sessions/lag.js';
 import { CLIENT_RULES } from '../../stores/anomalies.js';
 import { isOpenBank, openBankOf } from '../calls.js';
 import { formatCallResult } from '../format.js';
@@ -54,6 +55,10 @@ export function checkLedgerCausality(history: History, guarantee: LedgerGuarante
     if (explanation === undefined || mayBePartial) findings.unjudged(rule, 'ambiguous', why, 'unstated-assumption');
     else findings.violation(rule, ...explanation);
   }
+  if (!hasRemoteRead(orderedSessionsOf(history))) {
+    const hazard = describeMissedLag(history, false);
+    findings.miss(hazard && { ...hazard, why: 'no read was at another node than an earlier update' });
+  }
   return {
     ...findings.done({ pairs: countPairs(orderedSessionsOf(history), guarantee) }),
     needs: { pairs: NEEDS[guarantee] },
@@ -77,6 +82,12 @@ function decide(history: History, guarantee: LedgerGuarantee): Outcome {
   let result = newest === 'undecided' ? assignCuts(ordered, guarantee, { preference: 'oldest' }) : newest;
   if (result !== 'found' && sessions !== ordered) result = assignCuts(sessions, guarantee, { preference: 'newest' });
   return result === 'found' ? 'holds' : result === 'undecided' ? result : { sessions, ...result };
+}
+
+/** Only a read at another node than a transfer depends on replication. */
+function hasRemoteRead({ chains, reads }: LedgerSessions): boolean {
+  const lastReadEnds = [...new Map(reads.map(({ call }) => [call.node, call.end]))];
+  return chains.flat().some(({ call }) => lastReadEnds.some(([node, end]) => node !== call.node && end > call.invoke));
 }
 
 function countPairs({ chains, reads }: LedgerSessions, guarantee: LedgerGuarantee): number {
