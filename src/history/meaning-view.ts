@@ -243,7 +243,9 @@ function createMeaningView(index: MeaningIndex): History {
     if (effects.has(row)) return {};
     const { role, operation } = subjectAt(row)!;
     const fields = translateFields(row, body);
-    return role === 'invoke' ? { ...fields, ['do' in body ? 'do' : 'f']: nameInView(spec, operation!) } : fields;
+    if (role !== 'invoke') return fields;
+    const name = nameInView(spec, operation!);
+    return 'do' in body ? { ...fields, do: name } : { ...fields, f: name };
   };
   const view = assembleView(index, translate, true, translateOperationNames(translateSchemas(spec)));
   if (effects.size === 0) return view;

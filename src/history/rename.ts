@@ -67,7 +67,7 @@ function withoutInnerField(value: unknown, path: Path, depth: number): unknown {
 
 /** A store that has no record for a key has no value in it either, so `{card: null}` gives null for `value: card.note`. */
 function endsAtNull(fields: Fields, path: Path): boolean {
-  return path.some((_, depth) => readFieldPath(fields, path.slice(0, depth)) === null);
+  return path.length > 1 && path.some((_, depth) => readFieldPath(fields, path.slice(0, depth)) === null);
 }
 
 /** Reads only from the original, because two fields may swap their names. This runs for every body of a history. */
@@ -81,8 +81,8 @@ function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'ch
     if (rest !== undefined && key !== '__proto__') moved[key] = rest;
   }
   for (const move of moves) {
-    const isValue = from === 'own' && move.check[0] === 'value';
-    const value = isValue && endsAtNull(fields, move.own) ? null : readFieldPath(fields, move[from]);
+    let value = readFieldPath(fields, move[from]);
+    if (value === undefined && from === 'own' && move.check[0] === 'value' && endsAtNull(fields, move.own)) value = null;
     const path = move[into];
     if (value !== undefined) moved[path[0]!] = path.length === 1 ? value : withFieldPath(moved, path, value)[path[0]!];
   }

@@ -34,8 +34,19 @@ export function createStoreDraft(tokens: TokenTable) {
   const sessionOfProcess: (number | undefined)[] = [];
   let sessions = 0;
   const orAbsent = (token: ValueToken) => (Number.isNaN(token) ? ABSENT : token);
-  const versionOf = (key: ValueToken, value: ValueToken) =>
-    internVersion(table, internKey(table, orAbsent(key)), orAbsent(value));
+  // Most reads repeat the previous value of their key, and the table of all versions outgrows the processor's cache.
+  const previousValue: ValueToken[] = [];
+  const previousVersion: number[] = [];
+
+  function versionOf(keyToken: ValueToken, valueToken: ValueToken): number {
+    const key = internKey(table, orAbsent(keyToken));
+    const value = orAbsent(valueToken);
+    if (previousValue[key] !== value) {
+      previousValue[key] = value;
+      previousVersion[key] = internVersion(table, key, value);
+    }
+    return previousVersion[key];
+  }
 
   function access(what: number, key: ValueToken, value: ValueToken): number {
     kind.push(what);
