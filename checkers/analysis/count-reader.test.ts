@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createCountReader } from './count-reader.js';
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
   expect(values.map(countsIn)).toEqual([[0, 1], [0, 29], [3, 0], [0, 0], [4, 0], [5, 0], false]);
 });
 
-test('agrees with JSON.parse for any key order and whitespace', () => {
+test('agrees with JSON.parse for any key order and whitespace', async () => {
   const names = ['a', 'n1', 'n10', 'n11', 'a-long-name', 'a-lone-name'];
   const { read, counts } = createCountReader(names, new Set(['c1']));
   const count = fc.oneof(
@@ -31,7 +31,7 @@ test('agrees with JSON.parse for any key order and whitespace', () => {
     fc.constantFrom(-1, 1234.5, 2 ** 53, '1234', null),
   );
   const entries = fc.uniqueArray(fc.tuple(fc.constantFrom(...names, 'c1', 'n2'), count), { selector: ([key]) => key });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, fc.nat(1), (pairs, indent) => {
       const value = Object.fromEntries(pairs);
       const isValid = pairs.every(

@@ -55,7 +55,7 @@ function scan(state: ScanState, from: number): boolean {
   let keyIndex = -1;
   do {
     // Keys usually appear in the order of `names`, so try the next one first, then all the others.
-    for (let remaining = keys.length; ; ) {
+    for (let remaining = keys.length; ;) {
       if (++keyIndex >= keys.length) keyIndex = 0;
       if (remaining-- === 0) return false;
       if (isKey(state, keyIndex, p + 1)) break;

@@ -105,7 +105,7 @@ export const replyOriginsOf = oncePerHistory((history): ((reply: ObservedReply) 
     const body = history.body(last);
     const isSame = (message: Fields) =>
       ['type', 'tx', 'account', 'version'].every((field) => message[field] === body[field]);
-    for (let row = last; ; ) {
+    for (let row = last; ;) {
       const rows = envelopesByProcess[process[row]];
       const candidates = rows.slice(firstAbove(rows, request), firstAbove(rows, row));
       const from = candidates.find((delivery) => nestedMessages(ref[delivery]).some(isSame));

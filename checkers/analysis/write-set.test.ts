@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { findWriteNotIn, packWriteId, parseWriteSet, withExtraWrite, writeSetContains } from './write-set.js';
 
@@ -17,21 +17,21 @@ const set = fc.tuple(fc.array(fc.nat(4), { minLength: 3, maxLength: 3 }), fc.arr
     seq <= upTo[stream] || also.some(([by, n]) => by === stream && n === seq),
 }));
 
-test('membership and set difference agree with a naive implementation', () => {
+test('membership and set difference agree with a naive implementation', async () => {
   const property = fc.property(set, set, (one, other) => {
     expect(ALL.filter(({ stream, seq }) => writeSetContains(one.parsed, stream, seq))).toEqual(ALL.filter(one.has));
     const difference = ALL.filter((each) => one.has(each) && !other.has(each));
     expect(difference.length === 0 ? [undefined] : difference).toContainEqual(findWriteNotIn(one.parsed, other.parsed));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('extra writes stay sorted and free of duplicates', () => {
+test('extra writes stay sorted and free of duplicates', async () => {
   const property = fc.property(fc.array(write), (writes) => {
     const ids = writes.reduce<readonly number[]>((all, [stream, seq]) => withExtraWrite(all, stream, seq), []);
     expect(ids).toEqual([...new Set(writes.map(([stream, seq]) => packWriteId(stream, seq)))].sort((a, b) => a - b));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { loadCheckerFixtures } from '../../src/api/test-checker.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
@@ -105,9 +105,9 @@ function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
 const script = (minLength: number, maxLength: number) =>
   fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength, maxLength });
 
-test('reports exactly the deliveries that violate FIFO or causal order by definition', () => {
+test('reports exactly the deliveries that violate FIFO or causal order by definition', async () => {
   const seen = { causal: 0, fifo: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(script(12, 20), (choices) => {
       const run = buildRun(choices);
       for (const order of ['causal', 'fifo'] as const) {
@@ -121,9 +121,9 @@ test('reports exactly the deliveries that violate FIFO or causal order by defini
   expect([seen.causal > seen.fifo, seen.fifo > 50, seen.causal < 350]).toEqual([true, true, true]);
 });
 
-test('reports a total order violation exactly when no permutation is consistent with every node', () => {
+test('reports a total order violation exactly when no permutation is consistent with every node', async () => {
   let violated = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(script(12, 18), (choices) => {
       const run = buildRun(choices);
       fc.pre(new Set(run.events.flat().map(({ message }) => message)).size < 6);

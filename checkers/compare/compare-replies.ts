@@ -11,11 +11,7 @@ import { isAcknowledged, type SerialRuns } from './serial-runs.js';
  */
 
 export type ReplyAnomaly =
-  | 'both-succeeded'
-  | 'error-under-conflict'
-  | 'replies'
-  | 'second-success'
-  | 'refused-under-conflict';
+  'both-succeeded' | 'error-under-conflict' | 'replies' | 'second-success' | 'refused-under-conflict';
 
 /** A run that a trial is compared with. */
 export interface MatchedRun {

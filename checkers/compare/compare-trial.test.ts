@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StoreChange, StoredRow } from '../../src/history/store-changes.js';
 import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 
@@ -55,10 +55,10 @@ function listArrangements(items: number[]): number[][] {
   ];
 }
 
-test('fails exactly the trials whose state no order of the acknowledged requests and any others gives', () => {
+test('fails exactly the trials whose state no order of the acknowledged requests and any others gives', async () => {
   const seen = { pass: 0, fail: 0 };
   const turns = fc.array(fc.nat(1), { minLength: 8, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 1, maxLength: 2 }), turns, (requests, schedule) => {
       const programs = requests.map(({ program }, i) => program.map((one) => ({ ...one, request: i })));
       const left = programs.map((program, i) => program.slice(0, requests[i].stopsAfter));

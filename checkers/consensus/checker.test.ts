@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { consensus } from './checker.js';
@@ -78,7 +78,7 @@ function expectedRules(actions: readonly Action[]): string[] {
   return [...violated].sort();
 }
 
-test('agrees with the definitions of agreement and chosen values on random runs of a small cluster', () => {
+test('agrees with the definitions of agreement and chosen values on random runs of a small cluster', async () => {
   const action = fc.record({
     kind: fc.constantFrom<Action['kind'][]>(
       'propose',
@@ -104,7 +104,7 @@ test('agrees with the definitions of agreement and chosen values on random runs 
     },
   };
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 8, maxLength: 24, size: 'max' }), (script) => {
       const actions = makeWellFormed(script);
       // Every node first emits a vote event, so that the checker treats a missing vote as a vote not cast.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { BRANCH_BANK_SPEC } from '../../test/support/checkers/branch-bank-spec.js';
@@ -72,10 +72,10 @@ function expectedRules(requests: readonly Request[], reports: readonly Report[])
     .sort();
 }
 
-test('agrees with a naive implementation of the rules on random runs with planted bugs', () => {
+test('agrees with a naive implementation of the rules on random runs with planted bugs', async () => {
   const times: Record<string, number> = {};
   const runs = 800;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(requestArbitrary, bugChoices), { minLength: 1, maxLength: 3 }), (script) => {
       const requests: Request[] = [];
       const reports: Report[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { blockHash, GENESIS_HASH, type LedgerBlock } from '../../src/history/block-hash.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
@@ -60,9 +60,9 @@ const growth = (bugKinds: number) =>
     { minLength: 3, maxLength: 3 },
   );
 
-test('accepts exactly the ledgers that are valid hash chains', () => {
+test('accepts exactly the ledgers that are valid hash chains', async () => {
   let invalid = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(growth(4), (growths) => {
       const ledgers = growths.map((steps) => {
         const ledger: LedgerBlock[] = [];
@@ -78,9 +78,9 @@ test('accepts exactly the ledgers that are valid hash chains', () => {
   expect(invalid > 100 && invalid < 900).toBe(true);
 });
 
-test('replica-agreement reports a fork exactly when neither ledger is a prefix of the other', () => {
+test('replica-agreement reports a fork exactly when neither ledger is a prefix of the other', async () => {
   let forked = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(growth(0), (growths) => {
       const ledgers = growths.map((steps) => {
         const ledger: LedgerBlock[] = [];

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
@@ -63,9 +63,9 @@ function findViolatedRules(reports: readonly Reported[]): string[] {
   return [...rules].sort();
 }
 
-test('violates the same rules as a comparison of all pairs of reports', () => {
+test('violates the same rules as a comparison of all pairs of reports', async () => {
   const outcomes = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyReport, { minLength: 2, maxLength: 16, size: 'max' }), (unordered) => {
       const reports = unordered.toSorted((a, b) => a.life - b.life);
       const expected = findViolatedRules(reports);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -25,9 +25,9 @@ function violatesClockCondition(run: TinyRun): boolean {
   );
 }
 
-test('agrees with the clock condition evaluated on every happens-before pair', () => {
+test('agrees with the clock condition evaluated on every happens-before pair', async () => {
   let violated = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(tinyRunChoices(14), (script) => {
       // Clocks usually increase, so that valid and invalid runs are about equally common.
       const next = [0, 0, 0];

@@ -51,7 +51,7 @@ export function runSearchWithin<Result>(
   steps: number,
   total = { steps: 0 },
 ): Result | undefined {
-  for (let spent = 0; spent <= steps; ) {
+  for (let spent = 0; spent <= steps;) {
     const next = search.next();
     if (next.done) return next.value;
     spent += next.value.steps;

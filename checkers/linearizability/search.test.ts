@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isLinearizableByBruteForce } from '../../test/support/linearizability/brute-force.js';
 import { mergeLegs, transferLegs } from '../analysis/open-bank/legs.js';
 import { createSearchBudget } from '../core/search-budget.js';
@@ -97,10 +97,10 @@ function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<TimedOp<Op>[]> {
   );
 }
 
-test.each(Object.entries(MODELS))('%s: the search agrees with brute force', (_, { model, op }) => {
+test.each(Object.entries(MODELS))('%s: the search agrees with brute force', async (_, { model, op }) => {
   let passed = 0;
   let failed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(tasksOf(op), (tasks) => {
       const isLinearizable = searchLinearization(model, tasks, createSearchBudget()) === undefined;
       if (isLinearizable) passed++;

@@ -78,7 +78,7 @@ export function* searchInTurns(
   function takeTurn(contender: Contender, turnSteps: number): PartitionOutcome | undefined {
     const { partition } = contender;
     const search = (contender.search ??= partition.search());
-    for (let spent = 0; spent < turnSteps; ) {
+    for (let spent = 0; spent < turnSteps;) {
       const next = search.next();
       if (next.done) return replayed(partition, next.value);
       spent += next.value.steps;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { messageLog } from './checker.js';
@@ -13,7 +13,7 @@ const call = (request: Fields, result: Fields, outcome = 'ok'): EventLine[] => [
 const check = (calls: EventLine[][]) => messageLog.check(historyFromEvents({ clients: ['c1'] }, calls.flat()), {});
 const key = fc.constantFrom('a', 'b');
 
-test('accepts correct logs with any offsets, and polls that are short, stale or empty', () => {
+test('accepts correct logs with any offsets, and polls that are short, stale or empty', async () => {
   const action = fc.record({
     key,
     f: fc.constantFrom('send', 'send', 'poll', 'commit', 'list'),
@@ -21,7 +21,7 @@ test('accepts correct logs with any offsets, and polls that are short, stale or 
     n: fc.nat(5),
   });
   const style = fc.record({ start: fc.constantFrom(0, 1, 1000), gap: fc.nat(2), isGlobal: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(style, fc.array(action, { minLength: 10, maxLength: 40 }), ({ start, gap, isGlobal }, actions) => {
       const logs: Record<string, Pair[]> = { a: [], b: [] };
       const committed: Record<string, number> = {};
@@ -51,11 +51,11 @@ test('accepts correct logs with any offsets, and polls that are short, stale or 
   );
 });
 
-test('rejects a poll exactly if it is not a prefix of the log from the requested offset', () => {
+test('rejects a poll exactly if it is not a prefix of the log from the requested offset', async () => {
   const offsets = fc.uniqueArray(fc.nat(6), { minLength: 1, maxLength: 4 });
   const pair = fc.tuple(fc.nat(6), fc.constantFrom(0, 0, 0, 0, 1));
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(offsets, fc.nat(4), fc.array(pair, { minLength: 1, maxLength: 2 }), (known, from, picks) => {
       const log = known.toSorted((a, b) => a - b).map((offset): Pair => [offset, offset * 2]);
       const polled = picks.map(

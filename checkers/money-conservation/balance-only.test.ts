@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { runChecker } from '../core/run-checker.js';
 import { moneyConservation } from './checker.js';
@@ -113,9 +113,9 @@ function withSpec<T extends object>(header: T) {
   return { ...header, spec: { name: 'test', observation: 'balance-only' as const, ...defaults } };
 }
 
-test('agrees with a brute-force search over all subsets of transfers', () => {
+test('agrees with a brute-force search over all subsets of transfers', async () => {
   let failingRuns = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(actions, (random) => {
       const run = dropImpossible(random);
       const expected = bruteForceRules(run);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { GENESIS_HASH } from '../../src/history/block-hash.js';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
@@ -42,9 +42,9 @@ const step = fc.record({
   error: fc.oneof({ weight: 15, arbitrary: fc.constant(0) }, fc.integer({ min: -1, max: 1 })),
 });
 
-test('passes exactly if a naive replay finds every balance correct and none negative', () => {
+test('passes exactly if a naive replay finds every balance correct and none negative', async () => {
   let invalidRuns = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
       const transfers: Transfer[] = [];
       const lines: EventLine[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { runChecker } from '../core/run-checker.js';
 import { moneyConservation } from './checker.js';
@@ -44,8 +44,8 @@ function historyOf(
 
 const seed = { seed: 11, numRuns: 150 };
 
-test('a correct bank passes, unless it has a negative balance that is not allowed', () => {
-  fc.assert(
+test('a correct bank passes, unless it has a negative balance that is not allowed', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), fc.boolean(), (steps, negativeBalances) => {
       const { history, isNegative } = historyOf(steps, negativeBalances);
       const { verdict, violations } = runChecker(moneyConservation, history, {});
@@ -57,13 +57,13 @@ test('a correct bank passes, unless it has a negative balance that is not allowe
   );
 });
 
-test('finds a single wrong balance in any read and any account', () => {
+test('finds a single wrong balance in any read and any account', async () => {
   const wrong = fc.record({
     read: fc.integer({ min: 1, max: 5 }),
     account: fc.nat(ACCOUNTS - 1),
     by: fc.integer({ min: 1, max: 9 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 20 }), wrong, (steps, error) => {
       const { history, reads } = historyOf(steps, true, error);
       fc.pre(error.read < reads);

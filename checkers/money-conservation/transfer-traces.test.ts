@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { moneyConservation } from './checker.js';
@@ -130,9 +130,9 @@ function conserves(lines: readonly EventLine[]): boolean {
   return sent.length === debited.size && credited.length === debited.size;
 }
 
-test('passes exactly if no event changes the sum of all balances and the money in flight', () => {
+test('passes exactly if no event changes the sum of all balances and the money in flight', async () => {
   let invalidRuns = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(transfer, { minLength: 2, maxLength: 6 }), (transfers) => {
       const lines = play(transfers);
       const expected = conserves(lines);

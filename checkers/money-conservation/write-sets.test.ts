@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
@@ -19,10 +19,10 @@ const choice = fc.record({
   error: fc.oneof({ weight: 6, arbitrary: fc.constant(0) }, fc.constantFrom(-1, 1)),
 });
 
-test('passes exactly if each balance is the sum of its writes and each withdrawal had enough funds', () => {
+test('passes exactly if each balance is the sum of its writes and each withdrawal had enough funds', async () => {
   let invalidRuns = 0;
   const runs = 600;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 10 }), (choices) => {
       const writes: { id: [string, number]; change: number }[] = [];
       const lines: EventLine[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SystemSpec } from '../../src/history/header.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { playTinyRun, type TinyRun, tinyRunChoices } from '../../test/support/checkers/tiny-runs.js';
@@ -73,9 +73,9 @@ function consumption(run: TinyRun): number[] {
   return at;
 }
 
-test('with order evidence, reports an overlap exactly when some consistent cut has two nodes inside', () => {
+test('with order evidence, reports an overlap exactly when some consistent cut has two nodes inside', async () => {
   let unsafe = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(tinyRunChoices(16), (script) => {
       const run = runSections(script, true);
       const expected = someCutHasTwoInside(run, consumption(run));
@@ -96,9 +96,9 @@ const HAND_OVER: [number, number, number][] = [
   [0, 35, 0],
 ];
 
-test('without order evidence, fails only if every consumption order is unsafe and passes only if none is', () => {
+test('without order evidence, fails only if every consumption order is unsafe and passes only if none is', async () => {
   const seen = { fail: 0, unknown: 0, pass: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), tinyRunChoices(9), (handsOver, script) => {
       const run = runSections(handsOver ? [...HAND_OVER, ...script] : script, false);
       const verdicts = new Set(consumptions(run).map((at) => someCutHasTwoInside(run, at)));
@@ -117,10 +117,10 @@ test('without order evidence, fails only if every consumption order is unsafe an
   expect(Object.values(seen).every((count) => count > 25)).toBe(true);
 });
 
-test('reports stale-reply exactly when a node enters without a newer message from every other node', () => {
+test('reports stale-reply exactly when a node enters without a newer message from every other node', async () => {
   const seen = { early: 0, inTime: 0 };
   const spec = { ...SPEC, mutualExclusion: { ...SPEC.mutualExclusion, order: 'lamport' as const } };
-  fc.assert(
+  await fc.assert(
     fc.property(tinyRunChoices(90, 60), (script) => {
       const steps = [0, 0, 0];
       const run = playTinyRun(script, {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Header, MutualExclusionSpec } from '../../src/history/header.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { testMemberCases } from '../../test/support/checkers/member-cases.js';
@@ -152,10 +152,10 @@ function findViolatedRules(steps: readonly Step[], duration: number): string[] {
   return [...new Set(rules)].sort();
 }
 
-test('agrees with the definitions on random histories', () => {
+test('agrees with the definitions on random histories', async () => {
   const seen = new Set<string>();
   const choice = fc.tuple(fc.constantFrom(...NODES), fc.constantFrom(...ACTIONS), fc.nat(5));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(choice, { maxLength: 9 }), (hasDuration, choices) => {
       const steps: Step[] = [[0, 'n1', 'enter', { token: 0 }]];
       for (const [i, [node, action, lag]] of choices.entries())

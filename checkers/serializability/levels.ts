@@ -76,12 +76,7 @@ export const ISOLATION_LEVELS = {
 export type IsolationLevel = keyof typeof ISOLATION_LEVELS;
 /** The rule by which a level combines edges, independent of S. */
 export type LevelFamily =
-  | 'read-committed'
-  | 'read-atomic'
-  | 'causal'
-  | 'prefix'
-  | 'snapshot-isolation'
-  | 'serializable';
+  'read-committed' | 'read-atomic' | 'causal' | 'prefix' | 'snapshot-isolation' | 'serializable';
 /** The client order S: none, session order, or real-time order, which includes session order. */
 export type ClientOrder = 'none' | 'session' | 'real-time';
 

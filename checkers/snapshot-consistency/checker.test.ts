@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { snapshotConsistency } from './checker.js';
@@ -170,10 +170,10 @@ function checkerViolations(run: Run): string[] {
   return [...new Set(found)].sort();
 }
 
-test('the cut, state and channel rules agree with their definitions', () => {
+test('the cut, state and channel rules agree with their definitions', async () => {
   const seen = { cut: 0, state: 0, channel: 0, none: 0 };
   const script = fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: 20, maxLength: 36 });
-  fc.assert(
+  await fc.assert(
     fc.property(script, (choices) => {
       const run = play(choices);
       const expected = bruteForceViolations(run);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { sum } from '../../src/support/numbers.js';
 import { runChecker } from '../core/run-checker.js';
@@ -146,14 +146,14 @@ test.each<[string, Style, number]>([
   ['one name for all snapshots', { markerId: () => 's', eventId: () => 's' }, 0.2],
   ['no names, and no event for an empty channel', { channels: 'not if empty' }, 0.2],
   ['no names, and an event for each transfer', { channels: 'each transfer' }, 0.2],
-])('with %s, a run fails exactly if a snapshot has a wrong total', (_, style, decidedShare) => {
+])('with %s, a run fails exactly if a snapshot has a wrong total', async (_, style, decidedShare) => {
   const verdicts: string[] = [];
   const choices = fc.array(fc.tuple(fc.integer({ min: 0, max: 11 }), fc.nat(2), fc.nat(11)), {
     minLength: 15,
     maxLength: 30,
   });
   const bugs = fc.constantFrom<Bug>(undefined, undefined, 'loses a transfer', 'counts a transfer twice');
-  fc.assert(
+  await fc.assert(
     fc.property(bugs, fc.noBias(choices), (bug, schedule) => {
       const { history, totals } = play(style, bug, schedule);
       const { verdict, reason } = runChecker(snapshotConsistency, history);

@@ -107,7 +107,7 @@ export function findSnapshotMismatches(
   let unreached = members.filter((node) => !cuts.get(node)!.isKnown);
   const isUnreached = (node: string) =>
     !members.some((from) => collected.get(node)!.channels.get(from) === 0 && !unreached.includes(from));
-  for (let before = Number.POSITIVE_INFINITY; unreached.length < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; unreached.length < before;) {
     before = unreached.length;
     unreached = unreached.filter(isUnreached);
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { createFindings } from '../core/findings.js';
 import { checkSnapshotScript } from './script.js';
@@ -173,9 +173,9 @@ function checkLines(lines: object[]) {
   };
 }
 
-test('accepts a collected snapshot exactly if some order of receipts produces it', () => {
+test('accepts a collected snapshot exactly if some order of receipts produces it', async () => {
   const seen = { possible: 0, impossible: 0, orders: new Set<string>() };
-  fc.assert(
+  await fc.assert(
     fc.property(scripts, (script) => {
       const { lines, isPossible } = play(script);
       seen[isPossible ? 'possible' : 'impossible']++;

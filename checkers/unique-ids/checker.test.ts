@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { uniqueIds } from './checker.js';
@@ -10,9 +10,9 @@ const request = fc.record({
   id: fc.constantFrom<unknown>(1, '1', 1.5, false, [1], '[1]', [1, 2], [2, 1], { n: 1, t: 2 }, { t: 2, n: 1 }),
 });
 
-test('reports exactly the requests that repeat an earlier ID of their key', () => {
+test('reports exactly the requests that repeat an earlier ID of their key', async () => {
   let repeated = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 3, maxLength: 12 }), (requests) => {
       const events = requests.flatMap(({ key, outcome, id }): EventLine[] => [
         { v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify({ do: 'generate', key }) },

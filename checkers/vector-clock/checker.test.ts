@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
 import { causalPastsOf, playTinyRun, type TinyRun, tinyRunChoices } from '../../test/support/checkers/tiny-runs.js';
 import { vectorClock } from './checker.js';
@@ -55,9 +55,9 @@ function isExact(run: TinyRun, claims: Clock[][]): boolean {
   );
 }
 
-test('accepts exactly the runs in which every clock matches its causal past', () => {
+test('accepts exactly the runs in which every clock matches its causal past', async () => {
   let wrong = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       tinyRunChoices(16, 8),
       fc.nat(MERGES.length - 1),

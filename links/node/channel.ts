@@ -86,5 +86,5 @@ function flushFrames(): void {
 }
 
 function writeAll(bytes: Uint8Array, from: number): void {
-  for (let offset = from; offset < bytes.length; ) offset += realFs.writeSync(outputFd, bytes, offset);
+  for (let offset = from; offset < bytes.length;) offset += realFs.writeSync(outputFd, bytes, offset);
 }

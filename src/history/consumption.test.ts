@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomHistories } from '../../test/support/history/random-histories.js';
 import { computeConsumption, findUnreportedReceives } from './consumption.js';
 import type { History } from './history.js';
@@ -55,8 +55,8 @@ function actualConsumed(history: History, bound: Bound): Map<number, number[]> {
   return before;
 }
 
-test.each(['must', 'may'] as const)('the %s bound matches a naive computation for each event', (bound) => {
-  fc.assert(
+test.each(['must', 'may'] as const)('the %s bound matches a naive computation for each event', async (bound) => {
+  await fc.assert(
     fc.property(randomHistories, (history) =>
       expect(actualConsumed(history, bound)).toEqual(naiveConsumed(history, bound)),
     ),
@@ -64,9 +64,9 @@ test.each(['must', 'may'] as const)('the %s bound matches a naive computation fo
   );
 });
 
-test('marks a process as exact if and only if both bounds agree', () => {
+test('marks a process as exact if and only if both bounds agree', async () => {
   const counts = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(randomHistories, (history) => {
       const must = naiveConsumed(history, 'must');
       const may = naiveConsumed(history, 'may');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomHistories } from '../../test/support/history/random-histories.js';
 import { findUnreportedReceives } from './consumption.js';
 import { createHappensBefore } from './happens-before.js';
@@ -126,15 +126,15 @@ function naiveVectors(history: History, bound: Bound): Record<string, number[]> 
   return all;
 }
 
-test.each(['must', 'may'] as const)('the %s bound matches the transitive closure of the graph', (bound) => {
-  fc.assert(
+test.each(['must', 'may'] as const)('the %s bound matches the transitive closure of the graph', async (bound) => {
+  await fc.assert(
     fc.property(randomHistories, (history) => expect(vectors(history, bound)).toEqual(naiveVectors(history, bound))),
     { seed: 1, numRuns: 600 },
   );
 });
 
-test('the must order is contained in the may order', () => {
-  fc.assert(
+test('the must order is contained in the may order', async () => {
+  await fc.assert(
     fc.property(randomHistories, (history) => {
       const may = vectors(history, 'may');
       for (const [event, known] of Object.entries(vectors(history, 'must'))) {
@@ -145,8 +145,8 @@ test('the must order is contained in the may order', () => {
   );
 });
 
-test.each(['must', 'may'] as const)('under %s, not tracking clients loses no order between nodes', (bound) => {
-  fc.assert(
+test.each(['must', 'may'] as const)('under %s, not tracking clients loses no order between nodes', async (bound) => {
+  await fc.assert(
     fc.property(randomHistories, (history) => {
       const order = createHappensBefore(history, bound, undefined, ({ role }) => role === 'node');
       const all = vectors(history, bound);

@@ -82,7 +82,8 @@ function moveFields(fields: Fields, { fields: moves }: CompiledRename, from: 'ch
   }
   for (const move of moves) {
     let value = readFieldPath(fields, move[from]);
-    if (value === undefined && from === 'own' && move.check[0] === 'value' && endsAtNull(fields, move.own)) value = null;
+    if (value === undefined && from === 'own' && move.check[0] === 'value' && endsAtNull(fields, move.own))
+      value = null;
     const path = move[into];
     if (value !== undefined) moved[path[0]!] = path.length === 1 ? value : withFieldPath(moved, path, value)[path[0]!];
   }

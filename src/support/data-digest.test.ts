@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { digestData, isSameData } from './data-digest.js';
 import { fingerprintOf } from './fingerprint.js';
 
@@ -19,9 +19,12 @@ const { data } = fc.letrec<{ data: unknown }>((tie) => {
   };
 });
 
-test('equality and hashes agree with fingerprints', () => {
-  const values = fc.sample(data, { numRuns: 300, seed: 1 });
-  const copies = fc.sample(data, { numRuns: 300, seed: 1 }).map((value) => ({ value, text: fingerprintOf(value) }));
+test('equality and hashes agree with fingerprints', async () => {
+  const values = await fc.sample(data, { numRuns: 300, seed: 1 });
+  const copies = (await fc.sample(data, { numRuns: 300, seed: 1 })).map((value) => ({
+    value,
+    text: fingerprintOf(value),
+  }));
   const disagreements = values.flatMap((one) => {
     const text = fingerprintOf(one);
     const { hash } = digestData(one);

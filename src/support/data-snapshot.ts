@@ -24,7 +24,7 @@ export function takeSnapshot(values: readonly unknown[], snapshot: unknown[] = [
 
 /** May throw TypeError if the data is no longer plain. */
 export function isUnchanged(snapshot: DataSnapshot): boolean {
-  for (let at = 0; at < snapshot.length; ) {
+  for (let at = 0; at < snapshot.length;) {
     const container = snapshot[at++] as Record<string, unknown>;
     if (snapshot[at++] === true) {
       for (const key in container)

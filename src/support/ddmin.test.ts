@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ddmin } from './ddmin.js';
 
-test('keeps exactly the needed items, in order', () => {
+test('keeps exactly the needed items, in order', async () => {
   const needed = fc.uniqueArray(fc.integer({ min: 0, max: 40 }), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(needed, (neededItems) => {
       const items = Array.from({ length: 41 }, (_, i) => i);
       const fails = (rest: number[]): boolean => neededItems.every((item) => rest.includes(item));

@@ -11,7 +11,7 @@ export function ddmin<Item>(
 ): Item[] {
   const search = proposeDeletions(items);
   let kept = [...items];
-  for (let next = search.next(); !next.done && budget.calls-- > 0; ) {
+  for (let next = search.next(); !next.done && budget.calls-- > 0;) {
     const isFailing = fails(next.value);
     if (isFailing) kept = next.value;
     next = search.next(isFailing);
@@ -49,7 +49,7 @@ function* proposeDeletions<Item>(items: readonly Item[]): Generator<Item[], Item
   let size = Math.max(1, kept.length >> 1);
   for (;;) {
     let deleted = false;
-    for (let at = 0; at < kept.length; ) {
+    for (let at = 0; at < kept.length;) {
       const rest = [...kept.slice(0, at), ...kept.slice(at + size)];
       if (rest.length > 0 && (yield rest)) {
         kept = rest;

@@ -14,7 +14,7 @@ export function readBounded(
 ): Buffer[] | undefined {
   if (fstatSync(fd).size > maxBytes) return undefined;
   const chunks: Buffer[] = [];
-  for (let total = 0; ; ) {
+  for (let total = 0; ;) {
     const chunk = readChunk(fd);
     total += chunk.length;
     if (total > maxBytes) return undefined;

@@ -1,5 +1,5 @@
 import { Ajv } from 'ajv';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isCertainlyValid } from './schema-fast-path.js';
 
 const key = fc.constantFrom('a', 'b', 'ab');
@@ -52,9 +52,9 @@ const { schema } = fc.letrec<{ schema: object; branches: object[] }>((tie) => ({
   ),
 }));
 
-test('agrees with Ajv on supported schemas', () => {
+test('agrees with Ajv on supported schemas', async () => {
   const counts = { yes: 0, no: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(schema, schema, fc.array(value, { minLength: 5, maxLength: 10 }), (outer, part, values) => {
       // Remove self-references, which would recurse forever.
       const inner = JSON.parse(JSON.stringify(part).replaceAll('"$ref":"#/$defs/part"', '"type":"string"'));

@@ -65,7 +65,7 @@ const exceededLimits = new WeakMap<object, number>();
  */
 export function runUserCheck<Result>(label: string, limitSeconds: number, check: () => Result): Result {
   const outer = running;
-  for (let allowedMs = 1100 * limitSeconds; ; ) {
+  for (let allowedMs = 1100 * limitSeconds; ;) {
     const own: typeof running = (running = { limitSeconds, code: undefined, since: 0, promises: [] });
     const stop = { breakOnSigint: true, timeout: Math.min(Math.ceil(allowedMs), MAX_TIMEOUT_MS) };
     // It would only print that the check has failed.

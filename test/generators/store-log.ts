@@ -77,7 +77,7 @@ export function generateStoreLog({
       if (node !== arriving.origin) replica.set(arriving.key, arriving.value);
   }
 
-  for (let invoked = 0, completed = 0; completed < operations; ) {
+  for (let invoked = 0, completed = 0; completed < operations;) {
     const client = integerIn(random(), 0, clients - 1);
     const request = pending[client];
     if (request === undefined) {

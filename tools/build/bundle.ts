@@ -12,7 +12,7 @@ export async function runEsbuild(options: BuildOptions): Promise<BuiltFile[]> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     sourcesContent: false,
     logLevel: 'warning',
     ...options,

@@ -29,7 +29,7 @@ async function bundleSystem(system: string, failures: string[]): Promise<BuiltFi
     bundle: true,
     write: false,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
     plugins: [
       {

@@ -21,7 +21,7 @@ export function compileTests(root: string): void {
     outbase: '.',
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: 'inline',
     sourcesContent: false,
   });

@@ -196,7 +196,6 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@exodus': ['src/support/plain-text.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
-  'jest-light-runner': ['tools/jest/runner.ts'],
   esbuild: ['src/support/typescript/compiler-main.ts', 'test/campaigns/checker-mutants', 'tools'],
   expect: ['test/campaigns/checker-mutants'],
   'get-tsconfig': ['src/support/typescript/project.ts'],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StoreChange } from '../../../src/history/store-changes.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { type FakeService, set } from '../../../test/support/fake-service/program.js';
@@ -42,11 +42,11 @@ function toTables(orderCount: number, lines: readonly Line[], ids: readonly (num
   ];
 }
 
-test('renaming IDs never changes a verdict, but moving a line to another order does', () => {
+test('renaming IDs never changes a verdict, but moving a line to another order does', async () => {
   const formats = [(n: number) => n, (n: number) => `${n}-0000-4000-8000-00000000cafe`];
   const renaming = fc.uniqueArray(fc.integer({ min: 2e7, max: 99_999_999 }), { minLength: 8, maxLength: 8 });
   const basket = fc.array(fc.constantFrom('tea', 'milk'), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(basket, renaming, fc.constantFrom(...formats), fc.nat(), (items, ids, format, choice) => {
       const listLines = (orderCount: number) =>
         Array.from({ length: orderCount }, (_, parent) => items.map((item) => ({ item, parent }))).flat();

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { check } from '../../../src/api/check.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { importModuleFile } from '../../../src/support/typescript/user-modules.js';
@@ -80,7 +80,7 @@ test.each(CASES.map((one) => [one[0], one[1], one] as const))('the verdict is %s
   expect(verdictOf(one, PLAIN)).toBe(verdict),
 );
 
-test('no verdict depends on comments, messages or names', () => {
+test('no verdict depends on comments, messages or names', async () => {
   const names = ['assert', 'expect', 'should', 'fail', 'unreachable', 'ok', 'valid', 'error', 'filter', 'prüfe', 'x'];
   const word = fc.constantFrom(
     ...names,
@@ -93,7 +93,7 @@ test('no verdict depends on comments, messages or names', () => {
   );
   const text = fc.array(word, { minLength: 1, maxLength: 4 }).map((words) => words.join(' '));
   const wording = fc.tuple(fc.shuffledSubarray(names, { minLength: 4 }), text, text);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...CASES), wording, (one, [[ASSERT, EXPECT, HELPER, LOCAL], message, NOTE]) => {
       const words = { ASSERT, EXPECT, HELPER, LOCAL, NOTE, TEXT: JSON.stringify(message) };
       expect(verdictOf(one, words)).toBe(one[0]);

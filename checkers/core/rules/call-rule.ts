@@ -27,9 +27,7 @@ export interface RuleInput {
 
 /** A call that did not hold. A rule is `broken` if it threw another error than an assertion's, or returned a verdict. */
 export type RuleFailure =
-  | { kind: 'violated' | 'broken'; error: unknown }
-  | { kind: 'returned'; value: unknown }
-  | { kind: 'async' };
+  { kind: 'violated' | 'broken'; error: unknown } | { kind: 'returned'; value: unknown } | { kind: 'async' };
 
 /** Returns undefined if the rule holds. The lists are copied, so this takes linear time. */
 export function callRule(rule: UserRule, { subjects, others, pending }: RuleInput): RuleFailure | undefined {

@@ -164,7 +164,7 @@ function* searchWithinOrder(
 }
 
 function* limitSteps(search: PartitionSearch, maxSteps: number): PartitionSearch {
-  for (let steps = 0; steps < maxSteps; ) {
+  for (let steps = 0; steps < maxSteps;) {
     const { done, value } = search.next();
     if (done) return value;
     steps += value.steps;

@@ -88,7 +88,7 @@ const MAX_EXPLANATION_STEPS = 50_000;
 
 /** The general search knows every balance that was possible, so its explanation is better if it is quick to get. */
 function explainBriefly(general: PartitionSearch): Diagnosis | undefined {
-  for (let steps = 0; steps < MAX_EXPLANATION_STEPS; ) {
+  for (let steps = 0; steps < MAX_EXPLANATION_STEPS;) {
     const { done, value } = general.next();
     if (done) return value.is === 'violation' ? value.explain() : undefined;
     steps += value.steps;

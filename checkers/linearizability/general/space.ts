@@ -221,7 +221,7 @@ function listIndeterminate(space: SearchSpace, open: number): number {
 function firstUnexpired(space: SearchSpace, position: number): number {
   const { completed, opensAt } = space.schedule;
   let low = completed;
-  for (let high = opensAt.length; low < high; ) {
+  for (let high = opensAt.length; low < high;) {
     const middle = (low + high) >> 1;
     if (position - opensAt[middle] > space.lifetime) low = middle + 1;
     else high = middle;

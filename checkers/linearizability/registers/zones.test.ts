@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { createTokenTable } from '../../../src/history/transactions/tokens.js';
 import { isLinearizableByBruteForce } from '../../../test/support/linearizability/brute-force.js';
@@ -61,9 +61,9 @@ const runs: fc.Arbitrary<Span[]> = fc
     });
   });
 
-test('finds a conflict exactly when a register is not linearizable', () => {
+test('finds a conflict exactly when a register is not linearizable', async () => {
   let conflicting = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(spans, (all) => {
       const log = logOf(all);
       const objects = findZoneConflicts(log)!;
@@ -79,8 +79,8 @@ test('finds a conflict exactly when a register is not linearizable', () => {
   expect(conflicting).toBeGreaterThan(300);
 });
 
-test('returns conflicts that are not linearizable on their own', () => {
-  fc.assert(
+test('returns conflicts that are not linearizable on their own', async () => {
+  await fc.assert(
     fc.property(spans, (all) => {
       const log = logOf(all);
       for (const indexes of findZoneConflicts(log)!.values()) {
@@ -92,9 +92,9 @@ test('returns conflicts that are not linearizable on their own', () => {
   );
 });
 
-test('agrees with the general search on long histories', () => {
+test('agrees with the general search on long histories', async () => {
   let conflicting = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(runs, (all) => {
       const log = logOf(all);
       const tasks = tasksOf(log, 0);

@@ -170,7 +170,7 @@ function shortestPath({ first, to, type }: DependencyGraph, from: number, target
   }
   const vertices: number[] = [];
   const types: number[] = [];
-  for (let a = target; a !== from; ) {
+  for (let a = target; a !== from;) {
     const step = parents.get(a)!;
     vertices.push(step.a);
     types.push(step.kind);

@@ -19,10 +19,7 @@ import type {
 export type PaxosBody = BodyOf<ReplicaProtocol, keyof PaxosMessages>;
 
 export type LogRecord =
-  | { promise: Ballot }
-  | { accept: AcceptedProposal[] }
-  | { choose: string[] }
-  | { client: string; msgId: number };
+  { promise: Ballot } | { accept: AcceptedProposal[] } | { choose: string[] } | { client: string; msgId: number };
 
 interface StateMachine {
   /** Receives each chosen transfer, and each prepared one again with its decision. */

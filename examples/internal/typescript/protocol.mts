@@ -39,8 +39,7 @@ export interface Decision {
 
 /** A Paxos instance is a slot, `number`, and a phase. An entry without a value is a no-op. */
 export type Proposal =
-  | { number: number; phase: 'entry'; value: Entry | null }
-  | { number: number; phase: 'decision'; value: Decision };
+  { number: number; phase: 'entry'; value: Entry | null } | { number: number; phase: 'decision'; value: Decision };
 
 export type Instance = Pick<Proposal, 'number' | 'phase'>;
 export type AcceptedProposal = Proposal & { ballot: Ballot };

@@ -87,7 +87,7 @@ export function readFromConnection(connection: TcpConnection): Uint8Array | stri
   if (unread.length === 0) return connection.end;
   const available = unread.reduce((sum, { length }) => sum + length, 0);
   const bytes = new Uint8Array(Math.min(available, MAX_READ_BYTES));
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const part = unread[0].subarray(0, bytes.length - at);
     bytes.set(part, at);
     at += part.length;
@@ -136,7 +136,7 @@ function failPendingCalls(connection: TcpConnection, error: string): void {
 
 /** Applies the frames in the payload of `packets`. */
 export function receivePackets(payload: Buffer): void {
-  for (let at = 0; at < payload.length; ) {
+  for (let at = 0; at < payload.length;) {
     const start = payload.indexOf('\n', at) + 1;
     const [word, id, ...rest] = payload.toString('latin1', at, start - 1).split(' ');
     at = start + Number(rest.pop());

@@ -31,7 +31,7 @@ export function createSeedMerger(groupOf: (run: FinishedRun) => RunGroup, onRun:
   const waiting: { run: FinishedRun; weighed: WeighedRun }[] = [];
 
   function release(isComplete: boolean, isUnordered = false): void {
-    for (let i = 0; i < waiting.length; ) {
+    for (let i = 0; i < waiting.length;) {
       const decided = decide(waiting[i], isComplete);
       if (decided !== undefined) {
         waiting.splice(i, 1);

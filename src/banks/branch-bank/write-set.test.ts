@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type BranchWriteId,
   countWritesInSet,
@@ -34,10 +34,10 @@ test('extracts only the write set from a message body, and treats malformed fiel
   expect(writeSetOfBody({ type: 'query', seen: null, also: 'all' })).toEqual(EMPTY_WRITE_SET);
 });
 
-test('membership, union, size and inclusion agree with a plain set of strings', () => {
+test('membership, union, size and inclusion agree with a plain set of strings', async () => {
   const ids = fc.array(fc.tuple(fc.constantFrom('n1', 'n2'), fc.integer({ min: 1, max: 6 })), { maxLength: 10 });
   const toStrings = (list: readonly BranchWriteId[]) => new Set(list.map(String));
-  fc.assert(
+  await fc.assert(
     fc.property(ids, ids, (a, b) => {
       const both = unionWriteSets(set(...a), set(...b));
       const expected = toStrings([...a, ...b]);

@@ -19,7 +19,7 @@ function request(
   const coroutine = requestWithRetries(context, { accounts: ['1'], ...follow }, { type: 'balance' });
   const contacted: string[] = [];
   let waits = 0;
-  for (let step = coroutine.next(); ; ) {
+  for (let step = coroutine.next(); ;) {
     if (step.done) return { reply: step.value, contacted, waits, maps };
     const [sent] = step.value.ask ?? [];
     const body = sent && respond(sent.to, contacted.push(sent.to));

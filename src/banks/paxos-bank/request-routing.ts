@@ -28,7 +28,7 @@ export function* requestWithRetries(
   /** For each cluster that has been tried, the index of the next node to try. */
   const cursors = new Map([[cluster, Math.max(0, placement.nodesOf(cluster)!.indexOf(at))]]);
 
-  for (let attempts = 0; attempts < MAX_ATTEMPTS; ) {
+  for (let attempts = 0; attempts < MAX_ATTEMPTS;) {
     const nodes = placement.nodesOf(cluster)!;
     const cursor = cursors.get(cluster)!;
     cursors.set(cluster, cursor + 1);

@@ -76,7 +76,7 @@ export function openGrowingText(stream: Readable): GrowingText {
     waitForMore,
     async waitForPause() {
       await waitForMore();
-      for (let before = -1; !isComplete && failure === undefined && size > before; ) {
+      for (let before = -1; !isComplete && failure === undefined && size > before;) {
         before = size;
         await setTimeout(PAUSE_MS);
         // On a busy machine, the timer can fire before the data that has already arrived is read.

@@ -33,7 +33,7 @@ function fakeConsole(columns?: number, env = {}) {
     ticker,
   };
   function wait(seconds: number): void {
-    for (const end = now + 1000 * seconds; now < end; ) {
+    for (const end = now + 1000 * seconds; now < end;) {
       now += 500;
       board?.update((state) => written.push(...[takeText(state, now)].filter(Boolean)));
     }

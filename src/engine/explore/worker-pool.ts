@@ -90,10 +90,7 @@ type WorkerSettings = Pick<WorkerPoolOptions<unknown, unknown>, 'entry' | 'isHos
 type WorkerReply<TaskResult> = { result: TaskResult; secrets: Secret[]; seen: SeenSecret[] } | { error: string };
 /** Before its reply, a worker may report that an activity has begun, or with undefined that the latest one has ended. */
 type WorkerMessage<TaskResult, Interim> =
-  | WorkerReply<TaskResult>
-  | { activity: Activity | undefined }
-  | { detail: string | undefined }
-  | { interim: Interim };
+  WorkerReply<TaskResult> | { activity: Activity | undefined } | { detail: string | undefined } | { interim: Interim };
 
 /** A worker that simulates handles neither signals nor messages. Its parent asks it to stop by writing to this unnamed file. */
 const STOP_DESCRIPTOR = 4;

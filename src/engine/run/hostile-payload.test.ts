@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';
@@ -91,8 +91,8 @@ const hostileBody = fc
 
 test.each(['message', 'event'] as const)(
   "a hostile %s cannot inject a line or override the recorder's fields",
-  (channel) => {
-    fc.assert(
+  async (channel) => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(hostileBody, hostileText), { maxLength: 5 }), (bodies) => {
         const payloads = bodies.map(([body, type]) =>
           Buffer.from(
@@ -123,12 +123,12 @@ test.each(['message', 'event'] as const)(
 
 test.each(['message', 'event'] as const)(
   'arbitrary bytes on the %s subject are recorded as one malformed payload',
-  (channel) => {
+  async (channel) => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 64 }),
       hostileText.map((text) => Buffer.from(text)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bytes, { maxLength: 5 }), (payloads) => {
         const history = recorded(payloads, channel);
         const rows = rowsOf(history).slice(1);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { withSeed } from '../scenario/overrides.js';
 import { openScenario } from './open-scenario.js';
@@ -14,8 +14,8 @@ const SCENARIOS = [
   'branch-bank/reference-random-weather',
 ].map((name) => openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`)));
 
-test('the in-memory recorder yields the same history and verdicts as serializing and parsing', () => {
-  fc.assert(
+test('the in-memory recorder yields the same history and verdicts as serializing and parsing', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...SCENARIOS), fc.nat(), (scenario, seed) => {
       const { log: written, bytes, ...checked } = runInSimulation(withSeed(scenario, seed));
       const {

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UPDATE_GOLDEN } from '../../../test/support/golden.js';
 import { TEST_REGISTRIES } from '../../../test/support/scenario/registries.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
@@ -281,14 +281,14 @@ function errorTextFor(text: string, registries: ScenarioRegistries = TEST_REGIST
   }
 }
 
-test('randomly edited text either parses or fails with a source position', () => {
+test('randomly edited text either parses or fails with a source position', async () => {
   const bits = fc.constantFrom(
     ...['', ' ', '\n', '\t', ':', ': ', '- ', '[', ']', '{', '}', ',', '"', "'", '#', '&a ', '*a', '<<: ', '!', '? '],
     ...['|', '>', '%', '@', '---\n', '0', '1e3', '-', '.', 'null', '~', '__proto__', 'constructor', '\u0000', 'ä', '𝔸'],
     ...['n1', 'c1', '5ms', 'anyOf', 'expect', 'together', 'steps', 'workload', 'for', 'when', '\r', '\ufeff', '\u2028'],
   );
   const change = fc.record({ at: fc.nat(), cut: fc.integer({ min: 0, max: 12 }), put: bits });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(FULL, STEPS), fc.array(change, { minLength: 1, maxLength: 4 }), (text, changes) => {
       const changed = changes.reduce<string>((now, { at, cut, put }) => {
         const place = at % (now.length + 1);
@@ -300,7 +300,7 @@ test('randomly edited text either parses or fails with a source position', () =>
   );
 });
 
-test('a scenario with one random value either parses or fails with a source position', () => {
+test('a scenario with one random value either parses or fails with a source position', async () => {
   const words = [
     'n1',
     'n9',
@@ -323,7 +323,7 @@ test('a scenario with one random value either parses or fails with a source posi
   const document = fc.constantFrom(
     ...[FULL, STEPS].map((text) => parseScenario(text, 'a.yaml', TEST_REGISTRIES).source),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(document, fc.nat(), value, (good, place, put) => {
       expect(errorTextFor(JSON.stringify(replaced(good, place, put))) ?? 'a.yaml:1:1: fine').toMatch(
         /^a\.yaml:1:\d+: /,

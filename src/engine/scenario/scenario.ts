@@ -246,9 +246,7 @@ export interface OperationStep {
 export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
 
 export type ValueRule =
-  | { equals: string | number | boolean }
-  | { between: [number, number] }
-  | { oneOf: (string | number)[] };
+  { equals: string | number | boolean } | { between: [number, number] } | { oneOf: (string | number)[] };
 
 /** Expected final balances by account. Accounts that are not listed may have any balance. */
 export interface ExpectedFinalState {

@@ -28,7 +28,7 @@ export function readDbcopText(source: LogSource): History {
   const { bytes, size } = source;
   let session = 0;
   try {
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const newline = bytes.indexOf(10, at);
       const end = newline < 0 ? size : newline;
       if (end - at > MAX_LINE_BYTES)

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HistoryError } from '../io/errors.js';
 import { transactionsOf } from '../transactions/from-history.js';
 import { LOG_FORMATS } from './formats.js';
@@ -80,9 +80,9 @@ const cases = [
   ['dbcop', DBCOP_TEXT] as const,
 ];
 
-test.each(cases)('a randomly corrupted %s log is read or rejected with its location', (format, sample) => {
+test.each(cases)('a randomly corrupted %s log is read or rejected with its location', async (format, sample) => {
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { maxLength: 3 }), (edits) => {
       const text = applyEdits(sample, edits);
       try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatImportedTransactions } from '../../../test/support/history/format-transactions.js';
 import type { History } from '../history.js';
 import { LOG_FORMATS } from './formats.js';
@@ -112,8 +112,8 @@ const asDbcopText = (plan: Sessions) =>
 /** Quotes the keys, because every variable in dbcop's text format is a string. */
 const withQuotedKeys = (lines: string[]) => lines.map((line) => line.replaceAll(/([rw]) (\d+) /g, '$1 "$2" '));
 
-test('imports committed transactions identically from all formats', () => {
-  fc.assert(
+test('imports committed transactions identically from all formats', async () => {
+  await fc.assert(
     fc.property(sessions(fc.constant(true)), (plan) => {
       const plume = formatImportedTransactions(read('plume', asPlume(plan)));
       expect(formatImportedTransactions(read('awdit', asPlume(plan)))).toEqual(plume);
@@ -125,8 +125,8 @@ test('imports committed transactions identically from all formats', () => {
   );
 });
 
-test('imports aborted transactions identically from all dbcop formats', () => {
-  fc.assert(
+test('imports aborted transactions identically from all dbcop formats', async () => {
+  await fc.assert(
     fc.property(sessions(fc.boolean()), (plan) => {
       const expected = formatImportedTransactions(read('dbcop', asDbcop(plan, taggedEvent, 'committed')));
       expect(formatImportedTransactions(read('dbcop', asDbcop(plan, arrayEvent, 'committed')))).toEqual(expected);

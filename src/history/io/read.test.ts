@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../event.js';
 import type { History } from '../history.js';
 import { HistoryError } from './errors.js';
@@ -179,7 +179,7 @@ test('reads the same events regardless of key order and spacing', () => {
   expect([ending, { ...expected, ...rest }]).toEqual(['unsealed', expected]);
 });
 
-test('round-trips strings with special characters in every claim', () => {
+test('round-trips strings with special characters in every claim', async () => {
   const specialString = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 20 }),
     fc.constantFrom(
@@ -207,7 +207,7 @@ test('round-trips strings with special characters in every claim', () => {
     text: specialString,
     to: specialString,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(claims, { maxLength: 12 }), (allClaims) => {
       const events = allClaims.map(
         ({ text, ...rest }, n): EventLine => ({

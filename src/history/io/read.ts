@@ -89,7 +89,7 @@ function* readChunks(path: string, { spillAboveBytes, chunkBytes, maxBytes }: Ch
     const normalize = createNormalizer();
     let buffer = Buffer.allocUnsafe(Math.min(size, chunkBytes) + 1);
     let buffered = 0;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const bytesRead = readSync(fd, buffer, buffered, Math.min(buffer.length - buffered - 1, maxBytes - at), at);
       at += bytesRead;
       buffered = normalize(buffer, buffered, buffered + bytesRead);
@@ -129,7 +129,7 @@ function unreadableFileError(path: string, error: Error): HistoryError {
 function readWholeFile(fd: number, size: number, path: string): Buffer {
   if (size > HISTORY_LIMITS.unpackedBytes) throw gzipTooLargeError(path);
   const bytes = Buffer.allocUnsafe(size);
-  for (let at = 0; at < size; ) {
+  for (let at = 0; at < size;) {
     const bytesRead = readSync(fd, bytes, at, size - at, at);
     if (bytesRead === 0) return bytes.subarray(0, at);
     at += bytesRead;

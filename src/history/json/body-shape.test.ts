@@ -1,5 +1,5 @@
 import { Ajv } from 'ajv';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileShape, matchesShape } from './body-shape.js';
 
 const accepts = (schema: object, text: string) => matchesShape(compileShape(schema), Buffer.from(`${text},`), 0);
@@ -36,9 +36,9 @@ const { schema } = fc.letrec<{ schema: object; part: object | boolean }>((tie) =
   ),
 }));
 
-test('agrees with Ajv on supported schemas, with or without whitespace', () => {
+test('agrees with Ajv on supported schemas, with or without whitespace', async () => {
   const counts = { yes: 0, no: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(schema, fc.array(value, { minLength: 10, maxLength: 20 }), (testSchema, values) => {
       const validate = new Ajv({ strict: false, meta: false, validateSchema: false }).compile(testSchema);
       for (const body of values) {

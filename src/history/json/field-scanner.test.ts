@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeKeys, findFields, parseFourDigits, parseIntegerAt, parseValueAt } from './field-scanner.js';
 import { createNameInterner } from './interner.js';
 
 const KEYS = ['a', 'at', 'ä', 'seen'];
 
-test('finds the same field values as JSON.parse in any object', () => {
+test('finds the same field values as JSON.parse in any object', async () => {
   const key = fc.oneof(fc.constantFrom(...KEYS, 'a"', '\\'), fc.string({ maxLength: 3 }));
   const value = fc.oneof(
     fc.integer(),
@@ -12,7 +12,7 @@ test('finds the same field values as JSON.parse in any object', () => {
     fc.jsonValue(),
   );
   const offsets = new Int32Array(KEYS.length);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(key, value)), fc.constantFrom('', ' ', '\t'), (fields, indent) => {
       const object = Object.fromEntries(fields);
       const text = JSON.stringify(object, null, indent);

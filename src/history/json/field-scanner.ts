@@ -156,7 +156,7 @@ export function skipJsonValue(bytes: Uint8Array, from: number): number {
     while (byte !== COMMA && byte !== 125 && byte !== 93 && byte > 32) byte = bytes[++p]!;
     return p;
   }
-  for (let depth = 0; ; ) {
+  for (let depth = 0; ;) {
     byte = bytes[p]!;
     if (byte === QUOTE) {
       p = skipJsonString(bytes, p);

@@ -71,7 +71,7 @@ export function createByteStream(): ByteStream & { supply(bytes?: Buffer): void 
     },
     *line() {
       const excerpt: ByteExcerpt = { parts: [], size: 0 };
-      for (let end = -1; end < 0; ) {
+      for (let end = -1; end < 0;) {
         if ((yield* peek()) === undefined) throw new UndecodableError();
         end = chunk.indexOf('\n', at);
         consume((end < 0 ? chunk.length : end + 1) - at, excerpt);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../test/support/golden.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
@@ -58,13 +58,13 @@ describe('recordings of real clients', () => {
       expect(decodeSegments(segments, { nextSize: () => 1 })).toEqual(decodeSegments(segments));
   });
 
-  test('give the same valid exchanges however they are cut, even after damage', () => {
+  test('give the same valid exchanges however they are cut, even after damage', async () => {
     const inserted = fc.oneof(
       fc.constantFrom('', '\xff\xff\xff\x7f', '\0', '\r\n', '99999999999'),
       fc.string({ unit: 'binary-ascii' }),
     );
     const edit = fc.record({ segment: fc.nat(), at: fc.nat(), removed: fc.nat(4), inserted, isInPlace: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...CONNECTIONS),
         fc.array(edit, { maxLength: 5 }),

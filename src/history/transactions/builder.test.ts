@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createTransactionsBuilder } from './builder.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './model.js';
 import type { LogScalar } from './tokens.js';
@@ -96,43 +96,46 @@ const scalar = fc.oneof(
 );
 const runOptions = { seed: 7, numRuns: 200 };
 
-test.each(['register', 'versioned', 'append'] as const)('the %s model matches a naive implementation', (model) => {
-  const value = fc.option(scalar, { nil: null });
-  const reads =
-    model === 'append'
-      ? fc.tuple(fc.constant<'r'>('r'), scalar, fc.option(fc.array(scalar, { maxLength: 6 }), { nil: undefined }))
-      : fc.tuple(fc.constant<'r'>('r'), scalar, fc.oneof(value, fc.constant(undefined)));
-  const writes = fc.tuple(
-    fc.constant<'w'>('w'),
-    scalar,
-    scalar,
-    model === 'versioned' ? value : fc.constant(undefined),
-  );
-  const history = fc.array(fc.array(fc.oneof(reads, writes) as fc.Arbitrary<Micro>, { maxLength: 6 }), {
-    maxLength: 40,
-  });
-  fc.assert(
-    fc.property(history, (transactions) => {
-      const builder = createTransactionsBuilder(model, ORDERING);
-      for (const [t, operations] of transactions.entries()) {
-        builder.begin(t % 3, t % 2, 2 * t, 2 * t + 1);
-        for (const [kind, key, value, replaced] of operations) {
-          if (kind === 'w') builder.write(key, value as LogScalar, replaced as LogScalar | null);
-          else if (Array.isArray(value)) builder.readList(key, value);
-          else builder.read(key, value as LogScalar);
+test.each(['register', 'versioned', 'append'] as const)(
+  'the %s model matches a naive implementation',
+  async (model) => {
+    const value = fc.option(scalar, { nil: null });
+    const reads =
+      model === 'append'
+        ? fc.tuple(fc.constant<'r'>('r'), scalar, fc.option(fc.array(scalar, { maxLength: 6 }), { nil: undefined }))
+        : fc.tuple(fc.constant<'r'>('r'), scalar, fc.oneof(value, fc.constant(undefined)));
+    const writes = fc.tuple(
+      fc.constant<'w'>('w'),
+      scalar,
+      scalar,
+      model === 'versioned' ? value : fc.constant(undefined),
+    );
+    const history = fc.array(fc.array(fc.oneof(reads, writes) as fc.Arbitrary<Micro>, { maxLength: 6 }), {
+      maxLength: 40,
+    });
+    await fc.assert(
+      fc.property(history, (transactions) => {
+        const builder = createTransactionsBuilder(model, ORDERING);
+        for (const [t, operations] of transactions.entries()) {
+          builder.begin(t % 3, t % 2, 2 * t, 2 * t + 1);
+          for (const [kind, key, value, replaced] of operations) {
+            if (kind === 'w') builder.write(key, value as LogScalar, replaced as LogScalar | null);
+            else if (Array.isArray(value)) builder.readList(key, value);
+            else builder.read(key, value as LogScalar);
+          }
+          builder.end();
         }
-        builder.end();
-      }
-      const log = builder.done();
-      const naive = createNaiveModel();
-      expect(transactions.map((_, t) => read(log, t))).toEqual(
-        transactions.map((operations) => operations.map((operation) => naive.number(operation, model))),
-      );
-      expect([log.keys, log.versions]).toEqual([naive.keys(), naive.versions()]);
-    }),
-    runOptions,
-  );
-});
+        const log = builder.done();
+        const naive = createNaiveModel();
+        expect(transactions.map((_, t) => read(log, t))).toEqual(
+          transactions.map((operations) => operations.map((operation) => naive.number(operation, model))),
+        );
+        expect([log.keys, log.versions]).toEqual([naive.keys(), naive.versions()]);
+      }),
+      runOptions,
+    );
+  },
+);
 
 test('keeps the IDs of 100,000 keys and values stable', () => {
   const builder = createTransactionsBuilder('register', ORDERING);

@@ -6,8 +6,7 @@
 
 /** A parsed subject on which a node publishes a message (`out`) or a local event (`ev`). `life` is the incarnation. */
 export type NodeSubject =
-  | { kind: 'out'; node: string; life: number; to: string }
-  | { kind: 'ev'; node: string; life: number };
+  { kind: 'out'; node: string; life: number; to: string } | { kind: 'ev'; node: string; life: number };
 
 /** Returns the subject on which an incarnation receives messages. */
 export function inSubject(run: string, node: string, incarnation: number): string {

@@ -22,7 +22,7 @@ export function endOfString(b: Uint8Array, at: number): number {
     if (c !== 0x5c) continue;
     const escaped = b[++p]!;
     if (escaped === 0x75) {
-      for (const end = p + 4; p < end; ) if (!isHex(b[++p]!)) return MALFORMED;
+      for (const end = p + 4; p < end;) if (!isHex(b[++p]!)) return MALFORMED;
     } else if (!SIMPLE_ESCAPES.has(escaped)) return MALFORMED;
   }
   return MALFORMED;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyLazyJsonFields, createLazyJson, lazyJsonFields, lazyJsonText } from '../../history/json/lazy-json.js';
 import { payloadSize } from '../node-api/envelope.js';
 import { scanPayload } from './payload.js';
@@ -32,9 +32,9 @@ const FIELDS_READ = {
   event: ['malformed', 'problem', 'kind', 'tx', 'clock'],
 } as const;
 
-test.each(['message', 'event'] as const)('scanFields agrees with scanPayload: %s', (shape) => {
+test.each(['message', 'event'] as const)('scanFields agrees with scanPayload: %s', async (shape) => {
   const seen = { fastPath: 0, fallback: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(body, (fields) => {
       const info = scanFields(createLazyJson({ ...fields }), shape);
       seen[info === undefined ? 'fallback' : 'fastPath']++;
@@ -48,8 +48,8 @@ test.each(['message', 'event'] as const)('scanFields agrees with scanPayload: %s
   expect(Math.min(seen.fastPath, seen.fallback)).toBeGreaterThan(200);
 });
 
-test('a lazy JSON value agrees with JSON.stringify in text, fields and approximate size', () => {
-  fc.assert(
+test('a lazy JSON value agrees with JSON.stringify in text, fields and approximate size', async () => {
+  await fc.assert(
     fc.property(body, (fields) => {
       const text = JSON.stringify(fields);
       const lazy = createLazyJson({ ...fields });

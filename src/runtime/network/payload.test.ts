@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from './payload.js';
 
 const read = (text: string, shape: 'message' | 'event' = 'message') => scanPayload(Buffer.from(text), shape);
@@ -79,13 +79,13 @@ describe('scanPayload', () => {
     expect(bodyOf('{"body":{"type":"a",\r\n"b":"\\n"}}')).toBe('{"type":"a",  "b":"\\n"}');
   });
 
-  test('agrees with JSON.parse on valid and corrupted input', () => {
+  test('agrees with JSON.parse on valid and corrupted input', async () => {
     const json = fc.record({ body: fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 3 })) });
     const damage = fc.record({
       at: fc.nat(),
       put: fc.constantFrom('', '"', '{', '}', '[', ']', ',', ':', '1', '\\', 't', '-'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(json, fc.option(damage), (value, hit) => {
         value.body.type = 'a';
         const whole = JSON.stringify(value);

@@ -4,9 +4,7 @@ export { DURATION_UNITS, parseDuration } from '../../support/parse-duration.js';
 
 /** A constant duration or a distribution of durations, in ns. `exponential` is the mean. */
 export type DurationDistribution =
-  | { constant: number }
-  | { uniform: readonly [low: number, high: number] }
-  | { exponential: number };
+  { constant: number } | { uniform: readonly [low: number, high: number] } | { exponential: number };
 
 /** JSON Schema of a DurationDistribution as written in a scenario. */
 export const DISTRIBUTION_SCHEMA = {

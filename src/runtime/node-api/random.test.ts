@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { integerIn, keyedRandom, pickWeighted } from './random.js';
 
 describe('keyedRandom', () => {
@@ -29,8 +29,8 @@ describe('keyedRandom', () => {
     expect(Math.max(...bins)).toBeLessThan(1200);
   });
 
-  test('integerIn includes both bounds, and pickWeighted never picks a zero weight', () => {
-    fc.assert(
+  test('integerIn includes both bounds, and pickWeighted never picks a zero weight', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (draw) => {
         expect(integerIn(draw, 3, 5)).toBe(3 + Math.floor(draw * 3));
         expect(pickWeighted(draw, { a: 0, b: 2, c: 0 })).toBe('b');

@@ -57,7 +57,7 @@ export async function runOutsideCommand(command: OutsideCommand, options: Comman
   function keep(chunk: Buffer): void {
     early.push(chunk);
     // The end of the output is what explains a failure.
-    for (earlyBytes += chunk.length; earlyBytes > MAX_LOG_BYTES; ) earlyBytes -= early.shift()!.length;
+    for (earlyBytes += chunk.length; earlyBytes > MAX_LOG_BYTES;) earlyBytes -= early.shift()!.length;
   }
   const drained = new Promise((resolve) => stdout.on('data', keep).on('error', resolve).on('close', resolve));
 

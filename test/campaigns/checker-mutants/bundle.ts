@@ -38,7 +38,7 @@ export async function bundleWithMutants(
     alias: { nanoid: './node_modules/nanoid/index.js' },
     platform: 'node',
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     plugins: [{ name: 'mutants', setup: (plugin) => plugin.onLoad({ filter: /\.ts$/ }, load) }],
   });

@@ -171,7 +171,7 @@ function isForbiddenStaleRead(
 /** Repeatedly removes the edges out of nodes that have no incoming edge. Any edges that remain contain a cycle. */
 function isCyclic<Node>(edges: readonly [Node, Node][]): boolean {
   let rest = edges.filter(([a, b]) => a !== b);
-  for (let before = -1; before !== rest.length; ) {
+  for (let before = -1; before !== rest.length;) {
     before = rest.length;
     const reached = new Set(rest.map(([, to]) => to));
     rest = rest.filter(([from]) => reached.has(from));

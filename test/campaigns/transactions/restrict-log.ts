@@ -66,7 +66,7 @@ export function restrictLog(
 /** For each transaction, whether it is `ok`, or a committed transaction observed one of its writes. */
 export function findCommitted(log: Transactions): boolean[] {
   const committed = Array.from(log.outcome, (status) => status === TX_OUTCOME.ok);
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     const observed = new Set(committed.flatMap((isCommitted, t) => (isCommitted ? versionsObservedIn(t, log) : [])));
     for (const [t, status] of log.outcome.entries()) {

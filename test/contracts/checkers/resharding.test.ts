@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createCheckerRequest, runCheckers } from '../../../checkers/core/run-checkers.js';
 import {
   RESHARDING_ACCOUNTS,
@@ -46,7 +46,7 @@ const VARIANTS: [string, ReshardingOptions][] = [
 const FIRST: ReshardingAction = { kind: 'transfer', from: 'd', to: 'a', amount: 2, getsReply: true };
 
 describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, options) => {
-  test('has no violations if it is correct, and passes if every transfer gets a reply', () => {
+  test('has no violations if it is correct, and passes if every transfer gets a reply', async () => {
     const forAllRuns = (getsReply: fc.Arbitrary<boolean>, check: (found: ReturnType<typeof checkActions>) => void) =>
       fc.assert(
         fc.property(actionsOf(transfer(getsReply, 15), 16), (actions) =>
@@ -54,8 +54,8 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
         ),
         { seed: 1, numRuns: 150 },
       );
-    forAllRuns(fc.boolean(), ({ summaries }) => expect(summaries).toEqual([]));
-    forAllRuns(fc.constant(true), ({ verdicts }) =>
+    await forAllRuns(fc.boolean(), ({ summaries }) => expect(summaries).toEqual([]));
+    await forAllRuns(fc.constant(true), ({ verdicts }) =>
       expect(verdicts.slice(0, 2)).toEqual(['pass', options.posts ? 'pass' : 'unknown']),
     );
   });
@@ -71,10 +71,10 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
       /credited transfer last \(amount 1, account a → b\) to account c|transfer last \(amount 1, account a → b\) was never credited\. Account c holds 1 more than expected/,
     ],
     ['stale copy', /the final read of n\d still lists account a, which g\d owns/],
-  ])('reports the bug "%s" with a specific message', (bug, pattern) => {
+  ])('reports the bug "%s" with a specific message', async (bug, pattern) => {
     // The other transfers use a different amount from the buggy one, and never empty an account.
     const two = transfer(fc.constant(true), 1).map((action) => ({ ...action, amount: 2 }));
-    fc.assert(
+    await fc.assert(
       fc.property(actionsOf(two, 9), (actions) => {
         expect(checkActions([FIRST, ...actions], { ...options, bug }).summaries.join('\n')).toMatch(pattern);
       }),

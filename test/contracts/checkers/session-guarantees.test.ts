@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Checker } from '../../../checkers/core/checker.js';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import { monotonicReads } from '../../../checkers/monotonic-reads/checker.js';
@@ -75,9 +75,9 @@ function tally() {
   };
 }
 
-test('with write sets, the checkers agree with the definitions of the four guarantees', () => {
+test('with write sets, the checkers agree with the definitions of the four guarantees', async () => {
   const { note, rare } = tally();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 9 }), (choices) => {
       const run = playWriteSets(choices);
       note({ ...expected(run), ...onlyElsewhere(run) });
@@ -88,9 +88,9 @@ test('with write sets, the checkers agree with the definitions of the four guara
   expect(rare()).toEqual([]);
 });
 
-test('with versions, the checkers agree with the definitions of the four guarantees', () => {
+test('with versions, the checkers agree with the definitions of the four guarantees', async () => {
   const { note, rare } = tally();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 9 }), (choices) => {
       const run = playVersions(choices);
       note({ ...expected(run), ...onlyElsewhere(run) });
@@ -101,12 +101,12 @@ test('with versions, the checkers agree with the definitions of the four guarant
   expect(rare()).toEqual([]);
 });
 
-test('with balances only, the checkers fail if no subset of writes keeps a guarantee, and are unsure if one may', () => {
+test('with balances only, the checkers fail if no subset of writes keeps a guarantee, and are unsure if one may', async () => {
   const { note, rare } = tally();
   const oneWriter = fc
     .array(choice, { maxLength: 9 })
     .map((all) => all.map((one, n) => ({ ...one, client: one.action < 5 && n % 8 !== 7 ? 0 : one.client })));
-  fc.assert(
+  await fc.assert(
     fc.property(oneWriter, (choices) => {
       const run = playBalances(choices);
       const { ryw, ...others } = expected(run);

@@ -9,7 +9,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { formatBaseline } from '../../../src/app/conform/baseline/baseline-file.js';
@@ -134,10 +134,10 @@ async function testLaw(one: Case): Promise<boolean> {
 /** Returns the number of cases to which the law applied. */
 async function assertLaw(files: readonly string[], numRuns: number, seed: number): Promise<number> {
   let applied = 0;
-  const property = fc.asyncProperty(caseOf(files), async (one) => {
+  const property = fc.property(caseOf(files), async (one) => {
     if (await testLaw(one)) applied++;
   });
-  await fc.assert(property, { seed, numRuns, unbiased: true, endOnFailure: true, includeErrorInReport: true });
+  await fc.assert(property, { seed, numRuns, endOnFailure: true, plugins: [fc.unbiased()] });
   return applied;
 }
 

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { globSync } from 'tinyglobby';
 import { toSatisfy } from '../../../src/api/jest.js';
 import { run } from '../../../src/api/run.js';
@@ -123,7 +123,7 @@ describe('secrets', () => {
 
   test.each(CASES)('never change the exit code of a search with %s and --known %s', async (stage, known, expected) => {
     const { touchstone } = openProject('crash-names', stage);
-    const [drawn] = fc.sample(fc.subarray(WORDS, { minLength: 1 }), { seed: 1, numRuns: 1 });
+    const [drawn] = await fc.sample(fc.subarray(WORDS, { minLength: 1 }), { seed: 1, numRuns: 1 });
     for (const values of [['postgres', 'redis'], drawn]) {
       resetSecrets();
       for (const value of values) addSecretVariables({ DB_PASSWORD: value });

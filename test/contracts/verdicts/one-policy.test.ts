@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { concludeObligations, RUN_COMPLETES } from '../../../checkers/core/obligations/conclude.js';
 import { decideRuns, mergeRuns } from '../../../checkers/core/obligations/many-runs.js';
 import { type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
@@ -77,7 +77,7 @@ function decideKept(runs: RunResult[]) {
 test.each<[string, Obligation['cause'][]]>([
   ['written', ['chance', 'timing']],
   ['generated', ['chance', 'timing', 'starvation']],
-])('the same %s runs get the same result in a search, a suite and a kept failure', (origin, causes) => {
+])('the same %s runs get the same result in a search, a suite and a kept failure', async (origin, causes) => {
   const seen = new Set<string>();
   const isGenerated = origin === 'generated';
   const property = fc.property(runsWith(causes), (runs) => {
@@ -86,6 +86,6 @@ test.each<[string, Obligation['cause'][]]>([
     const others = [decideSuite(runs, isGenerated), decideSuite(runs.toReversed(), isGenerated), decideKept(runs)];
     expect(others).toEqual([result, result, result]);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
   expect([...seen].sort()).toEqual(['as expected', 'not as expected', 'undecided']);
 });

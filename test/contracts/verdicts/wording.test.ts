@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
@@ -78,11 +78,13 @@ const VERDICTS: [Setup, string][] = [
   [['all stop', 1, 1500], 'unknown'],
 ];
 
-test.each(VERDICTS.map((row, seed) => [...row, seed] as const))('with any words, %j gives %s', (setup, verdict, seed) =>
-  fc.assert(
-    fc.asyncProperty(TEXTS, async (text) => expect((await run(setup, text)).verdict).toBe(verdict)),
-    { seed, numRuns: 10, examples: [[PHRASES.join(' ')]] },
-  ),
+test.each(VERDICTS.map((row, seed) => [...row, seed] as const))(
+  'with any words, %j gives %s',
+  async (setup, verdict, seed) =>
+    await fc.assert(
+      fc.property(TEXTS, async (text) => expect((await run(setup, text)).verdict).toBe(verdict)),
+      { seed, numRuns: 10, examples: [[PHRASES.join(' ')]] },
+    ),
 );
 
 test.each<[Setup, string, string]>([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventLine } from '../../../src/history/event.js';
 
 /** Tiny random runs, for comparing checkers with brute-force models. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../../src/history/io/hand-written.js';
 

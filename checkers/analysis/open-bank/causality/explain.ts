@@ -33,7 +33,7 @@ export function explainUnexplainedRead(
   }));
   const allowance = { steps: STEPS_TO_EXPLAIN };
   let omitted = findMovements(limitsOf(call), balanceOf, [] as typeof omissions, allowance);
-  for (let count = 0; omitted === 'none' && count < omissions.length; ) {
+  for (let count = 0; omitted === 'none' && count < omissions.length;) {
     count = Math.ceil(1.2 * count + 1);
     omitted = findMovements(limitsOf(call), balanceOf, omissions.slice(0, count), allowance);
   }

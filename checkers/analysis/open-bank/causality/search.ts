@@ -38,7 +38,7 @@ export function assignCuts(
   /** For each read on the current path: the cuts that were tried. */
   const tried: Set<string>[] = [];
   let stuckAt = 0;
-  for (let read = 0; read < reads.length; ) {
+  for (let read = 0; read < reads.length;) {
     if (read < 0) return { read: stuckAt };
     stuckAt = Math.max(stuckAt, read);
     const last: Cut | undefined = assigned[replicas[read].lastRead];

@@ -130,7 +130,7 @@ export function guessOrphanWriters(
     const fallbacks: CandidateWriter[][] = [[], [], [], []];
     let scanned = 0;
     let taken = 0;
-    for (let i = 0; i < slots.length; ) {
+    for (let i = 0; i < slots.length;) {
       for (; scanned < candidates.length && invoked[candidates[scanned]!.transaction]! < slots[i]!.seenAt; scanned++) {
         const t = candidates[scanned]!.transaction;
         const status = state.get(t)!;
@@ -177,7 +177,7 @@ export function guessOrphanWriters(
     spendSteps(budget, MAX_LOOKAHEAD * (slots.length + writers.length), 'assigning versions to indeterminate writes');
     const assignment: [number, OrphanSlot][] = [];
     let head = 0;
-    for (let i = 0, end = 0; i < slots.length; ) {
+    for (let i = 0, end = 0; i < slots.length;) {
       while (end <= i || slots[end - 1]!.version < 0) end++;
       let best = -1;
       for (let at = head; at < Math.min(head + MAX_LOOKAHEAD, writers.length); at++) {

@@ -18,7 +18,7 @@ export function minimizeUnorderable({ index, family, order }: OrderingProblem, b
   const kept = index.committed.slice();
   const transactions = () => [...bySession].filter((t) => kept[t] === 1).sort((a, b) => a - b);
   if (bySession.length > MAX_TRANSACTIONS || log.count > MAX_TRANSACTIONS * 10) return transactions();
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const t of transactions().reverse()) {
       if (isReadFrom(t)) continue;

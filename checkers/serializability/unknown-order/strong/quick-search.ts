@@ -20,7 +20,7 @@ export function quickSearchWithSaturation(problem: OrderingProblem, budget: Sear
   if (directAnomalies.length > 0) return undefined;
   return withSubBudget(budget, budget.steps * SATURATION_BUDGET_SHARE, (subBudget) => {
     try {
-      for (let before = -1; before < graph.edges; ) {
+      for (let before = -1; before < graph.edges;) {
         before = graph.edges;
         if (!saturateConstraints(problem, subBudget, 1)) return undefined;
         const { points } = quickSearch(problem, subBudget);

@@ -9,7 +9,7 @@ export interface RankSet {
 /** A hierarchical bitmap: each bit of a layer records whether one word of the layer below is nonzero. */
 export function createRankSet(bound: number): RankSet {
   const layers: Int32Array[] = [];
-  for (let words = bound; ; ) {
+  for (let words = bound; ;) {
     words = (words + 31) >>> 5;
     layers.push(new Int32Array(Math.max(1, words)));
     if (words <= 1) break;

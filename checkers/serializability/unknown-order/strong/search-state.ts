@@ -218,7 +218,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   }
 
   function undoMove(): void {
-    for (const before = moves.pop()!; trailEnd > before; ) unschedule();
+    for (const before = moves.pop()!; trailEnd > before;) unschedule();
   }
 
   function scheduleEager(): void {

@@ -55,7 +55,7 @@ export function searchPointOrder(
 
   /** Returns true if all points were scheduled. */
   function explore(): boolean {
-    for (let isNew = true; !state.isDone(); ) {
+    for (let isNew = true; !state.isDone();) {
       const isDeadEnd = isNew && frames.length > 0 && deadEnds.has();
       const rank = isDeadEnd ? -1 : isNew ? choose() : nextAllowed(frames.at(-1)!.rank + 1);
       if (rank >= 0) {

@@ -40,7 +40,7 @@ export function toOriginalIds({ log, transactions, first }: SubHistory, anomaly:
 
   function originalOperation(op: number): number {
     let t = 0;
-    for (let high = log.count; high - t > 1; ) {
+    for (let high = log.count; high - t > 1;) {
       const middle = (t + high) >>> 1;
       if (log.first[middle]! <= op) t = middle;
       else high = middle;

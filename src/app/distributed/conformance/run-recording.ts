@@ -22,8 +22,7 @@ export interface SimulationFailure {
 
 /** What a worker stores for one run. */
 export type RunRecording =
-  | (Omit<RecordedSimulation, 'checked'> & { passed?: PassedRun | undefined })
-  | { failure: SimulationFailure };
+  (Omit<RecordedSimulation, 'checked'> & { passed?: PassedRun | undefined }) | { failure: SimulationFailure };
 
 /** The format is one line of JSON, followed by the history, compressed together. */
 export function encodeRunRecording(recording: RunRecording): Uint8Array {

@@ -161,7 +161,7 @@ async function fetchTasks(
   const { cores, work, shouldLeave } = options;
   const load = (): number => ready.length + running.size;
   const capacity = (): number => cores + (buffer.lastTaskMs < PREFETCH_BELOW_MS ? Math.ceil(cores / 4) : 0);
-  for (let isQueueEmpty = false; ; ) {
+  for (let isQueueEmpty = false; ;) {
     // Results pile up among the held tasks while the server is unavailable.
     await until(() => load() < capacity() && held.tasks.size < 4 * cores);
     if (signal.aborted || shouldLeave(isQueueEmpty && load() === 0)) break;

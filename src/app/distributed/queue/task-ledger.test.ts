@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TaskReport } from './messages.js';
 import { createTaskLedger, MAX_OPEN_TASKS, type TaskLedger } from './task-ledger.js';
 
@@ -18,9 +18,9 @@ function settleAll(ledger: TaskLedger): number[] {
   return settled;
 }
 
-test('settles each task once and in order, whatever is reported and how often', () => {
+test('settles each task once and in order, whatever is reported and how often', async () => {
   const anyReport = fc.tuple(fc.nat(7), fc.constantFrom('done', 'failed', 'returned', 'exhausted'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyReport, { maxLength: 40 }), (noise) => {
       const ledger = queuedLedger(5);
       const reports = [...noise.map(([index, type]) => report(index, type)), ...[4, 3, 2, 1, 0].map((i) => report(i))];

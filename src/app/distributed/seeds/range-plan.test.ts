@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { countRanges, parseRangePlan, planRanges, rangeAt } from './range-plan.js';
 
-test('the ranges cover every seed after the first exactly once', () => {
-  fc.assert(
+test('the ranges cover every seed after the first exactly once', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 20_000 }), fc.nat(10_000), (firstSeed, seeds, events) => {
       const plan = parseRangePlan(planRanges({ firstSeed, seeds }, 'builtIn', events))!;
       const ranges = Array.from({ length: countRanges(plan) }, (_, index) => rangeAt(plan, index));

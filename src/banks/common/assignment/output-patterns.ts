@@ -93,7 +93,7 @@ function applyOutputPatterns(patterns: readonly OutputPattern[], { file, text }:
     const atoms = found.map(([atom]) => atom.toLowerCase());
     const pieces: string[] = [];
     let at = 0;
-    for (let before = -1; at > before && at < atoms.length; ) {
+    for (let before = -1; at > before && at < atoms.length;) {
       before = at;
       for (const pattern of patterns) {
         const match = matchPattern(pattern, atoms, at, budget);
@@ -132,7 +132,7 @@ function matchPattern(
 ): { fields: PatternFields; end: number } | undefined {
   const fields: [string, string][] = [];
   let star: { part: number; at: number; fields: number } | undefined;
-  for (let part = 0, at = start; budget.steps-- > 0; ) {
+  for (let part = 0, at = start; budget.steps-- > 0;) {
     if (part === parts.length && (hasRest || at === atoms.length)) return { fields, end: at };
     if (parts[part] === '{*}') {
       star = { part: ++part, at, fields: fields.length };

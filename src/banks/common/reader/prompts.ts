@@ -85,7 +85,7 @@ export function splitAtPrompts(lines: readonly string[], context: OutputContext)
     const parts: LinePart[] = [];
     let text = line;
     let role: LineRole = 'printed';
-    for (let before = ''; text !== before && parts.length < MAX_PROMPTS; ) {
+    for (let before = ''; text !== before && parts.length < MAX_PROMPTS;) {
       before = text;
       const [shell = ''] = SHELL_PROMPT.exec(text) ?? [];
       if (shell !== '' && !QUESTION.test(text) && parseTransferStatus(shell, shell) === 'unclear')

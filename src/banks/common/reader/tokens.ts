@@ -181,7 +181,7 @@ export function tokenizeOutputLine(line: string, context: OutputContext): Output
     )
     .trim();
   const tokens: OutputToken[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     if (PLAIN_MARK.test(text[at])) tokens.push({ kind: 'mark', text: text[at], value: Number.NaN });
     if (PLAIN_MARK.test(text[at]) || text[at] === ' ') {
       at++;

@@ -187,7 +187,7 @@ export const EXCLUSIVE_OUTAGES: readonly Ingredient[] = [
       const { draw, start, end, leaders, profile } = context;
       const faults: FaultEntry[] = [];
       // The outage must outlast a failover, even if the run's time scale is shorter.
-      for (let time = start + profile.scaleMs * draw.between(1, 2); time < end; ) {
+      for (let time = start + profile.scaleMs * draw.between(1, 2); time < end;) {
         const at = toDuration(time);
         const leader = draw.pick(leaders);
         const length = profile.scaleMs * draw.between(2.5, 5);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatFindingId } from '../../../../checkers/core/finding-id.js';
 import { nameCrash } from '../../../../checkers/protocol/crash-name.js';
 import { addSecretVariables, maskSecrets, resetSecrets } from '../../../support/redact.js';
@@ -18,7 +18,7 @@ test('a known crash explains a timeout in its run, but no stale read', () => {
   expect([Object.keys(tally.rules), tally.knownRuns]).toEqual([['linearizability/no-order'], 0]);
 });
 
-test('a kept failure excuses only what it shows, and only beside its own finding', () => {
+test('a kept failure excuses only what it shows, and only beside its own finding', async () => {
   const ids = [CRASH, 'consensus/agreement', 'exactly-once/lost', 'money-conservation/total'];
   const findings = fc.shuffledSubarray(ids, { minLength: 1 });
   const property = fc.property(findings, findings, (kept, found) => {
@@ -27,7 +27,7 @@ test('a kept failure excuses only what it shows, and only beside its own finding
     expect(Object.keys(rules)).toEqual(expect.arrayContaining(fresh));
     expect(knownRuns).toBe(Number(Object.keys(rules).length === 0));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('a new finding that follows only a known one is kept in a file of its own', () => {
@@ -66,7 +66,7 @@ test.each([
 
 afterEach(resetSecrets);
 
-test('secrets change neither the name of a crash nor whether it is known', () => {
+test('secrets change neither the name of a crash nor whether it is known', async () => {
   const words = fc.shuffledSubarray(['postgres', 'redis', 'pool', 'is closed', 'hunter2', 'Open-Sesame'], {
     minLength: 1,
   });
@@ -91,5 +91,5 @@ test('secrets change neither the name of a crash nor whether it is known', () =>
     const run = { ...createSeedTally(), runs: 1, rules: { [ids[1]]: { runs: 1, seeds: [1], summary: '' } } };
     expect(setAsideKnown(run, [digestFinding(ids[0])]).knownRuns).toBe(Number(ids[0] === ids[1]));
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readYaml, type YamlNode } from '../../scenario/yaml/tree.js';
 import { formatScenarioYaml } from './yaml-writer.js';
 
@@ -48,7 +48,7 @@ expect: {fail: [a/b, a/c]}
   expect(readBack(text)).toEqual(document);
 });
 
-test('any document round-trips through the YAML parser', () => {
+test('any document round-trips through the YAML parser', async () => {
   const word = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 8 }),
     fc.constantFrom(
@@ -80,7 +80,7 @@ test('any document round-trips through the YAML parser', () => {
       fc.dictionary(key, tie('value'), { maxKeys: 3 }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(key, value, { minKeys: 1, maxKeys: 4 }), (document) => {
       errors.length = 0;
       expect(readBack(formatScenarioYaml(document as Record<string, unknown>, ['x']))).toEqual(

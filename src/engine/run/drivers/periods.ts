@@ -17,7 +17,7 @@ export function sampleThinkTime(
   random: () => number,
 ): number {
   const changes = (workload.periods ?? []).flatMap(({ from, to }) => [from, to]);
-  for (let start = now; ; ) {
+  for (let start = now; ;) {
     const period = periodAt(workload, start);
     const isSilent = clientIndex >= (period?.senders ?? Infinity);
     const end = isSilent ? Infinity : start + sampleDuration((period ?? workload).think, random);

@@ -66,10 +66,10 @@ export async function openLiveRun(base: Scenario, options: LiveRunOptions): Prom
   const system = base.definition;
   const notes = createEventNotes();
   /** Resolves when the driver is idle again, or with no outcome when the run ends. */
-  let turn = createDeferred<StepOutcome | undefined>();
+  let turn = Promise.withResolvers<StepOutcome | undefined>();
   /** Present while the driver is idle. */
-  let idle: Deferred<void> | undefined;
-  const ended = createDeferred<string | undefined>();
+  let idle: PromiseWithResolvers<void> | undefined;
+  const ended = Promise.withResolvers<string | undefined>();
   let hasEnded = false;
   let isSealed = false;
   let endReason: string | undefined;
@@ -79,7 +79,7 @@ export async function openLiveRun(base: Scenario, options: LiveRunOptions): Prom
 
   const driver = createLiveDriver(base, host, {
     onIdle(outcome) {
-      if (!hasEnded) idle = createDeferred();
+      if (!hasEnded) idle = Promise.withResolvers<void>();
       turn.resolve(outcome);
     },
     onCancel: () => end(started?.runner.broken() ?? started?.runner.silent()),
@@ -139,7 +139,7 @@ export async function openLiveRun(base: Scenario, options: LiveRunOptions): Prom
 
   async function execute(step: StepDocument): Promise<LiveStepResult> {
     if (hasEnded) throw new RunEndedError(endReason);
-    turn = createDeferred();
+    turn = Promise.withResolvers<void>();
     notes.onStep();
     driver.execute(step);
     leaveIdle();
@@ -239,15 +239,4 @@ function createEventNotes() {
         .filter((step) => 'fault' in step)
         .flatMap(({ as }, i) => (as === undefined || endedFaults.has(listed + i + 1) ? [] : [String(as)])),
   };
-}
-
-interface Deferred<Value> {
-  promise: Promise<Value>;
-  resolve(value: Value): void;
-}
-
-function createDeferred<Value>(): Deferred<Value> {
-  let resolve!: (value: Value) => void;
-  const promise = new Promise<Value>((given) => (resolve = given));
-  return { promise, resolve };
 }

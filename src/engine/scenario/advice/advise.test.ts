@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FAULTS } from '../../../runtime/faults/registry.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -136,7 +136,7 @@ test.each([...BANKS, 'lin-kv', 'txn-list-append'])('every line that an error can
   expect(invalid).toEqual([]);
 });
 
-test('any mix of guessed words either parses or fails with a source position', () => {
+test('any mix of guessed words either parses or fails with a source position', async () => {
   const word = fc.constantFrom(
     ...'system nodes config accounts workload steps faults checks expect finally actions assert total'.split(' '),
     ...'together concurrent do op type at node read transfer kill crash heal latency n1 5ms constructor'.split(' '),
@@ -150,7 +150,7 @@ test('any mix of guessed words either parses or fails with a source position', (
     ),
   }));
   const sections = fc.dictionary(word, value, { maxKeys: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('bank', 'paxos-bank', 'x'), fc.array(value), sections, (system, steps, rest) => {
       const problems = problemsOf(JSON.stringify({ system, steps, ...rest }));
       expect(problems.slice(0, 1).filter(({ line }) => line !== 1)).toEqual([]);

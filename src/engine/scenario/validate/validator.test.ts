@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createAjv } from '../../../support/schema-fast-path.js';
 import type { FieldError, FieldPath } from './field-error.js';
 import { createSchemaValidator } from './validator.js';
@@ -89,13 +89,13 @@ test.each<object>([
   { propertyNames: { maxLength: 1 }, not: { required: ['a'] }, 'x-note': 'ignored' },
   { oneOf: [{ type: 'number' }, { minimum: 2 }], allOf: [{ anyOf: [{ maximum: 2 }, { multipleOf: 3 }] }] },
   JSON.parse('{"if": {"type": "array"}, "then": {"minItems": 2}, "else": {"pattern": "^a"}}'),
-])('accepts the same values as Ajv for %j', (schema) => {
+])('accepts the same values as Ajv for %j', async (schema) => {
   const isValid = createAjv({ strict: false }).compile(schema);
   const scalar = fc.constantFrom(null, true, 0, 1, 2, 2.5, 3, Infinity, 'a', 'bb', [1], {});
   const list = fc.array(scalar, { maxLength: 3 });
   const map = fc.dictionary(fc.constantFrom('a', 'b', 'ab'), scalar, { noNullPrototype: true });
   const validator = createSchemaValidator(schema as Record<string, unknown>);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(scalar, list, map), (value) => {
       expect(validator.find(value, () => undefined).length === 0).toBe(isValid(value));
     }),

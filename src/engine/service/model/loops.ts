@@ -22,7 +22,7 @@ export function findMiddleIterations(exchanges: readonly TrafficExchange[]): Set
     const shapes = sent.map(({ to, label, request }, i) =>
       label === undefined ? `${i}` : `${to} ${label} ${withoutCounters(request)}`,
     );
-    for (let at = 0; at < sent.length; ) {
+    for (let at = 0; at < sent.length;) {
       const { length, iterations } = findLoopAt(shapes, at);
       for (const one of sent.slice(at + FIRST_ITERATIONS * length, at + (iterations - 1) * length)) middle.add(one);
       at += iterations * length;

@@ -126,7 +126,7 @@ async function searchWorkingStates(inputs: ScriptInputs, trace: Tracer): Promise
   const search: UpdateSearch = { best: await traceUpdatesAlone(inputs, trace), needed: new Map() };
   const { best, needed } = search;
   // Once `pay` works after `book`, `refund` may work after both.
-  for (let hasImproved = true; hasImproved; ) {
+  for (let hasImproved = true; hasImproved;) {
     hasImproved = false;
     for (const name of best.keys())
       for (const candidate of listCandidates(inputs, name, search)) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { parsePostgresql } from '../../../history/traffic/postgresql/dialect.js';
 import { matchesExchange } from '../../../history/traffic/protocols.js';
@@ -264,7 +264,7 @@ describe('generated services', () => {
     });
   }
 
-  test('have their true total, and each step gets a fault or is listed', () => {
+  test('have their true total, and each step gets a fault or is listed', async () => {
     const check = fc.property(service, ({ blocks, timers, limit }) => {
       const program = blocks
         .flatMap(({ body, turns, pauseMs }) =>
@@ -294,6 +294,6 @@ describe('generated services', () => {
       if (limit === undefined) expect([tried[0], tried.at(-1)]).toEqual([true, true]);
       else expect(chosen).toHaveLength(Math.min(limit, total));
     });
-    fc.assert(check, { seed: 1, numRuns: 1000 });
+    await fc.assert(check, { seed: 1, numRuns: 1000 });
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createTokenTable, formatToken } from '../../transactions/tokens.js';
 import { createEdnLexer } from './lexer.js';
 import { readEdnValue } from './values.js';
@@ -166,8 +166,8 @@ const valuePair = fc.letrec<{ any: Pair }>((tie) => {
   };
 });
 
-test('two notations of a value get the same token, and the formatted token parses back to it', () => {
-  fc.assert(
+test('two notations of a value get the same token, and the formatted token parses back to it', async () => {
+  await fc.assert(
     fc.property(valuePair.any!, ([one, other]) => {
       const { values, tokens } = tokensOf([one, other]);
       expect(values[1]).toBe(values[0]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatImportedTransactions } from '../../../../test/support/history/format-transactions.js';
 import { minimalHeader } from '../../io/hand-written.js';
 import { parseHistory } from '../../io/read.js';
@@ -84,8 +84,8 @@ function asTouchstone(events: readonly Event[]): string {
 test.each([
   ['lists', true],
   ['registers', false],
-])('imports %s identically from EDN, JSON and the Touchstone format', (_, isAppend) => {
-  fc.assert(
+])('imports %s identically from EDN, JSON and the Touchstone format', async (_, isAppend) => {
+  await fc.assert(
     fc.property(steps, (plan) => {
       const events = eventsOf(plan, isAppend);
       // Without an acknowledged write, the Touchstone format cannot distinguish values from versions.

@@ -34,7 +34,7 @@ export function findCheckpointBlock(bytes: Buffer, from: number, to: number): Ch
 
 /** Returns the offset after the last complete checkpoint line in [from, to), or `from` if there is none. */
 export function endOfBlocks(bytes: Buffer, from: number, to: number): number {
-  for (let before = to; ; ) {
+  for (let before = to; ;) {
     before = bytes.lastIndexOf(NEWLINE_THEN_CHECKPOINT, before);
     if (before < from) break;
     const block = completeCheckpointAt(bytes, before + 1, to);

@@ -29,7 +29,7 @@ function moveBytes(bytes: Buffer, target: number, from: number, to: number): num
 
 function removeCarriageReturns(bytes: Buffer, target: number, from: number, to: number): number {
   let end = target;
-  for (let p = from; p < to; ) {
+  for (let p = from; p < to;) {
     const found = bytes.indexOf(13, p);
     const next = found < 0 || found > to ? to : found;
     end = moveBytes(bytes, end, p, next);

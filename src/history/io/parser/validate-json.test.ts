@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { validateJsonValue } from './validate-json.js';
 
 function isAcceptedByJsonParse(text: string): boolean {
@@ -21,13 +21,13 @@ function isValid(text: string): boolean {
 
 const CHARACTERS = [...'{}[]",:\\0123456789.eE+- abtnu'];
 
-test('agrees with JSON.parse on objects with one changed character', () => {
+test('agrees with JSON.parse on objects with one changed character', async () => {
   const member = fc.tuple(
     fc.constantFrom('"a"', '"n10"', '"é"', '"a\\"b"', '""'),
     fc.constantFrom('0', '7', '12', '123456', '-3', '1.5', '"x"', '[1]', '{"b":2,"c":3}', 'true'),
   );
   let rejected = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(member),
       fc.nat(),

@@ -81,5 +81,5 @@ function createFile(path: string): number {
 }
 
 function writeAll(fd: number, chunk: Uint8Array): void {
-  for (let written = 0; written < chunk.length; ) written += writeSync(fd, chunk, written, chunk.length - written);
+  for (let written = 0; written < chunk.length;) written += writeSync(fd, chunk, written, chunk.length - written);
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../../test/support/golden.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
@@ -49,11 +49,11 @@ test.each([`UPDATE "t" SET "password" = 'hunter2'`, 'UPDATE t SET password = TRI
   },
 );
 
-test('gives the same valid exchanges however a damaged stream is cut', () => {
+test('gives the same valid exchanges however a damaged stream is cut', async () => {
   const edits = fc.array(fc.tuple(fc.nat(), fc.nat(), fc.constantFrom(...'\0\x01\x17\xfb\xfc\xfe\xff')), {
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...FILES.flatMap(readRecording)), edits, fc.nat(30), (original, changes, size) => {
       const segments = [...original];
       for (const [segment, at, byte] of changes) {

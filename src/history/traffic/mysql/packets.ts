@@ -28,7 +28,7 @@ export function* readMysqlPacket(stream: ByteStream): Parsing<MysqlPacket> {
   const head = yield* stream.take(4);
   const size = head.readUIntLE(0, 3);
   const payload = yield* stream.take(size);
-  for (let next = size; next === MAX_PACKET_BYTES; ) {
+  for (let next = size; next === MAX_PACKET_BYTES;) {
     next = (yield* stream.take(4)).readUIntLE(0, 3);
     yield* stream.take(next);
   }

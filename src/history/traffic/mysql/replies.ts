@@ -130,7 +130,7 @@ export function createMysqlReplyParser(
     const results: Result[] = [];
     let isOpen = session.isInTransaction;
     try {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         const { status, ...result } = yield* readResult(call, verbs[0]);
         if (results.length < MAX_RESULTS) results.push(result);
         if (status === undefined) break;

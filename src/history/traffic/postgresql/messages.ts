@@ -42,7 +42,7 @@ export function* readMessageFields(stream: ByteStream): Parsing<MessageFields> {
     },
     list(readItem) {
       const items = [];
-      for (const count = int(2) & 0xffff; items.length < count && at < bytes.length; )
+      for (const count = int(2) & 0xffff; items.length < count && at < bytes.length;)
         items.push(readItem(items.length));
       return items;
     },

@@ -44,7 +44,7 @@ export function createFileDisk(folder: string, runCallback: (action: () => void)
       return readFileSync(path);
     },
     append(bytes) {
-      for (let written = 0; written < bytes.length; ) written += writeSync(open(), bytes, written);
+      for (let written = 0; written < bytes.length;) written += writeSync(open(), bytes, written);
     },
     truncate: (length) => ftruncateSync(open(), length),
     replace(bytes) {

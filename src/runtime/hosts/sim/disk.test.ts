@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DiskFaults } from '../../node-api/machine-faults.js';
 import { createSimulatedDisk } from './disk.js';
 import { createDiskContents } from './disk-contents.js';
@@ -176,13 +176,13 @@ test('an incarnation that has ended cannot write and gets no sync callback', () 
   expect({ notified, text: text(next.contents()), events }).toEqual({ notified: false, text: '', events: [] });
 });
 
-test('rolling back writes gives the same contents as never making them', () => {
+test('rolling back writes gives the same contents as never making them', async () => {
   const write = fc.oneof(
     fc.record({ append: fc.uint8Array({ minLength: 1, maxLength: 5 }) }),
     fc.record({ truncate: fc.nat(12) }),
     fc.record({ replace: fc.uint8Array({ maxLength: 5 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 12 }), fc.nat(12), (writes, keep) => {
       const apply = (some: typeof writes) => {
         const contents = createDiskContents();

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createEventQueue } from './event-queue.js';
 
-test('runs actions in time order, then scheduling order, including those scheduled by other actions', () => {
+test('runs actions in time order, then scheduling order, including those scheduled by other actions', async () => {
   const plan = fc.array(fc.record({ time: fc.nat(20), cancel: fc.boolean(), later: fc.option(fc.nat(20)) }), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(plan, (items) => {
       const queue = createEventQueue();
       const done: [time: number, number: number][] = [];

@@ -61,7 +61,7 @@ export function createStdoutReader(node: string, onLine: (line: OutputLine) => v
 
   return {
     read(chunk) {
-      for (let start = 0; start < chunk.length && !hasStopped; ) {
+      for (let start = 0; start < chunk.length && !hasStopped;) {
         const lineFeed = chunk.indexOf(LINE_FEED, start);
         const end = lineFeed < 0 ? chunk.length : lineFeed;
         readPart(chunk.subarray(start, end), lineFeed >= 0);

@@ -120,7 +120,7 @@ test("a member's process repeats the marks and rewinds of the calls file", async
     for (const call of [{ hook: 'mark-state' }, { hook: 'mark-state' }, rewind(1), rewind(1), rewind(0)]) {
       appendFileSync(callsFile, `${JSON.stringify(call)}\n`);
       child.stdin.write(`${JSON.stringify({ src: 'c1', dest: 'n1', body: { type: 'count' } })}\n`);
-      counts.push(JSON.parse((await lines.next()).value).body.count);
+      counts.push(JSON.parse((await lines.next()).value!).body.count);
     }
     expect(counts).toEqual([1, 2, 2, 2, 1]);
   } finally {

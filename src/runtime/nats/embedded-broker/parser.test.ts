@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createNatsParser, type NatsCommandHandlers, type NatsParser } from './parser.js';
 
 const LIMITS = { maxControlLine: 64, maxPayload: 100 };
@@ -56,11 +56,11 @@ test('parses every command', () => {
   expect(parseText(ALL_COMMANDS)).toEqual(ALL_CALLS);
 });
 
-test('parses the same commands wherever the input is split', () => {
+test('parses the same commands wherever the input is split', async () => {
   const bytes = Buffer.from(ALL_COMMANDS, 'latin1');
   expect(parse(Array.from(bytes, (byte) => Buffer.of(byte)))).toEqual(ALL_CALLS);
   const offsets = fc.array(fc.nat(bytes.length), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(offsets, (cuts) => {
       expect(parse(split(bytes, cuts))).toEqual(ALL_CALLS);
     }),
@@ -68,10 +68,10 @@ test('parses the same commands wherever the input is split', () => {
   );
 });
 
-test('parses arbitrary input the same way wherever it is split, and stops at the first error', () => {
+test('parses arbitrary input the same way wherever it is split, and stops at the first error', async () => {
   const line = fc.constantFrom('PUB a 2\r\nhi\r\n', 'PUB a 2\r\nhix', 'SUB a 1\r\n', 'PING\r\n', 'PUB a 101\r\n', 'X');
   const noise = fc.oneof(line, fc.string({ maxLength: 6 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(noise, { maxLength: 8 }), fc.array(fc.nat(60), { maxLength: 6 }), (lines, cuts) => {
       const bytes = Buffer.from(lines.join(''), 'latin1');
       const whole = parse([bytes]);

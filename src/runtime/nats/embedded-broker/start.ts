@@ -56,7 +56,7 @@ export function startEmbeddedBroker(options: Partial<EmbeddedBrokerOptions> = {}
       handleExit(problem);
       reject(new Error(exitMessage));
     };
-    worker.on('error', (error) => end(error.message));
+    worker.on('error', (error: Error) => end(error.message));
     worker.on('exit', () => end('its worker thread exited'));
     worker.on('message', (message: BrokerWorkerMessage) => {
       if ('clientError' in message) for (const listener of errorListeners) listener(message.clientError);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createSubjectTable, isLiteralSubject, isValidPattern, patternCovers } from './subject-table.js';
 
 const RUNS = { seed: 1, numRuns: 300 };
@@ -17,9 +17,9 @@ function matches(pattern: string, subject: string): boolean {
   return new RegExp(`^${source}$`).test(subject);
 }
 
-test('finds exactly the matching patterns after any sequence of additions and removals', () => {
+test('finds exactly the matching patterns after any sequence of additions and removals', async () => {
   const steps = fc.array(fc.tuple(fc.boolean(), patterns), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, subjects, (changes, subject) => {
       const table = createSubjectTable<string>();
       const present = new Set<string>();
@@ -54,8 +54,8 @@ test('matches nothing for a subject with an empty word', () => {
   expect(['', '.', 'a.', '.a', 'a..b'].map((subject) => table.match(subject))).toEqual([[], [], [], [], []]);
 });
 
-test('a pattern covers another only if it matches all subjects of the other', () => {
-  fc.assert(
+test('a pattern covers another only if it matches all subjects of the other', async () => {
+  await fc.assert(
     fc.property(patterns, patterns, subjects, (wide, narrow, subject) => {
       if (patternCovers(wide, narrow) && matches(narrow, subject)) expect(matches(wide, subject)).toBe(true);
     }),

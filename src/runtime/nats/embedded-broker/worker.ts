@@ -10,10 +10,7 @@ export type BrokerWorkerRequest = {
   command: { add: BrokerUser } | { remove: string } | { disconnectAllExcept: string[] } | 'stop';
 };
 export type BrokerWorkerMessage =
-  | { listening: number }
-  | { listenError: string }
-  | { done: number }
-  | { clientError: BrokerClientError };
+  { listening: number } | { listenError: string } | { done: number } | { clientError: BrokerClientError };
 
 function postToMain(message: BrokerWorkerMessage): void {
   parentPort!.postMessage(message);

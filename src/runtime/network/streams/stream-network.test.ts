@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addresses, from, setUp, setUpConnected, to } from '../../../../test/support/run/two-machines.js';
 import { revisionOf } from '../../../history/revisions.js';
 import { combineDecisions } from '../message-outcome.js';
@@ -15,9 +15,9 @@ test('a reset reaches both ends, loses the data in flight, and spares other peer
   expect([take('a'), take('b', 0)]).toEqual([['reset'], ['reset']]);
 });
 
-test('a stream is ordered and lossless under any partitions, delays, losses and splits', () => {
+test('a stream is ordered and lossless under any partitions, delays, losses and splits', async () => {
   const steps = fc.array(fc.record({ text: fc.string({ minLength: 1 }), isCut: fc.boolean(), ms: fc.nat(300) }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), steps, (seed, steps) => {
       const { network, write, wait, take } = setUpConnected({
         seed,

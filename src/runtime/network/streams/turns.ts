@@ -55,7 +55,7 @@ export function createTurnReader(): TurnReader {
     arrive(isClient, size) {
       const queue = inFlight[Number(isClient)]!;
       let hasContent = false;
-      for (let left = size; left > 0; ) {
+      for (let left = size; left > 0;) {
         const first = queue[0]!;
         const taken = Math.min(left, first.size);
         hasContent ||= first.hasContent;
@@ -82,7 +82,7 @@ function createFrameScanner(
   let rest = { size: prefaceSize, hasContent: false };
   return (bytes) => {
     let hasContent = false;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (rest.size === 0) {
         header[filled++] = bytes[at++]!;
         if (filled < headerSize) continue;

@@ -21,7 +21,7 @@ export const createReadAtomicDatabase: DatabaseFactory = (config) => {
     const chosen: Positions = new Map();
     for (const { chain } of reads)
       if (!chosen.has(chain)) chosen.set(chain, pickStale(chain, sessionWrites.get(chain) ?? -1));
-    for (let changed = true; changed; ) {
+    for (let changed = true; changed;) {
       changed = false;
       for (const [chain, position] of chosen) {
         for (const [other, written] of position < 0 ? [] : writesOfWriter(chain, position)) {

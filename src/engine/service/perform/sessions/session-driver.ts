@@ -1,4 +1,3 @@
-import { createDeferred, type Deferred } from '../../../../support/deferred.js';
 import type { RunControl } from '../../../run/run-options.js';
 import type { GivenLimits } from '../trial/cross-trial-state.js';
 import { startTask, type TrialTask } from '../trial/task.js';
@@ -16,11 +15,11 @@ export type SessionTask<Result> = (shared: SharedMembers) => TrialTask<Result>;
  * The run gets `runDriver` and `whilePaused`. The other functions are for session.ts, which calls `scheduleTask` and then `resume`.
  */
 export function createSessionDriver(givenLimits: GivenLimits) {
-  const ready = createDeferred();
+  const ready = Promise.withResolvers<void>();
   /** Set once the members have started. */
   let running: { ports: TrialPorts; shared: SharedMembers; finish(): void } | undefined;
   /** Set while the run is paused. Resolving it resumes the run. */
-  let pause: Deferred | undefined;
+  let pause: PromiseWithResolvers<void> | undefined;
 
   const runDriver: RunControl['driver'] = {
     stepRows: [],
@@ -28,7 +27,7 @@ export function createSessionDriver(givenLimits: GivenLimits) {
     // The run calls this once the members have started, instead of sending its own requests. Calling `finish` ends the run.
     takeOver(ports, finish) {
       running = { ports, shared: shareMembers(ports, givenLimits), finish };
-      pause = createDeferred();
+      pause = Promise.withResolvers<void>();
       ready.resolve();
     },
     stage: () => running?.shared.describeStage(),
@@ -40,7 +39,7 @@ export function createSessionDriver(givenLimits: GivenLimits) {
   }
 
   /** The task begins when the run is resumed. `done` gets its result or its error. */
-  function scheduleTask<Result>(task: SessionTask<Result>, done: Deferred<Result>): void {
+  function scheduleTask<Result>(task: SessionTask<Result>, done: PromiseWithResolvers<Result>): void {
     const { ports, shared } = running!;
     function* runAndPause(): TrialTask {
       try {
@@ -48,7 +47,7 @@ export function createSessionDriver(givenLimits: GivenLimits) {
       } catch (error) {
         done.reject(error);
       }
-      pause = createDeferred();
+      pause = Promise.withResolvers<void>();
     }
     scheduleNow(() => startTask(ports, runAndPause()));
   }

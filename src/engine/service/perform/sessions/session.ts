@@ -1,6 +1,5 @@
 import { createLogCursor } from '../../../../runtime/hosts/process/bounded-log.js';
 import type { NodeOutput } from '../../../../runtime/hosts/sim/simulator.js';
-import { createDeferred } from '../../../../support/deferred.js';
 import { createRunHeader } from '../../../run/header.js';
 import type { ScenarioRunOptions } from '../../../run/run-options.js';
 import type { Scenario } from '../../../scenario/scenario.js';
@@ -67,7 +66,7 @@ export function openSession(
     taskOptions = options;
     if (options.signal?.aborted) interrupt();
     options.signal?.addEventListener('abort', interrupt);
-    const done = createDeferred<Result>();
+    const done = Promise.withResolvers<Result>();
     try {
       await Promise.race([driver.ready, run.ended]);
       if (isOpen() && !stop.signal.aborted) driver.scheduleTask(task, done);

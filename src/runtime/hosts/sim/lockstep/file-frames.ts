@@ -72,7 +72,7 @@ export function createFileFrames(
   return {
     applyStep(frames, applyOther) {
       step = frames;
-      for (next = 0; next < step.length; ) {
+      for (next = 0; next < step.length;) {
         const frame = step[next++]!;
         if (!apply(frame)) applyOther(frame);
       }

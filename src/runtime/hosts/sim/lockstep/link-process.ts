@@ -118,7 +118,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
 
   function write(bytes: Buffer): void {
     try {
-      for (let at = 0; at < bytes.length; ) at += writeSync(toLink.writer, bytes, at);
+      for (let at = 0; at < bytes.length;) at += writeSync(toLink.writer, bytes, at);
     } catch (error) {
       // The process has exited. The next read reports that.
       if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;

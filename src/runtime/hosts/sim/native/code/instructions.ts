@@ -42,7 +42,7 @@ export function findInstructions(code: Buffer, address: number, locks: LockTarge
   const found: FoundInstruction[] = [];
   try {
     // Assembly code may keep a table after its last instruction, so decoding ends where no branch leads further.
-    for (let at = 0, reach = 0; at <= reach && at < code.length; ) {
+    for (let at = 0, reach = 0; at <= reach && at < code.length;) {
       decoder.decodeOut(instruction);
       if (instruction.isInvalid) return [];
       const { length, flowControl: flow } = instruction;
