@@ -139,7 +139,7 @@ export async function openLiveRun(base: Scenario, options: LiveRunOptions): Prom
 
   async function execute(step: StepDocument): Promise<LiveStepResult> {
     if (hasEnded) throw new RunEndedError(endReason);
-    turn = Promise.withResolvers<void>();
+    turn = Promise.withResolvers();
     notes.onStep();
     driver.execute(step);
     leaveIdle();
