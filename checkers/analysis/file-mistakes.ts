@@ -92,7 +92,8 @@ function findReversedTransfer({ history, check }: FailedCheck): string | undefin
     );
     if (bodies.length < MIN_REVERSED_TRANSFERS) continue;
     const { violations, unjudged = [] } = check(reinterpret(history, [{ bodies, failures: [] }]));
-    if (violations.length > 0 || unjudged.some(({ reason }) => reason === 'budget')) continue;
+    // A wrong direction also leaves most rules undecided, which is no evidence for it.
+    if (violations.length > 0 || unjudged.length > 0) continue;
     return `${spec.definedAt![`operations.${name}`]}: if "${name}" moves money from "${to}" to "${from}", the history has no violation. In that case, exchange "from" and "to" in operations.${name}.rename. Otherwise the nodes move it the wrong way`;
   }
   return undefined;
