@@ -81,7 +81,15 @@ describe('a check that was not exercised', () => {
       expect([code, (await runCli(['check', history, '--checker', 'causal-order'])).code]).toEqual([3, 3]);
     }));
 
-  const listing = (check: unknown) => withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check] });
+  // No client reads after its own write.
+  const writerAndReader = [
+    { client: 'c1', do: { put: { value: 1 } } },
+    { client: 'c2', do: { get: {} } },
+  ];
+  const listing = (check: unknown): Project => ({
+    ...withSystem(REGISTER, { checks: [...REGISTER.system!.checks!, check] }),
+    scenario: { nodes: { count: 1 }, steps: writerAndReader },
+  });
   // In real time, no generated search follows the scenarios.
   test.each<[string, Project, number]>([
     ['is left out', withScenario(listing('read-your-writes'), { checks: REGISTER.system!.checks! }), 3],
