@@ -55,7 +55,7 @@ static void handle_calls(int listener, const char *folder) {
   // A server may sync while it handles the signal that stops the member.
   sigset_t all;
   sigfillset(&all);
-  sigprocmask(SIG_BLOCK, &all, NULL);
+  sigprocmask(SIG_BLOCK, &all, nullptr);
   int disk = open(folder, O_DIRECTORY);
   for (;;) {
     struct seccomp_notif call = {0};

@@ -31,7 +31,7 @@ enum { PAGE_BYTES = 4096, SECTOR_BYTES = 512 };
 struct undo {
   off_t offset;
   struct undo *earlier;
-  char *bytes;  // NULL if it lay beyond the end of the file.
+  char *bytes;  // nullptr if it lay beyond the end of the file.
 };
 
 // A file with unsynced writes.
@@ -266,7 +266,7 @@ static void *on_init(struct fuse_conn_info *connection, struct fuse_config *conf
   // A discard changes sizes behind the kernel's back.
   config->attr_timeout = config->entry_timeout = 0;
   config->nullpath_ok = config->use_ino = 1;
-  return NULL;
+  return nullptr;
 }
 
 static const struct fuse_operations OPERATIONS = {
@@ -320,10 +320,10 @@ int main(int argc, char **argv) {
   files.rlim_cur = files.rlim_max;
   setrlimit(RLIMIT_NOFILE, &files);
   umask(0);
-  srandom(time(NULL) ^ getpid());
+  srandom(time(nullptr) ^ getpid());
 
   struct fuse_args arguments = FUSE_ARGS_INIT(1, argv);
-  struct fuse *fuse = fuse_new(&arguments, &OPERATIONS, sizeof OPERATIONS, NULL);
+  struct fuse *fuse = fuse_new(&arguments, &OPERATIONS, sizeof OPERATIONS, nullptr);
   if (!fuse || fuse_mount(fuse, argv[1]) != 0) fail("mount");
   confirm();
 

@@ -27,8 +27,8 @@ typedef enum { FINDS, LISTS, READS_ATTRIBUTES, EXECUTES } FileUse;
 // table.c
 enum { CALL_COUNT = 512, MAX_CONDITIONS = 3 };
 typedef struct {
-  const char *name;                   // NULL if the call is unsupported.
-  Handler *handler;                   // NULL if the kernel runs it without a stop.
+  const char *name;                   // nullptr if the call is unsupported.
+  Handler *handler;                   // nullptr if the kernel runs it without a stop.
   Condition only_if[MAX_CONDITIONS];  // If there are any, the handler is needed only when one holds.
   // A letter for each argument, up to the last that names a file: `p` for a path, `d` for a descriptor and `-` for any other.
   // The path in `dp` is relative to the descriptor. A descriptor alone counts only if the call reveals more than opening it did.
@@ -62,7 +62,7 @@ Syscall with_argument(const Thread *thread, int index, long value);
 Handler run_call, ignore_call, deny_call, deny_and_report;
 
 // variants.c
-_Noreturn void refuse_variant(const Thread *thread, long argument);
+[[noreturn]] void refuse_variant(const Thread *thread, long argument);
 
 // waiting.c
 // These set the deadline of a call when it is first served. A negative timeout means none.
@@ -96,7 +96,7 @@ Handler use_futex;
 void recheck_shared_futexes(void);
 
 // signals.c
-#define SIGNAL_BIT(signal) (1UL << ((signal)-1))
+#define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
 uint64_t swap_signal_mask(const Thread *thread, uint64_t mask);
 // Whether a signal ends the thread's wait. `mask` is as in Wait.
 bool is_signaled(Thread *thread, long mask);

@@ -59,7 +59,7 @@ void stop_at_call(Thread *thread, int number) {
       BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
   };
   struct sock_fprog program = {COUNT_OF(code), (struct sock_filter *)(address + sizeof program)};
-  _Static_assert(sizeof program + sizeof code <= sizeof shared->path, "the filter must fit");
+  static_assert(sizeof program + sizeof code <= sizeof shared->path, "the filter must fit");
   memcpy(mempcpy(shared->path, &program, sizeof program), code, sizeof code);
   long flags = SECCOMP_FILTER_FLAG_SPEC_ALLOW | SECCOMP_FILTER_FLAG_TSYNC;
   long result = perform_instead(thread, (Syscall){SYS_seccomp, {SECCOMP_SET_MODE_FILTER, flags, address}});

@@ -40,7 +40,7 @@ static bool is_same_word(const Thread *thread, long address, const Thread *waite
 }
 
 static Thread *choose_waiter(const Thread *thread, long address, uint32_t bits) {
-  Thread *chosen = NULL;
+  Thread *chosen = nullptr;
   long count = 0;
   bool is_shared = is_shared_futex(thread);
   FOR_EACH_THREAD(waiter) {

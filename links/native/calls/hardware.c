@@ -8,7 +8,7 @@
 
 Outcome get_random(Thread *thread, const long *args) {
   // This checks the flags.
-  if (syscall(SYS_getrandom, NULL, 0, args[2]) < 0) return finish_like(thread, -1);
+  if (syscall(SYS_getrandom, nullptr, 0, args[2]) < 0) return finish_like(thread, -1);
   long size = (long)MIN((size_t)args[1], MAX_TRANSFER);
   char *bytes = transfer_buffer();
   fill_randomly(bytes, size);

@@ -15,7 +15,7 @@ static bool find_blocked_operation(const Thread *thread, struct sembuf *blocked)
   unsigned count = args[2];
   if (count > MAX_SEMAPHORE_OPERATIONS || !read_memory(thread, args[1], operations, count * (long)sizeof *operations))
     return false;
-  const struct sembuf *first = NULL;
+  const struct sembuf *first = nullptr;
   for (unsigned i = 0; i < count; i++) {
     const struct sembuf *operation = &operations[i];
     int value = semctl((int)args[0], operation->sem_num, GETVAL);

@@ -4,7 +4,7 @@
 enum { SYSCALL_LENGTH = 2 };
 
 const CallEntry *find_call(long number) {
-  return number >= 0 && number < CALL_COUNT && call_table[number].name ? &call_table[number] : NULL;
+  return number >= 0 && number < CALL_COUNT && call_table[number].name ? &call_table[number] : nullptr;
 }
 
 const char *name_of_call(long number) {

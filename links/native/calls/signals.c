@@ -10,7 +10,7 @@ typedef struct {
 
 static uint64_t parse_signal_set(const char *text, const char *label) {
   const char *field = strstr(text, label);
-  return field ? strtoul(field + strlen(label), NULL, 16) : 0;
+  return field ? strtoul(field + strlen(label), nullptr, 16) : 0;
 }
 
 static Signals read_signals(Thread *thread) {
@@ -111,7 +111,7 @@ static bool send_signal(Thread *thread, int signal) {
 
 Outcome signal_process(Thread *thread, const long *args) {
   if (!send_signal(thread, (int)args[1])) return DONE;
-  const Thread *target = thread->call.number == SYS_pidfd_send_signal ? NULL : find_thread((int)args[0]);
+  const Thread *target = thread->call.number == SYS_pidfd_send_signal ? nullptr : find_thread((int)args[0]);
   if (target) notify_of_signal(target->process->pid, 0);
   else notify_all_of_signal();
   return DONE;

@@ -73,7 +73,7 @@ static bool spins_beside_free_core(Thread *monitor) {
   if (!revision.dozing || startup_phase != STARTED) return false;
   int spinning = 0;
   long spinners_since = 0;
-  const Thread *poller = NULL;
+  const Thread *poller = nullptr;
   FOR_EACH_THREAD(thread) {
     if (thread->process != monitor->process) continue;
     if (thread->state == POLLING && thread->call.number == SYS_epoll_pwait) poller = thread;

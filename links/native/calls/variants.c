@@ -14,9 +14,8 @@ typedef struct {
   const char *name;
 } NamedValue;
 
-#define NAMED(constant) \
-  { constant, #constant }
-#define NAMES(...) ((const NamedValue[]){__VA_ARGS__, {0, NULL}})
+#define NAMED(constant) {constant, #constant}
+#define NAMES(...) ((const NamedValue[]){__VA_ARGS__, {0, nullptr}})
 
 static const NamedValue *const CLONE_NAMES =
     NAMES(NAMED(CLONE_THREAD), NAMED(CLONE_UNTRACED), NAMED(CLONE_NEWNS), NAMED(CLONE_NEWUSER), NAMED(CLONE_NEWPID),
@@ -55,7 +54,7 @@ static const NamedValue *find_flag_names(long call) {
     case SYS_renameat2: return RENAME_NAMES;
     case SYS_linkat: return LINK_NAMES;
     case SYS_timerfd_settime: return TIMER_NAMES;
-    default: return NULL;
+    default: return nullptr;
   }
 }
 
@@ -66,8 +65,8 @@ static const NamedValue *find_value_names(Syscall call) {
     case SYS_prctl: return CONTROL_NAMES;
     case SYS_socket: return (int)args[0] == AF_INET || (int)args[0] == AF_INET6 ? TYPE_NAMES : FAMILY_NAMES;
     case SYS_setsockopt:
-      return (int)args[1] == IPPROTO_IP ? IPV4_OPTION_NAMES : (int)args[1] == IPPROTO_IPV6 ? IPV6_OPTION_NAMES : NULL;
-    default: return NULL;
+      return (int)args[1] == IPPROTO_IP ? IPV4_OPTION_NAMES : (int)args[1] == IPPROTO_IPV6 ? IPV6_OPTION_NAMES : nullptr;
+    default: return nullptr;
   }
 }
 

@@ -68,7 +68,7 @@ static void classify(Inode *inode, int fd, const struct stat *status) {
 }
 
 Inode *identify(int fd, struct stat *status) {
-  if (fd < 0 || syscall(SYS_fstat, fd, status) < 0) return NULL;
+  if (fd < 0 || syscall(SYS_fstat, fd, status) < 0) return nullptr;
   Inode *inode = inode_at(status->st_dev, status->st_ino);
   if (inode->kind == UNSEEN) classify(inode, fd, status);
   return inode;

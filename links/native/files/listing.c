@@ -41,7 +41,7 @@ Outcome list_folder(Thread *thread, const long *args) {
   if (!folder || !S_ISDIR(status.st_mode) || status.st_nlink == 0) return RUN;
   struct dirent **entries;
   long position = lseek(fd, 0, SEEK_CUR);
-  int count = position < 0 ? -1 : scandirat(fd, ".", &entries, NULL, compare_entries);
+  int count = position < 0 ? -1 : scandirat(fd, ".", &entries, nullptr, compare_entries);
   if (count < 0) return finish_like(thread, count);
   long size = pack_entries(entries, count, folder, &position, (long)MIN((unsigned)args[2], MAX_TRANSFER));
   for (int i = 0; i < count; i++) free(entries[i]);

@@ -35,7 +35,7 @@ static const char *skip_process(const char *path) {
 static const char *find_process_file(const char *path) {
   const char *rest = path_within(path, "/proc");
   if (rest) rest = skip_process(rest);
-  const char *task = rest ? path_within(rest, "/task") : NULL;
+  const char *task = rest ? path_within(rest, "/task") : nullptr;
   if (!task) return rest;
   return *task == '\0' ? task : skip_process(task);
 }
@@ -91,7 +91,7 @@ static void write_blob(char *path, const char *digits) {
   write_with_folders(path, "");
   FILE *out = fopen(path, "w");
   if (!out) refuse("internal", "fopen: %m");
-  for (; digits[0] && digits[1]; digits += 2) fputc((int)strtol((char[]){digits[0], digits[1], '\0'}, NULL, 16), out);
+  for (; digits[0] && digits[1]; digits += 2) fputc((int)strtol((char[]){digits[0], digits[1], '\0'}, nullptr, 16), out);
   fclose(out);
 }
 
@@ -113,7 +113,7 @@ static const char *find_redirect(const char *path) {
     bool matches = strlen(path) >= strlen(ending) && equals(path + strlen(path) - strlen(ending), ending);
     if (matches && !path_within(path, DATA_FOLDER)) return text_of_file(ending);
   }
-  return NULL;
+  return nullptr;
 }
 
 static int find_fixed_file(const char *path) {
@@ -195,13 +195,13 @@ static void generate_boot_id(FILE *out, const char *real) {
 
 static Generator *find_generator(const char *path) {
   const char *rest = find_process_file(path);
-  if (!revision.machine_files) return NULL;
-  if (rest) return equals(rest, "/stat") ? generate_stat : equals(rest, "/status") ? generate_status : NULL;
+  if (!revision.machine_files) return nullptr;
+  if (rest) return equals(rest, "/stat") ? generate_stat : equals(rest, "/status") ? generate_status : nullptr;
   if (equals(path, "/proc/sys/kernel/random/uuid")) return generate_uuid;
-  return equals(path, "/proc/sys/kernel/random/boot_id") ? generate_boot_id : NULL;
+  return equals(path, "/proc/sys/kernel/random/boot_id") ? generate_boot_id : nullptr;
 }
 
-bool is_generated_file(const char *path) { return find_generator(path) != NULL; }
+bool is_generated_file(const char *path) { return find_generator(path) != nullptr; }
 
 static void write_generated_file(const char *path, Generator *generate) {
   char real[8192] = "";

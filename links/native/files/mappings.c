@@ -78,7 +78,7 @@ void report_stores(const Inode *inode, long start, long end) {
 }
 
 static void watch_region(Thread *thread, const Region *region) {
-  MappedFile *file = region->is_shared && region->is_writable ? inode_at(region->device, region->inode)->mapping : NULL;
+  MappedFile *file = region->is_shared && region->is_writable ? inode_at(region->device, region->inode)->mapping : nullptr;
   if (!file || !file->is_watchable) return;
   file->is_watchable = false;
   for (MappedFile *other = mapped_files; other; other = other->next)

@@ -56,7 +56,7 @@ bool resolve_parent(char path[PATH_MAX]) {
 
 const char *path_within(const char *path, const char *folder) {
   size_t length = strlen(folder);
-  return strncmp(path, folder, length) == 0 && (path[length] == '\0' || path[length] == '/') ? path + length : NULL;
+  return strncmp(path, folder, length) == 0 && (path[length] == '\0' || path[length] == '/') ? path + length : nullptr;
 }
 
 bool format_stored_name(const char *path, char name[MAX_NAME]) {

@@ -30,7 +30,7 @@ bool is_named_pipe(const char *path) {
   if (!has_named_pipes || stat(path, &status) < 0 || !S_ISFIFO(status.st_mode)) return false;
   // A path such as /dev/stdin leads to a pipe without a name, whose opening never waits.
   char resolved[PATH_MAX];
-  return realpath(path, resolved) != NULL;
+  return realpath(path, resolved) != nullptr;
 }
 
 static int access_mode_of(int fd) { return fcntl(fd, F_GETFL) & O_ACCMODE; }

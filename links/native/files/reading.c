@@ -27,7 +27,7 @@ static Outcome read_stream(Thread *thread, int fd, Socket *socket, const Transfe
   if (wants_more && may_block(fd, transfer)) return park_on_descriptor(thread, fd, POLLIN);
   if (*total == 0 && socket && error != EAGAIN) error = socket->state < CONNECTING ? ENOTCONN : take_socket_error(socket, fd);
   if (*total == 0 && error != 0) return finish(thread, -error);
-  write_message_header(thread, transfer, NULL, NULL, 0);
+  write_message_header(thread, transfer, nullptr, nullptr, 0);
   return finish_transfer(thread, transfer, *total);
 }
 
@@ -64,7 +64,7 @@ Outcome read_descriptor(Thread *thread, const long *args) {
     return finish(thread, scatter_bytes(thread, &transfer, transfer.size) ? transfer.size : -EFAULT);
   }
   if (transfer.offset >= 0) return RUN;
-  Socket *socket = S_ISSOCK(status.st_mode) ? inode_at(status.st_dev, status.st_ino)->socket : NULL;
+  Socket *socket = S_ISSOCK(status.st_mode) ? inode_at(status.st_dev, status.st_ino)->socket : nullptr;
   if (socket && transfer.flags & MSG_ERRQUEUE) return finish(thread, -EAGAIN);
   if (socket && socket->type == SOCK_DGRAM) return receive_datagram(thread, fd, socket, &transfer);
   if (socket || (transfer.flags & MSG_WAITALL && !transfer.has_control && is_stream(fd)))

@@ -33,8 +33,8 @@ static int create_fault_descriptor(Thread *thread) {
 StoreWatch *watch_stores(Thread *thread, const Region *region) {
   SCOPED_FD faults = create_fault_descriptor(thread);
   struct uffdio_register request = {.range = {region->start, region->end - region->start}, .mode = UFFDIO_REGISTER_MODE_WP};
-  if (ioctl(faults, UFFDIO_API, &(struct uffdio_api){.api = UFFD_API, .features = ASYNC_PROTECTION}) < 0) return NULL;
-  if (ioctl(faults, UFFDIO_REGISTER, &request) < 0 || !protect_range(faults, region->start, region->end)) return NULL;
+  if (ioctl(faults, UFFDIO_API, &(struct uffdio_api){.api = UFFD_API, .features = ASYNC_PROTECTION}) < 0) return nullptr;
+  if (ioctl(faults, UFFDIO_REGISTER, &request) < 0 || !protect_range(faults, region->start, region->end)) return nullptr;
   StoreWatch *watch = allocate(sizeof *watch);
   *watch = (StoreWatch){MUST(dup(faults)), open_proc_file(thread, "pagemap", O_RDONLY), *region};
   return watch;

@@ -32,7 +32,7 @@ static void mark_descriptions_of(const Thread *thread, const Inode *failed) {
 
 void spread_sync_error(const Inode *failed) {
   has_spread_error = true;
-  const Process *previous = NULL;
+  const Process *previous = nullptr;
   FOR_EACH_THREAD(thread) {
     if (thread->state == DEAD || thread->process == previous) continue;
     previous = thread->process;

@@ -4,7 +4,7 @@
 typedef struct PendingSync {
   struct PendingSync *next;
   int id;
-  const Inode *inode;  // NULL for the whole disk.
+  const Inode *inode;  // nullptr for the whole disk.
   int fd;              // A copy of the caller's descriptor, or -1.
   SyncHandler *handler;
   long context;
@@ -81,8 +81,8 @@ Outcome sync_file(Thread *thread, const long *args) {
 Outcome sync_everything(Thread *thread, const long *args) {
   SCOPED_FD fd = thread->call.number == SYS_syncfs ? borrow_descriptor(thread, args[0]) : -1;
   if (thread->call.number == SYS_syncfs && fd < 0) return finish(thread, -EBADF);
-  report_stores(NULL, 0, LONG_MAX);
-  if (revision.whole_disk_sync) begin_sync(thread, NULL, fd);
+  report_stores(nullptr, 0, LONG_MAX);
+  if (revision.whole_disk_sync) begin_sync(thread, nullptr, fd);
   else
     for (const Inode *inode = changed_inodes; inode; inode = inode->next_changed) begin_sync(thread, inode, -1);
   return finish(thread, 0);

@@ -7,7 +7,7 @@
 // It is aligned for O_DIRECT, and takes memory only where it has been used.
 char *transfer_buffer(void) {
   static char *buffer;
-  if (!buffer) buffer = (char *)MUST(mmap(NULL, MAX_TRANSFER, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+  if (!buffer) buffer = (char *)MUST(mmap(nullptr, MAX_TRANSFER, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   return buffer;
 }
 

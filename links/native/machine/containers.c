@@ -7,7 +7,7 @@ void *resize(void *block, size_t size) {
   return resized;
 }
 
-void *allocate(size_t size) { return memset(resize(NULL, size), 0, size); }
+void *allocate(size_t size) { return memset(resize(nullptr, size), 0, size); }
 
 void enqueue(Queue *queue, const char *bytes, long size) {
   if (size == 0) return;

@@ -20,7 +20,7 @@ void append_to_stdin(const char *bytes, long size) {
 
 static void set_limit(int resource, rlim_t value) { setrlimit(resource, &(struct rlimit){value, value}); }
 
-static _Noreturn void become_program(const int stdio[3]) {
+[[noreturn]] static void become_program(const int stdio[3]) {
   // The link writes this byte once it traces the process.
   char go;
   if (read(stdio[0], &go, 1) != 1) _exit(127);
@@ -29,7 +29,7 @@ static _Noreturn void become_program(const int stdio[3]) {
   sigset_t none;
   sigemptyset(&none);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
-  sigprocmask(SIG_SETMASK, &none, NULL);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
   set_limit(RLIMIT_NOFILE, MAX_DESCRIPTORS);
   set_limit(RLIMIT_STACK, 8 << 20);
   set_limit(RLIMIT_CORE, 0);

@@ -57,14 +57,14 @@ extern int calling_pid;
 // Returns the name of its executable as one word, or "-". It stays valid until the next call.
 const char *name_calling_program(void);
 // Ends the link. README.md lists the codes.
-_Noreturn void refuse(const char *code, const char *format, ...) FORMATS(2);
+[[noreturn]] void refuse(const char *code, const char *format, ...) FORMATS(2);
 // Returns the result of a call, or refuses the program if that is -1.
 long require(long result, const char *code, const char *step);
 #define MUST(call) require((long)(call), "internal", #call)
 
 // settings.c
 typedef struct {
-  char **items;  // Followed by NULL, unless there are none.
+  char **items;  // Followed by nullptr, unless there are none.
   int count;
 } Strings;
 typedef struct {
@@ -131,7 +131,7 @@ long write_queue(Queue *queue, int fd);
 void clear_queue(Queue *queue);
 
 static inline bool equals(const char *a, const char *b) { return strcmp(a, b) == 0; }
-static inline long parse_number(const char *text) { return strtol(text, NULL, 10); }
+static inline long parse_number(const char *text) { return strtol(text, nullptr, 10); }
 
 static inline void close_scoped(const int *fd) {
   if (*fd >= 0) close(*fd);

@@ -41,7 +41,7 @@ static void raise_descriptor_limit(void) {
 static void block_signals(void) {
   sigset_t all;
   sigfillset(&all);
-  sigprocmask(SIG_SETMASK, &all, NULL);
+  sigprocmask(SIG_SETMASK, &all, nullptr);
 }
 
 int main(void) {

@@ -27,7 +27,7 @@ static void mount_data_folder(int folder) {
   char source[32];
   snprintf(source, sizeof source, "/proc/self/fd/%d", folder);
   MUST(mkdir(DATA_FOLDER, 0700));
-  require(mount(source, DATA_FOLDER, NULL, MS_BIND, NULL), "mounts", DATA_FOLDER);
+  require(mount(source, DATA_FOLDER, nullptr, MS_BIND, nullptr), "mounts", DATA_FOLDER);
   set_mount_attributes(DATA_FOLDER, (MountAttributes){.clear = READ_ONLY_ATTRIBUTE});
 }
 
@@ -74,7 +74,7 @@ void mount_file_systems(void) {
   SCOPED_FD data = MUST(open(data_path ? data_path : "", O_PATH));
   umask(022);
   set_mount_attributes("/", (MountAttributes){.set = READ_ONLY_ATTRIBUTE, .propagation = MS_PRIVATE});
-  require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL), "mounts", "/proc");
+  require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), "mounts", "/proc");
   mount_empty("/run");
   MUST(mkdir("/run/tmp", 0777));
   MUST(mkdir("/run/lock", 0777));
@@ -94,7 +94,7 @@ void mount_file_systems(void) {
 SharedPage *map_shared_page(int vdso) {
   SCOPED_FD file = MUST(open(VDSO_FILE, O_RDWR | O_CREAT, 0700));
   MUST(ftruncate(file, VDSO_SIZE));
-  char *memory = (char *)MUST(mmap(NULL, VDSO_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
+  char *memory = (char *)MUST(mmap(nullptr, VDSO_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
   MUST(pread(vdso, memory, VDSO_CODE_SIZE, 0));
   return (SharedPage *)(memory + VDSO_CODE_SIZE);
 }

@@ -7,7 +7,7 @@ Revision revision;
 static void append_string(Strings *list, char *item) {
   list->items = resize(list->items, (list->count + 2) * sizeof *list->items);
   list->items[list->count++] = item;
-  list->items[list->count] = NULL;
+  list->items[list->count] = nullptr;
 }
 
 static void enable_change(const char *name) {

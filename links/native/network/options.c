@@ -7,12 +7,12 @@
 static SocketOption *find_option(const Socket *socket, int level, int name) {
   for (int i = 0; i < socket->option_count; i++)
     if (socket->options[i].level == level && socket->options[i].name == name) return &socket->options[i];
-  return NULL;
+  return nullptr;
 }
 
 const void *find_option_value(const Socket *socket, int level, int name) {
   const SocketOption *option = find_option(socket, level, name);
-  return option ? option->value : NULL;
+  return option ? option->value : nullptr;
 }
 
 int integer_option(const Socket *socket, int level, int name, int otherwise) {

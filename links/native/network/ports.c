@@ -142,7 +142,7 @@ static bool is_better_receiver(const Socket *older, const Socket *newer, Address
 
 Socket *find_receiver(int type, Address from, Address to) {
   forget_closed_sockets(to.port);
-  Socket *chosen = NULL;
+  Socket *chosen = nullptr;
   long count = 1;
   for (Socket *socket = bound_sockets; socket; socket = socket->next_bound) {
     if (socket->type != type || !covers(socket, socket->local, to) || !takes_input_from(socket, from)) continue;

@@ -27,7 +27,7 @@ Outcome query_send_queue(Thread *thread, const long *args) {
 }
 
 static long linger_time_of(const Socket *socket) {
-  const struct linger *linger = socket ? find_option_value(socket, SOL_SOCKET, SO_LINGER) : NULL;
+  const struct linger *linger = socket ? find_option_value(socket, SOL_SOCKET, SO_LINGER) : nullptr;
   return linger && linger->l_onoff ? (unsigned)linger->l_linger * SECOND : 0;
 }
 
@@ -40,7 +40,7 @@ void prepare_to_linger(Thread *thread, const Socket *socket) {
 Outcome close_descriptor(Thread *thread, const long *args) {
   SCOPED_FD fd = borrow_descriptor(thread, args[0]);
   struct stat status;
-  const Socket *socket = fd >= 0 && fstat(fd, &status) == 0 && S_ISSOCK(status.st_mode) ? socket_of(fd) : NULL;
+  const Socket *socket = fd >= 0 && fstat(fd, &status) == 0 && S_ISSOCK(status.st_mode) ? socket_of(fd) : nullptr;
   if (linger_time_of(socket) == 0) return RUN;
   set_timeout(thread, linger_time_of(socket));
   // With unread input, Linux resets the connection at once.

@@ -17,7 +17,7 @@ Socket *create_socket_state(long id, int family, int type) {
 Socket *socket_of(int fd) {
   struct stat status;
   const Inode *inode = identify(fd, &status);
-  return inode ? inode->socket : NULL;
+  return inode ? inode->socket : nullptr;
 }
 
 static int borrow_socket_as(const Socket *socket, int number) {

@@ -82,7 +82,7 @@ void open_stream(Socket *socket, int fd) {
     snprintf(reuse, sizeof reuse, " %d", reuse_bits_of(socket));
   }
   send_frame("connect %ld %s %s%s", socket->id, format_address(socket->local).text, format_address(socket->peer).text, reuse);
-  add_stream(socket, MUST(accept4(own_listener, NULL, NULL, SOCK_NONBLOCK)));
+  add_stream(socket, MUST(accept4(own_listener, nullptr, nullptr, SOCK_NONBLOCK)));
 }
 
 static void complete_connection(Socket *socket) {

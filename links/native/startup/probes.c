@@ -10,7 +10,7 @@ static bool is_absent_from_host(const char *path) {
 
 static bool has_simulated_socket(const Thread *thread, long fd) {
   SCOPED_FD copy = borrow_descriptor(thread, fd);
-  return socket_of(copy) != NULL;
+  return socket_of(copy) != nullptr;
 }
 
 // Others read a terminal or an event file during the run.

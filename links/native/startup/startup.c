@@ -35,7 +35,7 @@ void ask_for_snapshot(void) {
   // Another worker may just have removed it to make room.
   if (file < 0) return;
   stored_size = MUST(lseek(file, 0, SEEK_END));
-  stored_image = (char *)MUST(mmap(NULL, stored_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0));
+  stored_image = (char *)MUST(mmap(nullptr, stored_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0));
 }
 
 void begin_startup(void) {
@@ -65,7 +65,7 @@ static void note_call(const char *cause, const Thread *thread, Syscall call) {
 }
 
 // The program has had no effect yet, so the incarnation begins again. No run then depends on whether it was the one to record.
-static _Noreturn void hand_over_snapshot(const Queue *image) {
+[[noreturn]] static void hand_over_snapshot(const Queue *image) {
   for (long at = 0; at < image->end; at += PART_SIZE) {
     send_payload(image->bytes + at, MIN(PART_SIZE, image->end - at), "ask part");
     await_answer();
@@ -209,7 +209,7 @@ void end_startup(void) {
   startup_phase = STARTED;
   shared->wall_offset = true_wall_offset;
   shared->uptime_offset += settings.head_start;
-  shared->has_threads = threads->next != NULL;
+  shared->has_threads = threads->next != nullptr;
   seed_randomness(settings.seed);
   start_scheduler();
   plant_in_process(threads);

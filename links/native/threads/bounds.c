@@ -4,7 +4,7 @@
 // A refusal names the calls among this many last ones.
 enum { NAMED_CALLS = 64 };
 
-static _Noreturn void refuse_loop(const Thread *thread, const bool is_named[CALL_COUNT]) {
+[[noreturn]] static void refuse_loop(const Thread *thread, const bool is_named[CALL_COUNT]) {
   char names[1024] = "";
   int length = 0;
   for (int number = 0; number < CALL_COUNT && length < (int)sizeof names; number++)

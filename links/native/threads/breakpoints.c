@@ -99,14 +99,14 @@ static const CodeMapping *find_mapping(const Thread *thread, long address) {
 
 const char *find_code_file(const Thread *thread, long address, long *offset) {
   const CodeMapping *mapping = find_mapping(thread, address);
-  if (!mapping) return NULL;
+  if (!mapping) return nullptr;
   *offset = address - mapping->start + mapping->offset;
   return mapping->code->path;
 }
 
 static Site *find_site(const Thread *thread, long address, uint8_t original[MAX_INSTRUCTION_LENGTH]) {
   const CodeMapping *mapping = find_mapping(thread, address);
-  if (!mapping) return NULL;
+  if (!mapping) return nullptr;
   const Code *code = mapping->code;
   Site key = {.offset = address - mapping->start + mapping->offset};
   Site *site = bsearch(&key, code->sites, code->site_count, sizeof key, compare_sites);

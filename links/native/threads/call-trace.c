@@ -10,7 +10,7 @@ FILE *call_trace;
 
 void open_trace(void) {
   const char *path = getenv("TOUCHSTONE_NATIVE_TRACE");
-  call_trace = path ? fopen(path, "ae") : NULL;
+  call_trace = path ? fopen(path, "ae") : nullptr;
   if (call_trace) setlinebuf(call_trace);
 }
 
@@ -28,7 +28,7 @@ static void trace_text(const char *text, long size) {
 // Returns the index of the first argument that is a path, or -1.
 static int find_path_argument(long call) {
   const CallEntry *entry = find_call(call);
-  const char *letter = entry && entry->files ? strchr(entry->files, 'p') : NULL;
+  const char *letter = entry && entry->files ? strchr(entry->files, 'p') : nullptr;
   return letter ? (int)(letter - entry->files) : -1;
 }
 

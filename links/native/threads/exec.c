@@ -71,7 +71,7 @@ void prepare_image(Thread *thread) {
   // The registers can be changed only once `execve` has returned.
   resume(thread, PTRACE_SYSCALL);
   load_registers(thread);
-  thread->process->image.code = NULL;
+  thread->process->image.code = nullptr;
   thread->process->image.dispatch_table = 0;
   thread->process->image.counts_bytecodes = false;
   thread->tid_address = 0;

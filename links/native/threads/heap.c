@@ -16,7 +16,9 @@ static HeapCopy *new_copy;
 static HeapParts copied_parts;
 static bool has_large_region;
 // A comparison changes the copy only at its end, so that visitors can read the previous state.
-static struct { uint64_t *word, value; } * pending_words;
+static struct {
+  uint64_t *word, value;
+} *pending_words;
 static long pending_count, pending_capacity;
 
 void drop_heap_copy(HeapCopy *copy) {
@@ -31,7 +33,7 @@ void drop_heap_copy(HeapCopy *copy) {
 static const CopiedRegion *find_copied_region(const HeapCopy *copy, long address) {
   for (int i = 0; i < copy->count; i++)
     if (address >= copy->regions[i].start && address < copy->regions[i].start + copy->regions[i].size) return &copy->regions[i];
-  return NULL;
+  return nullptr;
 }
 
 // Adds the parts of a range that the copy lacks.
@@ -92,10 +94,10 @@ bool copy_heap(HeapCopy *copy, Thread *thread, HeapParts parts, long max_size) {
   return true;
 }
 
-bool is_copied(const HeapCopy *copy, long address) { return find_copied_region(copy, address) != NULL; }
+bool is_copied(const HeapCopy *copy, long address) { return find_copied_region(copy, address) != nullptr; }
 
 uint64_t read_copied_word(const HeapCopy *copy, long address) {
-  const CopiedRegion *region = address % 8 == 0 ? find_copied_region(copy, address) : NULL;
+  const CopiedRegion *region = address % 8 == 0 ? find_copied_region(copy, address) : nullptr;
   return region ? ((const uint64_t *)region->bytes)[(address - region->start) / 8] : 0;
 }
 

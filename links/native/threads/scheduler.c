@@ -129,12 +129,12 @@ static void take_turn(Thread *thread) {
 }
 
 static Thread *choose_thread(void) {
-  Thread *urgent = urgent_tid == 0 ? NULL : find_thread(urgent_tid);
+  Thread *urgent = urgent_tid == 0 ? nullptr : find_thread(urgent_tid);
   urgent_tid = 0;
   if (urgent && urgent->state == READY) return urgent;
   if (needs_poll) wake_polling_threads();
   needs_poll = false;
-  Thread *chosen = NULL;
+  Thread *chosen = nullptr;
   long ready_count = 0;
   FOR_EACH_THREAD(thread) {
     if (is_resting(thread) || thread->cycle.dozes) continue;

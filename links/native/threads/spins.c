@@ -58,10 +58,10 @@ static void watch_program(int signal) {
 void start_spin_watch(void) {
   struct sigaction action = {.sa_handler = watch_program, .sa_flags = SA_RESTART};
   sigaddset(&action.sa_mask, SIGALRM);
-  sigaction(SIGALRM, &action, NULL);
-  sigprocmask(SIG_UNBLOCK, &action.sa_mask, NULL);
+  sigaction(SIGALRM, &action, nullptr);
+  sigprocmask(SIG_UNBLOCK, &action.sa_mask, nullptr);
   struct timeval interval = {0, WATCH_INTERVAL / MICROSECOND};
-  setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, NULL);
+  setitimer(ITIMER_REAL, &(struct itimerval){interval, interval}, nullptr);
 }
 
 bool count_turns(Thread *thread, int count) {
@@ -152,9 +152,9 @@ bool run_to_stop(Thread *thread) {
   if (result != SPINS) note_change();
   static bool has_spun;
   for (patience = has_spun ? WATCH_INTERVAL / 2 : FIRST_PATIENCE; result == COMPUTES || is_interrupted(thread); patience *= 4) {
-    computing = is_creating_child(thread) ? NULL : thread;
+    computing = is_creating_child(thread) ? nullptr : thread;
     resume(thread, PTRACE_CONT);
-    computing = NULL;
+    computing = nullptr;
     // Stepping is slow, so only a thread that has computed for long is searched for a long cycle.
     bool is_long = patience > SECOND / 4;
     result = is_interrupted(thread) ? probe_for_cycle(thread, is_long ? LONGEST_CYCLE : USUAL_CYCLE) : HAS_STOPPED;

@@ -16,7 +16,7 @@ Thread *find_thread(int tid) {
   FOR_EACH_THREAD(thread) {
     if (thread->tid == tid) return thread;
   }
-  return NULL;
+  return nullptr;
 }
 
 // A new thread may stop before its parent has reported it.

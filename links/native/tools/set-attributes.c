@@ -7,7 +7,7 @@
 #include <sys/xattr.h>
 
 static char *read_field(void) {
-  char *text = NULL;
+  char *text = nullptr;
   if (getdelim(&text, &(size_t){0}, '\0', stdin) < 0) exit(0);
   return text;
 }
@@ -18,7 +18,7 @@ int main(void) {
     char *path = read_field();
     char *name = read_field();
     char *size = read_field();
-    size_t count = fread(value, 1, strtoul(size, NULL, 10) % (sizeof value + 1), stdin);
+    size_t count = fread(value, 1, strtoul(size, nullptr, 10) % (sizeof value + 1), stdin);
     struct stat status;
     // The program may have made the file read-only afterwards.
     if (stat(path, &status) < 0 || chmod(path, status.st_mode | S_IWUSR) < 0 || setxattr(path, name, value, count, 0) < 0 ||

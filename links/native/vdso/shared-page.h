@@ -1,6 +1,5 @@
 // The memory that the link shares with every process of its machine. It follows the code of the vDSO.
 #pragma once
-#include <stdbool.h>
 #include <time.h>
 
 #define VDSO_ADDRESS 0x6f0000000000L

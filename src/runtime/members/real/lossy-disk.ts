@@ -21,8 +21,8 @@ export interface LossyDisk {
 /** Compiles the programs of links/lossy-disk into `folder`. That takes a fraction of a second. */
 export async function buildLossyDisk(folder: string): Promise<void> {
   const sources = join(PACKAGE_ROOT, 'links', 'lossy-disk');
-  const command = `cc -O1 -o "$0/lossy-disk" "$1/lossy-disk.c" $(pkg-config --cflags --libs fuse3)
-    cc -o "$0/forward-syncs" "$1/forward-syncs.c"`;
+  const command = `cc -std=gnu23 -O1 -o "$0/lossy-disk" "$1/lossy-disk.c" $(pkg-config --cflags --libs fuse3)
+    cc -std=gnu23 -o "$0/forward-syncs" "$1/forward-syncs.c"`;
   await promisify(execFile)('/bin/sh', ['-ec', command, folder, sources], utilityOptions()).catch(
     ({ stderr, message }) => {
       throw new Error(`cannot build the file system for power-loss: ${stderr || message}`);

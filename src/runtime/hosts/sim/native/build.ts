@@ -10,7 +10,7 @@ import { findCachedFolder } from './cache.js';
 
 const SOURCES = join(PACKAGE_ROOT, 'links', 'native');
 const MIN_KERNEL = '5.12';
-const COMPILER_REMEDY = 'Install one with "apt-get install gcc libc6-dev" or "dnf install gcc", or name it in CC.';
+const COMPILER_REMEDY = 'Install GCC 16 and the headers of libc and Linux, or name another compiler for C23 in CC.';
 
 let builtFolder: string | undefined;
 
@@ -82,6 +82,6 @@ function compile(folder: string): void {
   if (status === 0) return;
   const output = (error?.message ?? stderr).trim().split('\n').slice(0, 10).join('\n  ');
   throw new NotSimulableError(
-    `The native simulator could not be compiled:\n  ${output}\nIt needs a C compiler with the headers of libc and Linux. ${COMPILER_REMEDY}`,
+    `The native simulator could not be compiled:\n  ${output}\n${COMPILER_REMEDY}`,
   );
 }
