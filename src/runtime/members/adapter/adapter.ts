@@ -330,7 +330,7 @@ async function attempt<Value>(work: () => Awaitable<Value>): Promise<Value> {
 export function withDeadline<Value>(work: Promise<Value>, deadline: number, what: string): Promise<Value> {
   let timer: NodeJS.Timeout;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new DeadlineError(`${what} timed out`)), deadline - performance.now());
+    timer = setTimeout(() => reject(new DeadlineError(`${what} timed out`)), Math.max(0, deadline - performance.now()));
   });
   return Promise.race([work, late]).finally(() => clearTimeout(timer));
 }

@@ -137,7 +137,7 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     requestTimeoutMs,
     now: options.now,
     schedule(time, action) {
-      const timer = setTimeout(action, (time - options.now()) / 1e6).unref();
+      const timer = setTimeout(action, Math.max(0, time - options.now()) / 1e6).unref();
       return { cancel: () => clearTimeout(timer) };
     },
     onEvent: options.onPrintedEvent,

@@ -81,7 +81,5 @@ function compile(folder: string): void {
   });
   if (status === 0) return;
   const output = (error?.message ?? stderr).trim().split('\n').slice(0, 10).join('\n  ');
-  throw new NotSimulableError(
-    `The native simulator could not be compiled:\n  ${output}\n${COMPILER_REMEDY}`,
-  );
+  throw new NotSimulableError(`The native simulator could not be compiled:\n  ${output}\n${COMPILER_REMEDY}`);
 }
