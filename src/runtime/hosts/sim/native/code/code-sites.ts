@@ -26,7 +26,7 @@ export interface CodeSite {
 }
 
 /** Increase this whenever the files of this folder would find other sites or names. */
-const ANALYSIS_VERSION = 10;
+const ANALYSIS_VERSION = 11;
 /** Every rebuilt binary adds one. A large server and its libraries need about a hundred. */
 const MAX_CACHED_FILES = 500;
 

@@ -1,11 +1,13 @@
 /**
  * Finds CPython's table of bytecode handlers, through which the link counts bytecodes. A stripped interpreter has no symbol for
- * it. It is the array of 256 pointers to code that the interpreter's loop refers to most often.
+ * it. It is the array of 256 pointers to many handlers that the interpreter's loop refers to most often.
  */
 
 import { type ElfSection, readFunctionSymbols, readRelocations, readWord64 } from './elf.js';
 
 const OPCODE_COUNT = 256;
+/** A build with the JIT compiler has a second table for recording traces, in which nearly all opcodes share one handler. */
+const MIN_HANDLERS = 64;
 const POINTER_BYTES = 8;
 /** The second dispatches in an interpreter that is built with tail calls. */
 const LOOP_FUNCTION = /^(_PyEval_EvalFrameDefault|_TAIL_CALL_start_frame)/;
@@ -26,11 +28,13 @@ export function findInterpreter(
   function isTable(start: number): boolean {
     const section = start % POINTER_BYTES === 0 && sectionAt(start, OPCODE_COUNT * POINTER_BYTES);
     if (!section) return false;
+    const handlers = new Set<number>();
     for (let slot = start; slot < start + OPCODE_COUNT * POINTER_BYTES; slot += POINTER_BYTES) {
       const target = relocated.get(slot) ?? readWord64(section.bytes, slot - section.address);
       if (typeof target === 'string' || !sectionAt(target)?.isCode) return false;
+      handlers.add(target);
     }
-    return true;
+    return handlers.size >= MIN_HANDLERS;
   }
 
   const references = new Map<number, number>();
