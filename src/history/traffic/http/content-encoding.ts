@@ -1,4 +1,4 @@
-import { brotliDecompressSync, constants, inflateRawSync, unzipSync } from 'node:zlib';
+import { brotliDecompressSync, constants, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 
 export interface DecompressionLimits {
   maxBytes: number;
@@ -37,6 +37,8 @@ function undoCoding(bytes: Buffer, coding: string, { maxBytes, isPartial }: Deco
       return (hasZlibHeader(bytes) ? unzipSync : inflateRawSync)(bytes, optionsWith(constants.Z_SYNC_FLUSH));
     case 'br':
       return brotliDecompressSync(bytes, optionsWith(constants.BROTLI_OPERATION_FLUSH));
+    case 'zstd':
+      return zstdDecompressSync(bytes, optionsWith(constants.ZSTD_e_flush));
     default:
       return undefined;
   }

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
-import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
+import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { findErrorRow } from '../../../history/error-table.js';
 import { HTTP_STATUS, THROWN, WHOLE_RESULT } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
@@ -224,6 +224,7 @@ describe('over HTTP', () => {
     ['deflate', encodedAs('deflate'), deflateSync(ZOE)],
     ['deflate without its header', encodedAs('deflate'), deflateRawSync(ZOE)],
     ['Brotli over gzip', encodedAs('gzip, br'), brotliCompressSync(gzipSync(ZOE))],
+    ['zstd', encodedAs('zstd'), zstdCompressSync(ZOE)],
     ['a plain body that claims to be gzip', encodedAs('gzip'), ZOE],
     ['a byte order mark', {}, `\ufeff${ZOE}`],
     ['UTF-16', inCharset('utf-8'), Buffer.from(`\ufeff${ZOE}`, 'utf16le').swap16()],
@@ -238,7 +239,7 @@ describe('over HTTP', () => {
   test.each<[string, OutgoingHttpHeaders, Buffer, string]>([
     ['a long body', {}, Buffer.alloc(17 * 2 ** 20), '16 MiB'],
     ['one that is long after decompression', encodedAs('gzip'), gzipSync(Buffer.alloc(17 * 2 ** 20)), '16 MiB'],
-    ['zstd', encodedAs('zstd'), Buffer.alloc(1), 'Accept-Encoding'],
+    ['the same with zstd', encodedAs('zstd'), zstdCompressSync(Buffer.alloc(17 * 2 ** 20)), '16 MiB'],
   ])('%s is a limit, and neither an error nor a reason to retry', async (_, headers, body, text) => {
     replies = [[200, headers, body]];
     expect(await open({ retries: 1 })()).toBeUndefined();

@@ -15,9 +15,6 @@ export function createBodyLimitError(): ReplyLimitError {
 export function decodeHttpBody(body: Buffer, headers: IncomingHttpHeaders): string {
   if (body.length === 0) return '';
   const { 'content-encoding': encoding = 'identity', 'content-type': type = '' } = headers;
-  // Node.js 20 cannot decompress zstd, and a result must not depend on the version.
-  if (/\bzstd\b/i.test(encoding))
-    throw new ReplyLimitError('it is compressed with zstd. Remove that from the header Accept-Encoding');
   // A body that cannot be decompressed is used as it is. Some servers send Content-Encoding with a plain body, or put a charset there.
   const bytes = decompressHttpBody(body, encoding, { maxBytes: MAX_HTTP_BODY_BYTES }) ?? body;
   if (bytes === 'too large') throw createBodyLimitError();
