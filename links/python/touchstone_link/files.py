@@ -115,6 +115,9 @@ def adapt_standard_library() -> None:
         sys.modules.pop(name, None)
     vars(importlib.import_module('tempfile')).update(_O_TMPFILE_WORKS=False, tempdir=temp_folder)
     vars(shutil).update(_USE_CP_SENDFILE=False, _USE_CP_COPY_FILE_RANGE=False, _HAS_FCOPYFILE=False)
+    if sys.version_info >= (3, 14):  # `Path.copy` would copy in the kernel too.
+        copying = vars(importlib.import_module('pathlib._os'))
+        copying.update(_ficlone=None, _fcopyfile=None, _copy_file_range=None, _sendfile=None)
 
 
 def replace_standard_streams() -> None:

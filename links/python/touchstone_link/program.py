@@ -64,6 +64,7 @@ def run(program: Program) -> tuple[int, str]:
     outcome = 0, ''
     try:
         _customize_site()
+        _apply_lazy_imports()
         _execute(program)
     except SystemExit as request:
         outcome = _handle_exit_request(request)
@@ -84,6 +85,12 @@ def _customize_site() -> None:
     site.execsitecustomize()
     if site.ENABLE_USER_SITE:
         site.execusercustomize()
+
+
+def _apply_lazy_imports() -> None:
+    """The interpreter applies `-X lazy_imports=all` once it has imported `site`, which never happens under the link."""
+    if sys.version_info >= (3, 15) and sys.flags.lazy_imports == 1:
+        sys.set_lazy_imports('all')
 
 
 def _execute(program: Program) -> None:

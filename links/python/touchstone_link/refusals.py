@@ -63,6 +63,8 @@ def _check_import(name: str, *_: object) -> None:
     if package == 'nats':  # Every module of the stand-in is already loaded.
         steps.uses_nats = True
         steps.refuse(f'imports {name}', 'only the core API of nats-py is simulated')
+    if name == 'multiprocessing.popen_forkserver':  # It would first be refused for the folder of its socket.
+        steps.refuse('starts a process')
     if package in _NATIVE_PACKAGES and (package in sys.modules or importlib.util.find_spec(package)):
         steps.refuse(f'uses {_NATIVE_PACKAGES[package]}')
 
@@ -149,12 +151,17 @@ def replacements() -> patching.Replacements:
     """Covers the calls that raise no audit event in some supported version of Python."""
     start_thread, set_alarm = refusal('starts a thread', _THREAD_ADVICE), refusal('sets a timer signal')
     copy_in_kernel, await_signal = refusal('copies between file descriptors'), refusal('waits for a signal')
-    return {
+    refused = {
         **patching.by_name(_thread, start_new_thread=start_thread, start_joinable_thread=start_thread),
         **patching.by_name(_posixsubprocess, fork_exec=refusal('starts a process')),
         **patching.by_name(signal, alarm=set_alarm, setitimer=set_alarm, pause=await_signal, sigtimedwait=await_signal),
         **patching.by_name(os, sendfile=copy_in_kernel, copy_file_range=copy_in_kernel, splice=copy_in_kernel),
+        **patching.by_name(os, timerfd_create=refusal('creates a timer in the kernel'), statx=refusal('calls os.statx')),
     }
+    if sys.version_info >= (3, 14) and importlib.util.find_spec('_interpreters'):
+        # Another interpreter has its own modules, and so the real clocks and files.
+        refused[importlib.import_module('_interpreters').create] = refusal('starts another interpreter')
+    return refused
 
 
 def patch_thread_waits() -> None:

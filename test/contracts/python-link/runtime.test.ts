@@ -110,6 +110,32 @@ describe('clocks and randomness', () => {
   });
 });
 
+// The variable names an older Python.
+if (!process.env.TOUCHSTONE_TEST_PYTHON)
+  describe('Python 3.15', () => {
+    test('derives the new kinds of UUID from the seed and the virtual clock', async () => {
+      const program = `
+        import uuid
+        print(uuid.uuid7().time, uuid.uuid6(), uuid.uuid7(), uuid.uuid8(), sep='\\n')
+        serve()`;
+      const first = printed(program);
+      expect(first[0]).toBe('1704067200000');
+      expect(new Set([...first, ...printed(program, { seed: 2 })]).size).toBe(7);
+      expect(printed(program)).toEqual(first);
+    });
+
+    for (const mode of ['normal', 'all'])
+      test(`gives a lazy import the virtual functions, in the mode ${mode}`, async () => {
+        const program = `
+        lazy from time import gmtime
+        lazy from io import open as open_file
+        with open_file(__file__) as file: print(gmtime().tm_year, sys.get_lazy_imports())
+        serve()`;
+        const command = [LINKED_PYTHON, '-X', `lazy_imports=${mode}`, join(folder, 'node.py')];
+        expect(printed(program, { command })).toEqual([`2024 ${mode}`]);
+      });
+  });
+
 describe('the end of a program', () => {
   test("shows an exception with the user's frames only", async () => {
     const lines = printed(`
