@@ -139,10 +139,13 @@ export function installAsyncFiles(): void {
   untypedFs.realpath.native = untypedFs.realpath;
   replaceProperties(fs.promises, {
     open: (...args: unknown[]) => runAsPromise('open', ...args).then(createFileHandle),
+    mkstemp: (prefix: string) =>
+      runAsPromise('mkstemp', prefix).then(({ path, fd }) => ({ path, handle: createFileHandle(fd) })),
     readFile: (file: Untyped, options: unknown) => runAsPromise('readFile', file?.fd ?? file, options),
     writeFile: writeFileAsPromise.bind(null, 'writeFile'),
     appendFile: writeFileAsPromise.bind(null, 'appendFile'),
   });
+  refuseMethods(fs, 'openAsBlob', 'calls fs.openAsBlob()');
   refuseMethods(fs.promises, 'watch glob mkdtempDisposable', (name) => `calls fs.promises.${name}()`);
   // A directory stream reads in the thread pool, and in the file system's own order.
   for (const target of [fs, fs.promises])

@@ -33,7 +33,7 @@ function monotonicNs(): number {
 
 const uptimeNs = () => monotonicNs() - incarnation.startNs;
 
-function wallMs(): number {
+export function wallMs(): number {
   countRead();
   const { wallNs, leadNs } = incarnation;
   return Number(wallNs.slice(0, -6)) + Math.floor((Number(wallNs.slice(-6)) + leadNs) / 1e6);
@@ -56,6 +56,26 @@ function installDate(): void {
   RealDate.prototype.constructor = VirtualDate;
   replaceProperties(VirtualDate, { name: 'Date', now: wallMs, parse: RealDate.parse, UTC: RealDate.UTC });
   replaceProperties(globalThis, { Date: VirtualDate });
+}
+
+function installTemporal(): void {
+  // Node.js can be built without Temporal.
+  const { Temporal }: Untyped = globalThis;
+  if (Temporal === undefined) return;
+  const { Instant, Now } = Temporal;
+  const { timeZoneId } = Now;
+  function instant() {
+    countRead();
+    return new Instant(BigInt(incarnation.wallNs) + BigInt(incarnation.leadNs));
+  }
+  const zonedDateTimeISO = (zone = timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  replaceProperties(Now, {
+    instant,
+    zonedDateTimeISO,
+    plainDateTimeISO: (zone: unknown) => zonedDateTimeISO(zone).toPlainDateTime(),
+    plainDateISO: (zone: unknown) => zonedDateTimeISO(zone).toPlainDate(),
+    plainTimeISO: (zone: unknown) => zonedDateTimeISO(zone).toPlainTime(),
+  });
 }
 
 /** Atomics.wait() is the usual way to sleep synchronously. With one thread, nothing can end it early. */
@@ -115,6 +135,7 @@ function installUserTiming(): void {
 export function installClocks(): void {
   installDate();
   installDateFormat();
+  installTemporal();
   installSleep();
   installUserTiming();
   replaceProperties(process, { hrtime, uptime: () => uptimeNs() / 1e9 });

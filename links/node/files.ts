@@ -96,6 +96,8 @@ function touchParent(path: fs.PathLike): void {
   touch(dirname(absolutePath(path)));
 }
 
+const OTHER_TIMES = ['atime', 'ctime', 'birthtime'];
+
 /** The kernel sets a file's other times from the real clock, so they are reported as its modification time. */
 function withVirtualTimes(stat: (file: Untyped, options: Untyped) => Untyped) {
   return (file: fs.PathLike | number, options?: unknown) => {
@@ -104,7 +106,10 @@ function withVirtualTimes(stat: (file: Untyped, options: Untyped) => Untyped) {
     const isSimulated = typeof file === 'number' ? openFiles().get(file)?.isSimulated : framePath(file) !== undefined;
     if (stats === undefined || !isSimulated) return stats;
     for (const unit of ['', 'Ms', 'Ns'].filter((unit) => `mtime${unit}` in stats))
-      for (const name of ['atime', 'ctime', 'birthtime']) stats[name + unit] = stats[`mtime${unit}`];
+      for (const name of OTHER_TIMES) stats[name + unit] = stats[`mtime${unit}`];
+    // Node.js creates these on first use too.
+    for (const name of OTHER_TIMES)
+      Object.defineProperty(stats, `${name}Instant`, { get: () => stats.mtimeInstant, configurable: true });
     return stats;
   };
 }
@@ -313,6 +318,8 @@ function rmSync(path: fs.PathLike, options?: fs.RmOptions): void {
   removeEntry(path, isFolder ? realFs.rmdirSync : realFs.unlinkSync);
 }
 
+const temporaryPath = (prefix: string) => prefix + seededRandom().toString(36).slice(2, 8);
+
 const replacements = {
   openSync,
   closeSync,
@@ -349,17 +356,22 @@ const replacements = {
     touchParent(to);
   },
   unlinkSync: (path: fs.PathLike) => removeEntry(path, realFs.unlinkSync),
-  rmdirSync: (path: fs.PathLike, options?: fs.RmOptions) =>
-    options?.recursive ? rmSync(path, options) : removeEntry(path, realFs.rmdirSync),
+  rmdirSync: (path: fs.PathLike, options?: Untyped) =>
+    removeEntry(path, (folder) => (realFs as Untyped).rmdirSync(folder, options)),
   mkdtempSync(prefix: string) {
-    const path = prefix + seededRandom().toString(36).slice(2, 8);
+    const path = temporaryPath(prefix);
     mkdirSync(path);
     return path;
+  },
+  mkstempSync(prefix: string) {
+    const path = temporaryPath(prefix);
+    return { path, fd: openSync(path, 'wx+', 0o600) };
   },
 };
 
 export function installFiles(): void {
   replaceProperties(fs, replacements);
-  const unsimulated = 'linkSync symlinkSync cpSync mkdtempDisposableSync watch watchFile openAsBlob';
+  const unsimulated = 'linkSync symlinkSync cpSync mkdtempDisposableSync watch watchFile openAsBlobSync';
   refuseMethods(fs, unsimulated, (name) => `calls fs.${name.replace(/Sync$/, '')}()`);
+  refuseMethods(fs, 'Utf8Stream', 'uses real timers in fs.Utf8Stream');
 }

@@ -6,14 +6,15 @@ import Module from 'node:module';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
+import { OLDEST_NODE_RELEASE } from '../../src/support/package-root.js';
 import { RUNNER_PACKAGE } from '../../src/support/typescript/runner-command.js';
 import { isTypeScriptFile } from '../../src/support/typescript/user-modules.js';
 import { perIncarnation, refuse, refuseNatsService } from './incarnation.js';
 import { type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
-import { realm, realRequire, replaceProperties, type Untyped } from './real.js';
-import { restrictBuiltin } from './refusals.js';
+import { nodeError, realm, realRequire, replaceProperties, type Untyped } from './real.js';
+import { refuseMethods, restrictBuiltin } from './refusals.js';
 import { protectNamespace, protectObject } from './shared-state.js';
 import {
   COMMONJS_PARAMETERS,
@@ -35,8 +36,8 @@ const registry = perIncarnation(() => ({
   /** The shared modules that the program has imported, with their exports. */
   shared: new Map<vm.SyntheticModule, Untyped>(),
   console,
-  /** Imports are linked one at a time, since two may have dependencies in common. */
-  linking: Promise.resolve() as Promise<unknown>,
+  /** What require() has returned for each ES module. */
+  required: new Map<string, unknown>(),
 }));
 
 const loadBuiltin = memoize((id) => {
@@ -64,10 +65,14 @@ export function replaceStandIns(find: typeof findStandIn): void {
   findStandIn = find;
 }
 
+const REFUSED_MODULES = new Map([
+  ['node:ffi', 'calls native code'],
+  ['node:sqlite', 'writes files from native code'],
+]);
+
 /** Returns the exports of a module that all incarnations share, or undefined for any other module. */
 function loadShared(specifier: string, id: string, parent: string): Untyped {
-  if (id === 'node:sqlite')
-    refuse('uses node:sqlite, which writes files from native code,', locateImport(specifier, parent));
+  if (REFUSED_MODULES.has(id)) refuse(`uses ${id}, which ${REFUSED_MODULES.get(id)},`, locateImport(specifier, parent));
   if (id === 'node:console') return registry().console;
   return id.startsWith('node:') ? loadBuiltin(id) : findStandIn(specifier, id, parent);
 }
@@ -102,6 +107,7 @@ function loadCommonJs(file: string, parent?: object): Untyped {
   const { commonJs: cache, entryPoint } = registry();
   if (file in cache) return cache[file].exports;
   const { format, text } = readModuleSource(file);
+  if (format === 'module' && runnerName() === undefined) return requireEsModule(file);
   const id = file === entryPoint ? '.' : file;
   const path = dirname(file);
   const module: Untyped = { id, filename: file, path, exports: {}, loaded: false, parent, children: [], paths: [] };
@@ -191,7 +197,6 @@ function createEsModule(file: string): vm.Module {
   try {
     // V8 caches the instances of one text in a list that it searches linearly, so each header gets its own text.
     const header = split && `${split.header}\n// ${++headerCount}`;
-    // Reusing `cachedData` would save little, and breaks import() on Node.js 20.
     return new vm.SourceTextModule(header ?? text, {
       identifier: file,
       importModuleDynamically: ((specifier: string) => importDynamically(specifier, file)) as Untyped,
@@ -211,28 +216,74 @@ function createEsModule(file: string): vm.Module {
 function describeModule(file: string): object {
   const url = pathToFileURL(file).href;
   const resolve = (specifier: string) => import.meta.resolve(specifier, url);
-  const main = 'main' in import.meta && { main: file === registry().entryPoint };
-  return { url, filename: file, dirname: dirname(file), resolve, ...main };
+  return { url, filename: file, dirname: dirname(file), resolve, main: file === registry().entryPoint };
 }
 
 function findEsModule(specifier: string, parent: string): vm.Module {
   const id = importResolverOf(parent)(specifier);
   const shared = loadShared(specifier, id, parent);
-  if (shared !== undefined) return importShared(id, shared);
+  return shared === undefined ? esModuleOf(id) : importShared(id, shared);
+}
+
+function esModuleOf(file: string): vm.Module {
   const { esModules } = registry();
-  if (!esModules.has(id)) esModules.set(id, createEsModule(id));
-  return esModules.get(id)!;
+  if (!esModules.has(file)) esModules.set(file, createEsModule(file));
+  return esModules.get(file)!;
+}
+
+/** Only a SourceTextModule can be unlinked. */
+const isUnlinked = (module: vm.Module): module is vm.SourceTextModule => module.status === 'unlinked';
+
+function linkModule(root: vm.Module): void {
+  if (!isUnlinked(root)) return;
+  const unlinked = new Set([root]);
+  for (const module of unlinked) {
+    const dependencies = module.moduleRequests.map(({ specifier }) => findEsModule(specifier, module.identifier));
+    module.linkRequests(dependencies);
+    for (const dependency of dependencies.filter(isUnlinked)) unlinked.add(dependency);
+  }
+  root.instantiate();
 }
 
 async function importModule(specifier: string, parent: string): Promise<vm.Module> {
   const module = findEsModule(specifier, parent);
-  const linked = registry().linking.then(() =>
-    module.status === 'unlinked' ? module.link((name, { identifier }) => findEsModule(name, identifier)) : undefined,
-  );
-  registry().linking = linked.catch(() => {});
-  await linked;
+  // The importer's own code runs to its end first.
+  await undefined;
+  linkModule(module);
   await module.evaluate();
   return module;
+}
+
+/** A module without a top-level `await` has run by the time that evaluate() returns. */
+function evaluateNow(module: vm.Module): Untyped {
+  module.evaluate().catch(() => {});
+  if (module.status === 'errored') throw module.error;
+  return module.namespace;
+}
+
+function requireEsModule(file: string): unknown {
+  const { required } = registry();
+  if (required.has(file)) return required.get(file);
+  const module = esModuleOf(file) as vm.SourceTextModule;
+  linkModule(module);
+  if (module.status === 'evaluating')
+    throw nodeError('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${file} in a cycle.`);
+  if (module.hasAsyncGraph())
+    throw nodeError('ERR_REQUIRE_ASYNC_MODULE', 'require() cannot be used on an ESM graph with top-level await.');
+  const namespace = evaluateNow(module);
+  if ('module.exports' in namespace) required.set(file, namespace['module.exports']);
+  else required.set(file, 'default' in namespace && !('__esModule' in namespace) ? markAsEsModule(module) : namespace);
+  return required.get(file);
+}
+
+/** Code that was compiled to CommonJS finds a default export only beside `__esModule`, so Node.js adds that. */
+function markAsEsModule(module: vm.Module): object {
+  const marked = new vm.SourceTextModule(
+    "export * from 'm'; export { default } from 'm'; export const __esModule = true;",
+  );
+  marked.linkRequests([module]);
+  marked.instantiate();
+  return evaluateNow(marked);
 }
 
 function importDynamically(specifier: string, parent: string): Promise<vm.Module> {
@@ -247,13 +298,14 @@ async function unwrapCompiledModule(module: vm.Module): Promise<vm.Module> {
   const unwrapped = new vm.SyntheticModule(Object.keys(exports), () => {
     for (const [name, value] of Object.entries(exports)) unwrapped.setExport(name, value);
   });
-  await unwrapped.link(() => module);
   await unwrapped.evaluate();
   return unwrapped;
 }
 
 /** Runs the program. The promise resolves when its top-level code has finished. */
 export async function runEntryPoint(script: string): Promise<void> {
+  if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE_RELEASE)
+    refuse(`runs on Node.js ${process.versions.node}, and the simulator needs ${OLDEST_NODE_RELEASE} or newer`, '');
   const hook = process.execArgv.find((flag) => /^--(import|loader|experimental-loader)\b/.test(flag));
   if (hook !== undefined)
     refuse(
@@ -277,12 +329,10 @@ export function installModules(): void {
       for (const [module, exports] of registry().shared)
         if (module.status === 'evaluated') copyExports(module, exports);
     },
-    register: () => refuse('registers a module loader'),
   });
-  if ('getBuiltinModule' in process) {
-    replaceProperties(process, {
-      getBuiltinModule: (name: string) =>
-        Module.isBuiltin(name) ? createRequire(registry().entryPoint)(name) : undefined,
-    });
-  }
+  refuseMethods(Module, 'register registerHooks', 'registers a module loader');
+  replaceProperties(process, {
+    getBuiltinModule: (name: string) =>
+      Module.isBuiltin(name) ? createRequire(registry().entryPoint)(name) : undefined,
+  });
 }

@@ -1,10 +1,19 @@
 /** Gives each incarnation the behavior of a process of its own: environment, output, exit and uncaught exceptions. */
 import { Console } from 'node:console';
+import fs from 'node:fs';
 import { constants } from 'node:os';
 import { Writable } from 'node:stream';
-import { inspect } from 'node:util';
+import { inspect, parseEnv } from 'node:util';
 import { summarizeException } from '../../src/support/call-site.js';
-import { endIncarnation, incarnation, perIncarnation, refuse, sendFrame, unwind } from './incarnation.js';
+import {
+  endIncarnation,
+  incarnation,
+  perIncarnation,
+  refuse,
+  requireOwnProcess,
+  sendFrame,
+  unwind,
+} from './incarnation.js';
 import { replaceAccessor, replaceProperties, type Untyped } from './real.js';
 import { outputFrameOf, stdinStream } from './stdio.js';
 
@@ -100,6 +109,7 @@ export function installProcess(onUncaught: () => void): void {
     _maxListeners: () => undefined,
   });
   definePerIncarnation(globalThis, { console: () => Object.assign(new Console(stdout(), stderr()), { Console }) });
+  installWebStorage();
   replaceProperties(process, {
     exit(code?: number) {
       exitProgram(code ?? undefined);
@@ -107,6 +117,9 @@ export function installProcess(onUncaught: () => void): void {
     },
     abort: () => kill(process.pid, 'SIGABRT'),
     kill,
+    loadEnvFile(path = '.env') {
+      for (const [name, value] of Object.entries(parseEnv(fs.readFileSync(path, 'utf8')))) process.env[name] ??= value;
+    },
     // Node.js reports uncaught exceptions through this method. A listener would not do, since the program can remove it.
     emit(name: string, ...args: Untyped[]) {
       if (name === 'uncaughtException') {
@@ -116,6 +129,23 @@ export function installProcess(onUncaught: () => void): void {
       }
       if (name === 'warning' && args[0]?.name !== 'ExperimentalWarning') sendFrame('log', `${args[0]}\n`);
       return incarnation.ended || emit(name, ...args);
+    },
+  });
+}
+
+/** Node.js keeps both storages in SQLite. `localStorage` is undefined unless `--localstorage-file` names its file. */
+function installWebStorage(): void {
+  const [openLocal, openSession] = ['localStorage', 'sessionStorage'].map(
+    (name) => Object.getOwnPropertyDescriptor(globalThis, name)?.get,
+  );
+  if (openLocal === undefined || openSession === undefined) return;
+  definePerIncarnation(globalThis, {
+    localStorage: () => openLocal.call(globalThis) && refuse('uses localStorage, which writes files from native code,'),
+    sessionStorage() {
+      requireOwnProcess();
+      const storage = openSession.call(globalThis);
+      incarnation.cleanups.push(() => storage.clear());
+      return storage;
     },
   });
 }

@@ -1,4 +1,5 @@
 /** Replaces every source of randomness with one seeded generator. */
+import { wallMs } from './clocks.js';
 import { completeLater } from './event-loop.js';
 import { incarnation, perIncarnation } from './incarnation.js';
 import { nodeError, realm, realRequire, replaceProperties, type Untyped } from './real.js';
@@ -49,11 +50,18 @@ function randomInt(...bounds: number[]): number {
   return min + Math.floor(seededRandom() * (max - min));
 }
 
-function randomUUID(): string {
-  const bytes: Buffer = randomFillSync(Buffer.alloc(16));
-  bytes[6] = (bytes[6] & 0x0f) | 0x40;
+function formatUuid(bytes: Buffer, version: number): string {
+  bytes[6] = (bytes[6] & 0x0f) | (version << 4);
   bytes[8] = (bytes[8] & 0x3f) | 0x80;
   return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+const randomUUID = () => formatUuid(randomFillSync(Buffer.alloc(16)), 4);
+
+function randomUUIDv7(): string {
+  const bytes: Buffer = randomFillSync(Buffer.alloc(16));
+  bytes.writeUIntBE(wallMs(), 0, 6);
+  return formatUuid(bytes, 7);
 }
 
 /** Makes a synchronous function also accept a callback as its last argument. */
@@ -76,6 +84,7 @@ export function installRandomness(): void {
     randomInt: withOptionalCallback(randomInt),
     randomFillSync,
     randomUUID,
+    randomUUIDv7,
   });
   // This object is also the global `crypto`, and crypto.getRandomValues() forwards to it.
   replaceProperties(crypto.webcrypto, { getRandomValues: (array: unknown) => randomFillSync(array), randomUUID });

@@ -24,6 +24,7 @@ const SPAWNS = 'starts a child process';
 
 function restrictHttp(http: Untyped): void {
   refuseMethods(http, 'request get connect', 'makes an HTTP request');
+  refuseMethods(http, 'WebSocket', CONNECTS);
   restrictBuiltin('net');
 }
 
@@ -50,9 +51,10 @@ function runInline(module: Untyped, names: string): void {
 }
 
 function restrictCrypto(crypto: Untyped): void {
-  runInline(crypto, 'pbkdf2 scrypt hkdf checkPrime');
-  replaceProperties(crypto, { sign: withOptionalCallback(crypto.sign), verify: withOptionalCallback(crypto.verify) });
-  const generators = Object.keys(crypto).filter((name) => /^generate(Key|Prime)/.test(name));
+  runInline(crypto, 'argon2 pbkdf2 scrypt hkdf checkPrime');
+  for (const name of ['sign', 'verify', 'decapsulate', 'diffieHellman'])
+    replaceProperties(crypto, { [name]: withOptionalCallback(crypto[name]) });
+  const generators = Object.keys(crypto).filter((name) => /^(generateKey|generatePrime|encapsulate)/.test(name));
   refuseMethods(crypto, generators.join(' '), (name) => `uses unseeded randomness in crypto.${name}()`);
   const { subtle } = crypto.webcrypto;
   const methods = Object.keys(Object.getPrototypeOf(subtle));
@@ -64,6 +66,15 @@ function restrictCrypto(crypto: Untyped): void {
       return new Promise((resolve) => completeLater(() => resolve(bytes.buffer)));
     },
   });
+}
+
+function restrictCompressionStreams(target: Untyped): void {
+  refuseMethods(target, 'CompressionStream DecompressionStream', (name) => `uses the thread pool for a ${name}`);
+}
+
+/** These locks belong to the process, so they would outlive a crash, and native code decides when they are granted. */
+function restrictLocks(owner: Untyped): void {
+  refuseMethods(owner?.locks ?? {}, 'request query', 'uses the Web Locks API');
 }
 
 /** What to change in each built-in module. This is done on first use, since loading them all would slow the start. */
@@ -83,6 +94,7 @@ const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
     net(module) {
       refuseMethods(module.Socket.prototype, 'connect', CONNECTS);
       refuseMethods(module.Server.prototype, 'listen', LISTENS);
+      refuseMethods(module, 'BoundSocket', 'binds a socket');
       const Socket = new Proxy(module.Socket, {
         construct: (target, args, subclass) =>
           args[0]?.fd === undefined
@@ -91,12 +103,21 @@ const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
       });
       replaceProperties(module, { Socket });
     },
+    'stream/web': restrictCompressionStreams,
     tls: () => restrictBuiltin('net'),
-    worker_threads: (module) => refuseMethods(module, 'Worker', 'starts a worker thread'),
+    util: (module) => refuseMethods(module, 'debounce throttle', (name) => `uses real timers in util.${name}()`),
+    worker_threads(module) {
+      refuseMethods(module, 'Worker', 'starts a worker thread');
+      restrictLocks(module);
+    },
     zlib(module) {
       runInline(module, 'gzip gunzip deflate inflate deflateRaw inflateRaw unzip brotliCompress brotliDecompress');
+      runInline(module, 'zstdCompress zstdDecompress');
       const streams = Object.keys(module).filter((name) => name.startsWith('create'));
       refuseMethods(module, streams.join(' '), (name) => `uses the thread pool for zlib.${name}()`);
+      // ZIP archives use the thread pool, and their entries have the real time.
+      const archives = Object.keys(module).filter((name) => /^(createZ|Z|z)ip/.test(name));
+      refuseMethods(module, archives.join(' '), 'uses a ZIP archive');
     },
   } satisfies Record<string, (module: Untyped) => void>),
 );
@@ -127,6 +148,8 @@ export function installRefusals(): void {
   restrictBuiltin('crypto');
   refuseMethods(globalThis, 'fetch', 'makes an HTTP request');
   refuseMethods(globalThis, 'WebSocket EventSource', CONNECTS);
+  restrictCompressionStreams(globalThis);
+  restrictLocks((globalThis as Untyped).navigator);
   refuseMethods(process, 'dlopen', 'loads a native add-on');
   refuseMethods(process, 'execve', 'replaces its process');
   const port = MessagePort.prototype;

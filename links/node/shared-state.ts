@@ -42,6 +42,8 @@ const IMPLICIT_MODULES = ['buffer', 'events', 'fs/promises', 'stream', 'url'];
 
 export function protectGlobals(): void {
   for (const name of IMPLICIT_MODULES) protectNamespace(realRequire(`node:${name}`));
+  // This comes first, since a namespace that was recorded as a member of another is skipped.
+  protectNamespace((globalThis as Untyped).Temporal ?? {});
   protectNamespace(globalThis);
   // In a hosted link, `Date` has a getter.
   for (const target of [process, performance, Date, Date.prototype]) protectObject(target);

@@ -88,7 +88,5 @@ export const readModuleSource = memoize((file): ModuleSource => {
 /** Returns the code that require() runs. A runner's compiler can turn an ES module into CommonJS. */
 export function readCommonJs(file: string): string {
   const { format, text } = readModuleSource(file);
-  if (format !== 'module') return text;
-  if (runnerName() === undefined) refuse(`loads the ES module ${basename(file)} with require() instead of import()`);
-  return compileWithRunner(file, 'commonjs');
+  return format === 'module' ? compileWithRunner(file, 'commonjs') : text;
 }

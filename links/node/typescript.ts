@@ -14,7 +14,6 @@ import {
   type TypeScriptRunner,
 } from '../../src/support/typescript/runner-command.js';
 import { incarnation, refuse, requireOwnProcess } from './incarnation.js';
-import type { Untyped } from './real.js';
 
 let adopted: string | undefined;
 let runner: TypeScriptRunner | undefined;
@@ -70,20 +69,8 @@ function refuseOnError<Result>(work: () => Result): Result {
 
 /** Does what Node.js does with a TypeScript file when there is no runner. */
 export function stripTypes(file: string, text: string): string {
-  const { typescript: mode } = process.features as Untyped;
-  if (!mode)
-    refuse(
-      `runs ${basename(file)}, which this Node.js cannot do by itself. Install tsx, and use "node --import tsx"`,
-      '',
-    );
-  const code = (Module as Untyped).stripTypeScriptTypes(text, {
-    mode,
-    sourceMap: mode === 'transform',
-    sourceUrl: file,
-  });
-  const [, map] = /\/\/# sourceMappingURL=data:.*base64,(.*)\s*$/.exec(code) ?? [];
-  if (map !== undefined) compiledFiles.set(file, { code, map: Buffer.from(map, 'base64').toString() });
-  return code;
+  if (!process.features.typescript) refuse(`runs ${basename(file)} on a Node.js that does not strip types`, '');
+  return Module.stripTypeScriptTypes(text, { sourceUrl: file });
 }
 
 /** Node.js applies source maps only to the modules that it has loaded itself. */

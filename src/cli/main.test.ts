@@ -101,3 +101,13 @@ function isRecording(runs: string): boolean {
     })
   );
 }
+
+test('refuses to start on an old Node.js', async () => {
+  const fakeVersion = join(folder, 'fake-version.cjs');
+  writeFileSync(fakeVersion, "Object.defineProperty(process.versions, 'node', { value: '24.16.0' });");
+  expect(await shell(`node --require ${fakeVersion} ${MAIN} list systems`)).toEqual({
+    code: 2,
+    out: '',
+    err: 'Touchstone needs Node.js 26 or newer, but this is 24.16.0.\n',
+  });
+});

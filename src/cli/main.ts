@@ -3,6 +3,7 @@ import { formatThrown } from '../../checkers/core/custom-checker.js';
 import { EXIT } from '../app/exit-code.js';
 import { escapeTerminal } from '../report/escape.js';
 import { observeActivities } from '../support/activity.js';
+import { OLDEST_NODE_RELEASE } from '../support/package-root.js';
 import { listenForSigterm } from '../support/sigterm.js';
 import { runningUserCheck } from '../support/user-code-guards.js';
 import { type CliConsole, showActivity, wantsProgress } from './console.js';
@@ -134,10 +135,14 @@ function createWriter(stream: NodeJS.WriteStream, name: string): (text: string) 
 }
 
 /**
- * Prints an error and returns an exit code on native Windows, and returns undefined elsewhere. The harness needs POSIX
- * process groups and signals to pause, crash and clean up nodes. WSL reports its platform as `linux`.
+ * Prints an error and returns an exit code on an old Node.js or on native Windows, and returns undefined elsewhere. The harness
+ * needs POSIX process groups and signals to pause, crash and clean up nodes. WSL reports its platform as `linux`.
  */
 function refuseUnsupportedPlatform(): number | undefined {
+  if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE_RELEASE) {
+    console.err(`Touchstone needs Node.js ${OLDEST_NODE_RELEASE} or newer, but this is ${process.versions.node}.\n`);
+    return EXIT.badInput;
+  }
   if (process.platform !== 'win32') return undefined;
   console.err(
     'Touchstone does not run on native Windows, because it needs POSIX signals and process groups.\n' +

@@ -29,3 +29,6 @@ export function findFolderContaining(entry: string, folder: string): string | un
   const parent = dirname(folder);
   return parent === folder ? undefined : findFolderContaining(entry, parent);
 }
+
+/** As in `engines` of package.json, which npm does not enforce. */
+export const OLDEST_NODE_RELEASE = 26;

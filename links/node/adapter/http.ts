@@ -39,7 +39,7 @@ export function installHttp(): void {
   restrictBuiltin('http');
   replaceProperties(http, { request, get });
   // Reading one of these would load the shared copy of undici, and an import reads them all.
-  refuseMethods(http, 'WebSocket CloseEvent MessageEvent', 'uses a WebSocket');
+  refuseMethods(http, 'CloseEvent MessageEvent', 'uses a WebSocket');
   replaceProperties(globalThis, { fetch: (...args: unknown[]) => undici().fetch(...args) });
   for (const name of FETCH_CLASSES) {
     const assigned = perIncarnation(() => ({ value: undefined as unknown }));

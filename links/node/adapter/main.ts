@@ -44,27 +44,6 @@ function hideGarbageCollection(): void {
   replaceProperties(FinalizationRegistry.prototype, { register() {} });
 }
 
-/** An enabled AsyncLocalStorage slows down every promise of the process. */
-function disableStoragesAtEnd(): void {
-  const { prototype } = realRequire('node:async_hooks').AsyncLocalStorage;
-  const enabled = perIncarnation(() => {
-    const storages = new Set<Untyped>();
-    incarnation.cleanups.push(() => {
-      for (const storage of storages) storage.disable();
-    });
-    return storages;
-  });
-  for (const name of ['run', 'enterWith']) {
-    const enable = prototype[name];
-    replaceProperties(prototype, {
-      [name](...args: unknown[]) {
-        enabled().add(this);
-        return enable.apply(this, args);
-      },
-    });
-  }
-}
-
 /**
  * The first frame outside of Node.js and the packages counts as the user's mistake, so a stack must not show the link. Nor does it
  * show the real event loop, whose frames depend on earlier runs.
@@ -90,7 +69,6 @@ serveSimulator(
       installSubtleCrypto();
       restrictAdapter();
       hideGarbageCollection();
-      disableStoragesAtEnd();
       hideOwnFrames();
       replaceStandIns((_specifier, id) => (COMPILER.test(id) ? loadCompiler(id) : undefined));
     },

@@ -13,7 +13,7 @@ export function restrictAdapter(): void {
     refuseMethods(target, names, (name) => `calls ${owner}.${name}()`);
   refuseCalls(realRequire('node:crypto'), 'crypto', UNSEEDED_CRYPTO);
   refuseCalls(realRequire('node:os'), 'os', 'cpus freemem loadavg networkInterfaces');
-  refuseCalls(process, 'process', 'cpuUsage memoryUsage resourceUsage');
+  refuseCalls(process, 'process', 'availableMemory cpuUsage memoryUsage resourceUsage threadCpuUsage');
   // A subscriber would outlive its run.
   refuseCalls(realRequire('node:diagnostics_channel'), 'diagnostics_channel', 'subscribe');
 
@@ -35,7 +35,7 @@ export function restrictAdapter(): void {
   refuseMethods(realBinding('tls_wrap'), 'wrap', 'opens a TLS connection');
   const zlib = realBinding('zlib');
   for (const name of ['Zlib', 'BrotliDecoder', 'BrotliEncoder', 'ZstdCompress', 'ZstdDecompress'])
-    refuseMethods(zlib[name]?.prototype ?? {}, 'write', 'uses the thread pool for zlib');
+    refuseMethods(zlib[name].prototype, 'write', 'uses the thread pool for zlib');
 }
 
 const isQuery = (name: string) => /^(query|getHostByAddr)/.test(name);

@@ -21,7 +21,7 @@ import {
 } from './connections.js';
 
 const { TCP } = realBinding('tcp_wrap');
-const { streamBaseState, kReadBytesOrError, kArrayBufferOffset, kBytesWritten, kLastWriteWasAsync } =
+const { streamBaseState, kReadBytesOrError, kArrayBufferOffset, kBytesWritten, kLastWriteErr } =
   realBinding('stream_wrap');
 const errnoByName = new Map<string, number>(
   Array.from(realBinding('uv').getErrorMap(), ([errno, [name]]: Untyped) => [name, errno]),
@@ -76,20 +76,22 @@ function read(handle: Untyped, state: HandleState): void {
   handle.onread(hasEnded ? undefined : input.buffer);
 }
 
-function write(handle: Untyped, request: Untyped, bytes: Uint8Array): number {
+/** Returns the status of a write that has ended, or else a request, on which Node.js then sets `oncomplete`. */
+function write(handle: Untyped, bytes: Uint8Array): number | object {
   const state = stateOf(handle);
   const { connection } = state;
+  const request: Untyped = { writeStatus: null };
   const done = bindContext((error?: string) => request.oncomplete(statusOf(error)));
   const error = connection === undefined ? 'EBADF' : writeToConnection(connection, bytes, done);
   state.bytesWritten += bytes.length;
   streamBaseState[kBytesWritten] = bytes.length;
-  streamBaseState[kLastWriteWasAsync] = Number(connection?.unsent !== undefined);
-  return statusOf(error);
+  streamBaseState[kLastWriteErr] = 0;
+  return error === undefined && connection?.unsent !== undefined ? request : statusOf(error);
 }
 
 const writeText = (encoding: BufferEncoding) =>
-  function (this: Untyped, request: Untyped, text: string) {
-    return write(this, request, Buffer.from(text, encoding));
+  function (this: Untyped, _request: null, text: string) {
+    return write(this, Buffer.from(text, encoding));
   };
 
 function close(handle: Untyped, resets: boolean, onClosed?: () => void): number {
@@ -110,6 +112,8 @@ function describeEndpoint(endpoint: Endpoint | undefined, into: object): number 
 
 const HANDLE_METHODS: Untyped = {
   connect(request: Untyped, address: string, port: number) {
+    // The first releases of Node.js 26 have another protocol for writes.
+    if (kLastWriteErr === undefined) refuse(`opens a socket on Node.js ${process.versions.node}`);
     if (address === '0.0.0.0') refuse(`connects to ${address}`);
     const state = stateOf(this);
     state.read = bindContext(() => read(this, state));
@@ -126,18 +130,18 @@ const HANDLE_METHODS: Untyped = {
     stateOf(this).isReading = false;
     return 0;
   },
-  writeBuffer(request: Untyped, bytes: Uint8Array) {
-    return write(this, request, bytes);
+  writeBuffer(_request: null, bytes: Uint8Array) {
+    return write(this, bytes);
   },
   writeAsciiString: writeText('ascii'),
   writeLatin1String: writeText('latin1'),
   writeUcs2String: writeText('ucs2'),
   writeUtf8String: writeText('utf8'),
   /** Unless all chunks are buffers, each is followed by its encoding. */
-  writev(request: Untyped, chunks: Untyped[], areBuffers: boolean) {
+  writev(_request: null, chunks: Untyped[], areBuffers: boolean) {
     const encode = (chunk: Untyped, i: number) =>
       i % 2 === 1 ? [] : [typeof chunk === 'string' ? Buffer.from(chunk, chunks[i + 1]) : chunk];
-    return write(this, request, Buffer.concat(areBuffers ? chunks : chunks.flatMap(encode)));
+    return write(this, Buffer.concat(areBuffers ? chunks : chunks.flatMap(encode)));
   },
   shutdown(request: Untyped) {
     const { connection } = stateOf(this);

@@ -51,7 +51,7 @@ function simulate(source: string, server: Server = accepting(), seed = 1) {
     { argv: [ENTRY], cwd: folder, variables: { SCRIPT } },
     inheritForNode(),
   );
-  command.adapter!.command[0] = process.env.TOUCHSTONE_TEST_NODE ?? process.execPath;
+  command.adapter!.command[0] = process.execPath;
   let printed = '';
   command.server = {
     outputs: ['/run/events'],

@@ -40,9 +40,13 @@ test.each([
      fs.rmSync('gone', { recursive: true });
      fs.rmSync('missing', { force: true });
      fs.rmdirSync(fs.mkdtempSync('temporary'));
+     const temporary = fs.mkstempSync('temporary');
+     fs.writeSync(temporary.fd, 'new');
+     fs.renameSync(temporary.path, 'replaced');
      fs.readFileSync('created', { flag: 'a+' });
      for (const call of [() => fs.openSync('a', 'wx'), () => fs.unlinkSync('missing'), () => fs.mkdirSync('c'),
-       () => fs.rmdirSync('c'), () => fs.writeFileSync('n', 5), () => fs.fsyncSync(999), () => fs.mkdirSync('x/y')])
+       () => fs.rmdirSync('c'), () => fs.rmdirSync('c', { recursive: true }),
+       () => fs.writeFileSync('n', 5), () => fs.fsyncSync(999), () => fs.mkdirSync('x/y')])
        try { call(); } catch (error) { log(error.code, error instanceof Error); }`,
   ],
   [
@@ -52,6 +56,7 @@ test.each([
      await new Promise((done) => fs.read(fd, Buffer.alloc(3), 0, 3, 1, (...args) => done(log(...args))));
      await new Promise((done) => fs.fdatasync(fd, () => fs.close(fd, done)));
      await new Promise((done) => fs.readFile('missing', (error) => done(log(error.code))));
+     await new Promise((done) => fs.mkstemp('temporary', (_, file) => fs.unlink(file.path, () => done(log(Object.keys(file))))));
      const stream = fs.createWriteStream('a', { flags: 'a', flush: true });
      for (const part of ['1', '2', '3']) stream.write(part);
      await once(stream.end(), 'close');
@@ -71,6 +76,10 @@ test.each([
      await handle.sync().catch((error) => log(error.code));
      for await (const line of (await fsp.open('c/state')).readLines()) log(line);
      await once((await fsp.open('stream', 'a')).createWriteStream().end('streamed'), 'close');
+     const temporary = await fsp.mkstemp('temporary');
+     await temporary.handle.writeFile('new');
+     await temporary.handle.close();
+     await fsp.rename(temporary.path, 'replaced');
      await fsp.copyFile('stream', 'copy');
      await fsp.unlink('stream');
      await fsp.access('stream').catch((error) => log(error.code));`,

@@ -2,7 +2,7 @@ import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { LINKED_NODE, printedLines, storedEvents, useNodePrograms } from '../../support/examples/node-programs.js';
+import { printedLines, storedEvents, useNodePrograms } from '../../support/examples/node-programs.js';
 
 const { simulate, printed } = useNodePrograms();
 
@@ -69,7 +69,7 @@ test('a publication leaves when its handler has returned, as with the real clien
 test('an example passes with crashes, and a reused process repeats the history byte for byte', () => {
   const scenario = withNodeCommand(
     openScenario(`${PACKAGE_ROOT}/scenarios/paxos-bank/reference-vote-then-restart.yaml`),
-    [LINKED_NODE, `${PACKAGE_ROOT}/examples/paxos-bank/javascript/node.mjs`],
+    [process.execPath, `${PACKAGE_ROOT}/examples/paxos-bank/javascript/node.mjs`],
   );
   const first = runInSimulation(scenario);
   const second = runInSimulation(scenario);

@@ -1,4 +1,4 @@
-import { LINKED_NODE, useNodePrograms } from '../../support/examples/node-programs.js';
+import { useNodePrograms } from '../../support/examples/node-programs.js';
 
 const { simulate, printed } = useNodePrograms();
 
@@ -10,6 +10,19 @@ test.each([
   ["(await import('node:http')).createServer().listen(DATA + '/socket')", 'listens on a socket'],
   ["(await import('node:dgram')).createSocket('udp4')", 'opens a UDP socket'],
   ["await fetch('data:,')", 'makes an HTTP request'],
+  ["new WebSocket('')", 'opens a network connection'],
+  ["new (await import('node:http')).WebSocket('')", 'opens a network connection'],
+  ["new (await import('node:net')).BoundSocket({ path: DATA + '/socket' })", 'binds a socket'],
+  ["await import('node:ffi')", 'uses node:ffi, which calls native code,'],
+  ["(await import('node:module')).registerHooks({})", 'registers a module loader'],
+  ["(await import('node:crypto')).encapsulate()", 'uses unseeded randomness in crypto.encapsulate()'],
+  ["(await import('node:util')).debounce(log, 1)", 'uses real timers in util.debounce()'],
+  ["(await import('node:util')).throttle(log, 1, 1)", 'uses real timers in util.throttle()'],
+  ['new fs.Utf8Stream({ fd: 1 })', 'uses real timers in fs.Utf8Stream'],
+  ['await fs.openAsBlob(import.meta.filename)', 'calls fs.openAsBlob()'],
+  ["await navigator.locks.request('a', log)", 'uses the Web Locks API'],
+  ["new CompressionStream('gzip')", 'uses the thread pool for a CompressionStream'],
+  ["new (await import('node:zlib')).ZipBuffer()", 'uses a ZIP archive'],
   ["await fs.promises.writeFile(import.meta.dirname + '/state', '')", 'outside TOUCHSTONE_DATA_DIR,'],
   ["(await serve()).request(OUT + '.n2')", 'uses NATS request/reply'],
   ['(await serve()).jetstream()', 'uses JetStream'],
@@ -33,8 +46,16 @@ test('refuses node:sqlite', () => {
   expect(() => simulate(program)).toThrow('it uses node:sqlite, which writes files from native code, at node.mjs:2.');
 });
 
+test('refuses localStorage, which exists only with a file', () => {
+  expect(printed('log(typeof localStorage); serve();')).toContain('undefined');
+  const command = (entryPoint: string) => [process.execPath, `--localstorage-file=${entryPoint}.db`, entryPoint];
+  expect(() => simulate("\nlocalStorage.setItem('a', 'b');", { command })).toThrow(
+    'it uses localStorage, which writes files from native code, at node.mjs:2.',
+  );
+});
+
 test('refuses a module loader, which would run before the link can control it', () => {
-  const command = (entryPoint: string) => [LINKED_NODE, '--import', 'node:os', entryPoint];
+  const command = (entryPoint: string) => [process.execPath, '--import', 'node:os', entryPoint];
   expect(() => simulate('', { command })).toThrow('it is started with --import');
 });
 
@@ -44,5 +65,5 @@ test('does not take a package manager for the node', () => {
       "require('child_process').spawnSync(process.execPath, [__dirname + '/node.cjs'], { stdio: 'inherit' });",
     'node.cjs': "console.log(new Date().getFullYear()); require('../kit.cjs').serve();",
   };
-  expect(printed(program, { command: (entryPoint) => [LINKED_NODE, entryPoint] })).toEqual(['2024']);
+  expect(printed(program, { command: (entryPoint) => [process.execPath, entryPoint] })).toEqual(['2024']);
 });

@@ -1,4 +1,4 @@
-import { firstExitCode, LINKED_NODE, printedLines, useNodePrograms } from '../../support/examples/node-programs.js';
+import { firstExitCode, printedLines, useNodePrograms } from '../../support/examples/node-programs.js';
 
 const { simulate, printed, runForReal, expectSameAsReal } = useNodePrograms();
 const RESTART = { faults: '[{at: 1s, for: 1ms, crash: n1}]' };
@@ -45,6 +45,27 @@ describe('timers', () => {
     expect(lines).toEqual(['2000,2000,2000,2000,2000,2000', '2024 true 1970-01-01T00:00:00.000Z']);
   });
 
+  test('advance Temporal, and the time in a UUID', () => {
+    const lines = printed(`
+      import { randomUUIDv7 } from 'node:crypto';
+      await serve();
+      await new Promise((done) => setTimeout(done, 2000));
+      const { Now } = Temporal;
+      const seconds = { smallestUnit: 'second' };
+      log(Now.instant().toString(seconds), Now.zonedDateTimeISO('Asia/Tokyo').toString(seconds));
+      log(Now.plainDateTimeISO('UTC').toString(seconds), String(Now.plainDateISO('-01:00')), Now.plainTimeISO().second);
+      log(Now.instant().epochMilliseconds - Date.now(), parseInt(randomUUIDv7().replace('-', '').slice(0, 12), 16) - Date.now());
+      fs.writeFileSync(DATA + '/file', '');
+      const { mtimeInstant, atimeInstant, ctimeInstant, birthtimeInstant } = fs.statSync(DATA + '/file');
+      log(mtimeInstant.toString(seconds), [atimeInstant, ctimeInstant, birthtimeInstant].every((time) => time.equals(mtimeInstant)));`);
+    expect(lines).toEqual([
+      '2024-01-01T00:00:02Z 2024-01-01T09:00:02+09:00[Asia/Tokyo]',
+      '2024-01-01T00:00:02 2023-12-31 2',
+      '0 0',
+      '2024-01-01T00:00:02Z true',
+    ]);
+  });
+
   test('advance while a program sleeps synchronously, spins on a clock or polls', () => {
     const lines = printed(`
       await serve();
@@ -59,36 +80,39 @@ describe('timers', () => {
 
 test('randomness depends only on the seed and the incarnation, and hashes are real', () => {
   const program = `
-    import { createHash, getRandomValues, randomBytes, randomInt, randomUUID } from 'node:crypto';
+    import { createHash, getRandomValues, randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto';
     import { promisify } from 'node:util';
     import { createInbox } from 'nats';
     import { nanoid } from 'nanoid';
     log(randomUUID(), crypto.randomUUID(), Math.random(), randomInt(1e9), randomBytes(8).toString('hex'), nanoid(),
-      (await promisify(randomBytes)(8)).toString('hex'), getRandomValues(new Uint32Array(2)).join(), createInbox());
+      (await promisify(randomBytes)(8)).toString('hex'), getRandomValues(new Uint32Array(2)).join(), createInbox(), randomUUIDv7());
     const digest = Buffer.from(await crypto.subtle.digest('SHA-256', Buffer.from('abc'))).toString('hex');
     log(digest.slice(0, 8), createHash('sha256').update('abc').digest('hex').slice(0, 8));
     serve();`;
   const [first, hashes, second] = printed(program, RESTART);
   expect(hashes).toBe('ba7816bf ba7816bf');
   expect(first).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12} /);
+  expect(first).toMatch(/ [\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
   expect(printed(program, RESTART)).toEqual([first, hashes, second, hashes]);
   const values = [first, second, printed(program, { seed: 2 })[0]].flatMap((line) => line!.split(' '));
-  expect(new Set(values).size).toBe(27);
+  expect(new Set(values).size).toBe(30);
 });
 
 test('computations that Node.js runs in the background finish', () => {
   const lines = expectSameAsReal(`
-    import { pbkdf2 } from 'node:crypto';
+    import { argon2, pbkdf2 } from 'node:crypto';
     import { promisify } from 'node:util';
-    import { gunzip, gzip } from 'node:zlib';
+    import { gunzip, gzip, zstdCompress, zstdDecompress } from 'node:zlib';
     log(String(await promisify(gunzip)(await promisify(gzip)('text'))), await promisify(pbkdf2)('a', 'b', 1, 4, 'sha256'));
+    log(String(await promisify(zstdDecompress)(await promisify(zstdCompress)('text'))));
+    log(await promisify(argon2)('argon2id', { message: 'a', nonce: '12345678', parallelism: 1, tagLength: 4, memory: 8, passes: 1 }));
     await promisify(gunzip)('not gzip').catch((error) => log(error.code));
     log(Object.keys(await WebAssembly.instantiate(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0))).sort());`);
-  expect(lines).toHaveLength(3);
+  expect(lines).toHaveLength(5);
 });
 
 describe('modules', () => {
-  const direct = { command: (entryPoint: string) => [LINKED_NODE, entryPoint] };
+  const direct = { command: (entryPoint: string) => [process.execPath, entryPoint] };
 
   test('load from an ES module as in Node.js', () => {
     const lines = expectSameAsReal(
@@ -143,6 +167,30 @@ describe('modules', () => {
     expect(lines[0]).toBe('true true true [ false, 1 ]');
   });
 
+  test('load with require() from an ES module as in Node.js', () => {
+    const lines = expectSameAsReal(
+      {
+        'node.cjs': `
+          const counter = require('./counter.mjs');
+          counter.increment();
+          console.log(counter.count, counter.default, counter.__esModule, counter === require('./counter.mjs'));
+          console.log(Object.keys(require('./plain.mjs')), require('./replaced.mjs'));
+          for (const name of ['waits', 'throws', 'throws', 'cycle'])
+            try { require('./' + name + '.mjs'); } catch (error) { console.log(error.code ?? error.message); }
+          import('./counter.mjs').then(({ count }) => console.log(count));`,
+        'counter.mjs': `import { sep } from 'node:path'; import './plain.mjs';
+          export let count = 0; export const increment = () => count++; export default sep;`,
+        'plain.mjs': "console.log('once'); export const value = 1;",
+        'replaced.mjs': "const value = 2; export { value as 'module.exports' };",
+        'waits.mjs': 'await 0;',
+        'throws.mjs': "throw new Error('thrown');",
+        'cycle.mjs': "import { createRequire } from 'node:module'; createRequire(import.meta.url)('./cycle.mjs');",
+      },
+      direct,
+    );
+    expect(lines.slice(0, 3)).toEqual(['once', '1 / true true', "[ 'value' ] 2"]);
+  });
+
   test('and global state are fresh in each incarnation', () => {
     const program = {
       'node.mjs': `
@@ -159,6 +207,18 @@ describe('modules', () => {
     };
     const fresh = '0 undefined undefined undefined undefined 0';
     expect(printed(program, RESTART)).toEqual([fresh, fresh, 'timer']);
+  });
+
+  test('and session storage, Temporal and loaded variables are fresh in each incarnation', () => {
+    const program = `
+      log(sessionStorage.leak, Temporal.Instant.prototype.leak, process.env.LEAK);
+      fs.writeFileSync(DATA + '/env', 'LEAK=loaded\\nTOUCHSTONE_IN=replaced');
+      process.loadEnvFile(DATA + '/env');
+      sessionStorage.leak = Temporal.Instant.prototype.leak = process.env.LEAK;
+      log(sessionStorage.leak, process.env.TOUCHSTONE_IN === IN);
+      serve();`;
+    const lines = ['undefined undefined undefined', 'loaded true'];
+    expect(printed(program, RESTART)).toEqual([...lines, ...lines]);
   });
 
   test('a change that cannot be undone does not reach the next incarnation', () => {

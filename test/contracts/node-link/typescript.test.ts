@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { LINKED_NODE, storedEvents, useNodePrograms } from '../../support/examples/node-programs.js';
+import { storedEvents, useNodePrograms } from '../../support/examples/node-programs.js';
 
 // ts-node needs an older TypeScript than this repository's, so tools/build/tarball.test.ts tests it in a project.
 const { simulate, expectSameAsReal } = useNodePrograms();
@@ -28,7 +27,14 @@ const PROJECT = {
 };
 
 test.each(['module', 'commonjs'])('a project of type %s runs as under tsx', (type) => {
-  const command = (file: string) => [LINKED_NODE, TSX, '--tsconfig', join(file, '../tsconfig.json'), file, '--flag'];
+  const command = (file: string) => [
+    process.execPath,
+    TSX,
+    '--tsconfig',
+    join(file, '../tsconfig.json'),
+    file,
+    '--flag',
+  ];
   const lines = expectSameAsReal({ ...PROJECT, 'package.json': JSON.stringify({ type }) }, { command });
   expect(lines).toEqual(['open', "Box { color: 1 } 3 esm [ '--flag' ] true", '7 true']);
 });
@@ -41,8 +47,8 @@ function runStatement(statement: string, words: string[]): unknown {
 
 test.each([
   ['npx', ['npx', 'tsx']],
-  ['--import', [LINKED_NODE, '--import', 'tsx']],
-  ['a wrapper', ['env', LINKED_NODE, TSX]],
+  ['--import', [process.execPath, '--import', 'tsx']],
+  ['a wrapper', ['env', process.execPath, TSX]],
 ])('an exception has its line in the source, when started by %s', (_, words) => {
   expect(runStatement("throw new Error('no');", words)).toContain('Error: no at node.ts:4');
 });
@@ -59,9 +65,6 @@ test('refuses watch mode and a missing configuration', () => {
   );
 });
 
-test('without a runner, TypeScript runs only if Node.js strips types', () => {
-  const run = () => runStatement("throw new Error('no');", [LINKED_NODE]);
-  const stripsTypes = execFileSync(LINKED_NODE, ['-p', 'process.features.typescript']).includes('strip');
-  if (stripsTypes) expect(run()).toContain('Error: no at node.ts:4');
-  else expect(run).toThrow('use "node --import tsx"');
+test('without a runner, Node.js strips the types', () => {
+  expect(runStatement("throw new Error('no');", [process.execPath])).toContain('Error: no at node.ts:4');
 });

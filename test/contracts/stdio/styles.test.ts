@@ -18,13 +18,11 @@ const testPython = testWithLanguages('python without nats-py');
 
 const STYLES = readdirSync(join(STDIO_TESTDATA, 'styles'));
 
-const { TOUCHSTONE_TEST_NODE: node, TOUCHSTONE_TEST_PYTHON: python } = process.env;
-const isOtherVersion = Boolean(node || python);
+const isOtherVersion = Boolean(process.env.TOUCHSTONE_TEST_PYTHON);
 
-/** Another version of an interpreter tests only the link of its language. */
+/** Another version of Python tests only the link of that language. */
 function selectStyles(): string[] {
-  if (!isOtherVersion) return STYLES;
-  return STYLES.filter((name) => (name.endsWith('.py') ? python : node));
+  return isOtherVersion ? STYLES.filter((name) => name.endsWith('.py')) : STYLES;
 }
 
 /**

@@ -9,9 +9,6 @@ import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
-/** The Node.js under test. CI sets the variable to try every supported version. */
-export const LINKED_NODE = process.env.TOUCHSTONE_TEST_NODE ?? process.execPath;
-
 /** The module `kit.cjs`, with the parts of a node that most tests do not care about. */
 const KIT = `
 const { TOUCHSTONE_IN: IN, TOUCHSTONE_OUT: OUT, TOUCHSTONE_DATA_DIR: DATA } = process.env;
@@ -76,7 +73,9 @@ export function useNodePrograms() {
       `{scenario: one node, system: paxos-bank, seed: ${seed}, nodes: {count: 1}, checks: [protocol], faults: ${faults},
         steps: [{wait: 3s}]}`,
     );
-    return runInSimulation(withNodeCommand(openScenario(scenario), command?.(entryPoint) ?? [LINKED_NODE, dispatcher]));
+    return runInSimulation(
+      withNodeCommand(openScenario(scenario), command?.(entryPoint) ?? [process.execPath, dispatcher]),
+    );
   }
 
   /** Returns the lines that the program prints in all its incarnations, without their time stamps. */
@@ -85,7 +84,7 @@ export function useNodePrograms() {
   /** Runs the program without the simulator. It must not connect to a broker. */
   function runForReal(
     program: NodeProgramFiles,
-    command = (entryPoint: string) => [LINKED_NODE, entryPoint],
+    command = (entryPoint: string) => [process.execPath, entryPoint],
   ): { lines: string[]; code: number | null } {
     const env = { ...process.env, TOUCHSTONE_DATA_DIR: mkdtempSync(join(folder, 'data-')) };
     const [executable, ...args] = command(writeProgram(program));

@@ -8,7 +8,7 @@ import { withNodeCommand } from '../../../src/engine/scenario/overrides.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PYTHON } from './languages.js';
 
-/** The interpreter under test. CI sets the variable to try the oldest and the newest supported version. */
+/** The interpreter under test. CI sets the variable to try older versions. */
 export const LINKED_PYTHON = process.env.TOUCHSTONE_TEST_PYTHON ?? PYTHON;
 
 /** The module `kit`, with the parts of a node that most tests do not care about. */

@@ -9,7 +9,6 @@ import { runInSimulation } from '../../../src/engine/run/simulate.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../../src/runtime/node-api/transport.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { LINKED_NODE } from './node-programs.js';
 import { LINKED_PYTHON } from './python-programs.js';
 
 /** Holds `kit.py` and `kit.cjs`, whose `answer(line)` returns a node's reply, and the folder `styles`. */
@@ -73,7 +72,7 @@ export function useStdioPrograms() {
     const document = {
       scenario: 'stdio',
       system: 'mutex-ledger',
-      nodes: { count: 2, run: { command: [isPython ? LINKED_PYTHON : LINKED_NODE, ...flags, file], transport } },
+      nodes: { count: 2, run: { command: [isPython ? LINKED_PYTHON : process.execPath, ...flags, file], transport } },
       workload: { clients: 3, operations: STDIO_OPERATIONS, mix: { balance: 1 } },
       checks: ['protocol'],
       limits: { quiet: '10ms' },
