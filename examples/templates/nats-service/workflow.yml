@@ -7,7 +7,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: {node-version: 24}
+        with: {node-version: 26}
       - run: sudo apt-get update && sudo apt-get install -y nats-server
       # The simulator needs user namespaces.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

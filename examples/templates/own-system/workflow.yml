@@ -7,7 +7,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: {node-version: 24}
+        with: {node-version: 26}
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 || true  # for the native simulator
       - run: npm ci
       - run: npx tsc

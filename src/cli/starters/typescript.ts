@@ -3,6 +3,7 @@ import { packPackage } from '../../app/pack-package.js';
 import { UsageError } from '../../app/usage-error.js';
 import { BANK_SYSTEMS } from '../../engine/catalog/registry.js';
 import { quoteShellWord } from '../../report/escape.js';
+import { OLDEST_NODE_RELEASE } from '../../support/package-root.js';
 import { type ExampleNode, formatNodeFlags } from './example-node.js';
 import { exampleNameOf } from './maelstrom.js';
 import { readExample, readExampleFolder, readIfPresent, type StarterTexts, TARBALL_PATH } from './starter.js';
@@ -27,14 +28,15 @@ export function toTypeScript(javaScript: ExampleNode, system: string, folder: st
   const existing = readManifest(join(folder, 'package.json'));
   const packages = listMissingPackages(existing);
   const test = `tsc && touchstone conform ${system}${formatNodeFlags(node)} --sim`;
-  const manifest = { private: true, type: 'module', scripts: { test }, devDependencies: packages };
+  const engines = { node: `>=${OLDEST_NODE_RELEASE}` };
+  const manifest = { private: true, type: 'module', engines, scripts: { test }, devDependencies: packages };
   return {
     ...node,
     files: {
       ...readTypedNode(system),
       'package.json': formatJson(manifest),
       'tsconfig.json': formatJson({
-        compilerOptions: { target: 'es2023', module: 'nodenext', types: ['node'], noEmit: true, strict: true },
+        compilerOptions: { target: 'es2025', module: 'nodenext', types: ['node'], noEmit: true, strict: true },
       }),
       '.gitignore': 'node_modules/\nruns/\n',
       ...('touchstone' in packages && { [TARBALL_PATH]: packPackage() }),

@@ -29,7 +29,9 @@ test('passes its workflow, with its own copy of this package', async () => {
 });
 
 test('fails its kept failure when the bug returns, also under ts-node', async () => {
-  const install = "npm install ts-node@10.9.2 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
+  // ts-node needs the compiler's JavaScript API, which TypeScript 7 lacks.
+  const install =
+    "npm install ts-node@10.9.2 typescript@6.0.3 && perl -pi -e 's/LEASES = false/LEASES = true/' src/node.ts";
   await runInProject(install);
   for (const runner of ['npx ts-node', 'node -r ts-node/register']) {
     const result = await shell(`npx touchstone run failures/invariants-* --node '${runner} src/node.ts'`, project);
