@@ -13,7 +13,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: {node-version: 20, cache: npm}
+        with: {node-version: 26, cache: npm}
+      - uses: actions/setup-python@v7
+        with: {python-version-file: .python-version}
       - name: Allow the native simulator's user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci && npm start

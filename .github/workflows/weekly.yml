@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/install names Debian's packages, and the tests need namespaces and FUSE.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: 60
     strategy:
@@ -35,7 +35,10 @@ jobs:
         with: {go-version: '1.26', cache: false}
       - uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
-      - run: apt-get update && apt-get install --yes --no-install-recommends python3-pip python3-venv
+      # Debian's Python is too old, and that of actions/setup-python is built for Ubuntu's C library.
+      - run: |
+          micromamba create --yes --quiet --prefix /opt/python --override-channels --channel conda-forge "python=$(cat .python-version)" pip
+          echo /opt/python/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory '*'
       - run: .ci/run --slice ${{ matrix.slice }}
         env:

@@ -1,5 +1,5 @@
 # A GitHub action. Use it as `uses: OWNER/touchstone/examples/action@REF`, where OWNER and REF identify your copy of Touchstone.
-# It runs on the job's Node.js, so select a supported one first (actions/setup-node@v7 with node-version: 24), and install
+# It runs on the job's Node.js, so select a supported one first (actions/setup-node@v7 with node-version: 26), and install
 # your node's own dependencies.
 name: Touchstone
 description: Runs the conformance suite of your node in the simulator, and suggests what to fix next

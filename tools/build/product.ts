@@ -117,7 +117,7 @@ function createLibraryFile(entry: string): BuiltFile {
   return { path: commonJsPath(entry), contents };
 }
 
-/** An `import` scans only this file for exported names. On Node.js 20, a scan of the bundle costs 70 ms. */
+/** An `import` scans only this file for exported names. A scan of the bundle would slow the start of every node. */
 function createNodeLibraryFile(): BuiltFile {
   const contents = `const bundle = require('${pathToDist(NODE_ENTRY)}/node.cjs');\nmodule.exports = bundle;\n`;
   return { path: commonJsPath(NODE_ENTRY), contents };

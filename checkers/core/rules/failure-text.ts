@@ -41,7 +41,7 @@ export function describeAssertion(error: unknown): string {
   const isEquality = !isTruthTest && /^(==|strictEqual|deepEqual|deepStrictEqual)$/.test(operator);
   // Node.js looks for the expression at a column that compiling TypeScript has moved.
   if (generatedMessage) return isTruthTest ? 'the asserted condition is false' : isEquality ? comparison() : line;
-  // Newer versions of Node.js append a diff to the user's message.
+  // Node.js appends a diff to the user's message.
   return isEquality ? `${truncateText(text.split('\n')[0], MAX_ASSERTION_LENGTH)} (${comparison()})` : line;
 }
 

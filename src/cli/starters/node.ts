@@ -20,7 +20,7 @@ interface Language {
 }
 
 export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
-  python: { source: 'python', setup: ['uses: actions/setup-python@v7', "with: {python-version: '3.12'}"] },
+  python: { source: 'python', setup: ['uses: actions/setup-python@v7', "with: {python-version: '3.15'}"] },
   go: { source: 'go', setup: ['uses: actions/setup-go@v7', "with: {go-version: 'stable'}"] },
   javascript: { source: 'javascript', setup: [] },
   typescript: { source: 'javascript', translate: toTypeScript, setup: [] },
@@ -85,7 +85,7 @@ function rejectOtherSystem(folder: string, system: string): void {
 function workflowTemplate(setup: readonly string[], prepare: readonly string[], conform: string): string {
   const steps = [
     ['uses: actions/checkout@v7'],
-    ['uses: actions/setup-node@v7', 'with: {node-version: 24}'],
+    ['uses: actions/setup-node@v7', 'with: {node-version: 26}'],
     ...(setup.length === 0 ? [] : [setup]),
     ['run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 || true  # for the native simulator'],
     ['run: npm ci'],
