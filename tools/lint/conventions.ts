@@ -242,6 +242,7 @@ export const TOP_LEVEL = [
   '.clang-tidy',
   '.github',
   '.gitignore',
+  '.python-version',
   'CHANGELOG.md',
   'CONTRIBUTING.md',
   'LICENSE',

@@ -89,7 +89,7 @@ def _customize_site() -> None:
 
 def _apply_lazy_imports() -> None:
     """The interpreter applies `-X lazy_imports=all` once it has imported `site`, which never happens under the link."""
-    if sys.version_info >= (3, 15) and sys.flags.lazy_imports == 1:
+    if sys.version_info >= (3, 15) and getattr(sys.flags, 'lazy_imports', -1) == 1:
         sys.set_lazy_imports('all')
 
 

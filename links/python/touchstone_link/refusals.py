@@ -11,6 +11,7 @@ import queue
 import signal
 import sys
 import threading
+import traceback
 from collections.abc import Callable
 from typing import Any, NoReturn
 
@@ -63,8 +64,6 @@ def _check_import(name: str, *_: object) -> None:
     if package == 'nats':  # Every module of the stand-in is already loaded.
         steps.uses_nats = True
         steps.refuse(f'imports {name}', 'only the core API of nats-py is simulated')
-    if name == 'multiprocessing.popen_forkserver':  # It would first be refused for the folder of its socket.
-        steps.refuse('starts a process')
     if package in _NATIVE_PACKAGES and (package in sys.modules or importlib.util.find_spec(package)):
         steps.refuse(f'uses {_NATIVE_PACKAGES[package]}')
 
@@ -110,6 +109,12 @@ def _check_attribute(_path: Any, name: Any, *_: object) -> None:
         steps.refuse('sets an extended attribute')
 
 
+def _check_temporary(_path: Any) -> None:
+    """`multiprocessing` prepares its fork server in the temporary folder. A refusal of that write would mislead."""
+    if any(frame.f_globals.get('__package__') == 'multiprocessing' for frame, _ in traceback.walk_stack(None)):
+        steps.refuse('uses multiprocessing')
+
+
 _CHECKED_EVENTS: dict[str, Callable[..., None]] = {
     'import': _check_import,
     'open': _check_open,
@@ -120,6 +125,8 @@ _CHECKED_EVENTS: dict[str, Callable[..., None]] = {
     'os.truncate': _check_change,
     'sqlite3.connect': _check_sqlite,
     'mmap.__new__': _check_mmap,
+    'tempfile.mkdtemp': _check_temporary,
+    'tempfile.mkstemp': _check_temporary,
 }
 
 
@@ -156,7 +163,7 @@ def replacements() -> patching.Replacements:
         **patching.by_name(_posixsubprocess, fork_exec=refusal('starts a process')),
         **patching.by_name(signal, alarm=set_alarm, setitimer=set_alarm, pause=await_signal, sigtimedwait=await_signal),
         **patching.by_name(os, sendfile=copy_in_kernel, copy_file_range=copy_in_kernel, splice=copy_in_kernel),
-        **patching.by_name(os, timerfd_create=refusal('creates a timer in the kernel'), statx=refusal('calls os.statx')),
+        **patching.by_name(os, timerfd_create=refusal('creates a kernel timer'), statx=refusal('calls os.statx')),
     }
     if sys.version_info >= (3, 14) and importlib.util.find_spec('_interpreters'):
         # Another interpreter has its own modules, and so the real clocks and files.

@@ -22,8 +22,8 @@ const REFUSED: Record<string, string> = {
   ...(!process.env.TOUCHSTONE_TEST_PYTHON && {
     'from concurrent import interpreters; interpreters.create()': 'starts another interpreter',
     "import shelve; shelve.open(DATA + '/shelf')": 'opens an SQLite database',
-    'import multiprocessing as m; m.Process(target=print).start()': 'starts a process',
-    ...(process.platform === 'linux' && { 'os.timerfd_create(time.CLOCK_MONOTONIC)': 'creates a timer in the kernel' }),
+    'import multiprocessing as m; m.Process(target=print).start()': 'uses multiprocessing',
+    ...(process.platform === 'linux' && { 'os.timerfd_create(time.CLOCK_MONOTONIC)': 'creates a kernel timer' }),
   }),
   "import sqlite3; sqlite3.connect(DATA + '/db')": 'opens an SQLite database',
   "import mmap; f = open(DATA + '/map', 'w+b'); f.truncate(9); mmap.mmap(f.fileno(), 0)": 'maps a file into memory',
