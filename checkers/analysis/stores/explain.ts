@@ -11,6 +11,7 @@ import { findOverwriteChain } from './resolve.js';
 
 /** A longer chain is shown without its middle. */
 const MAX_STEPS = 14;
+const MAX_ELEMENTS = 3;
 
 /** Formats accesses and chains, with the user's names for operations. */
 function createFormatter(history: History, links: StoreLinks, nodeOf: NodeOfOperation) {
@@ -49,9 +50,11 @@ function createFormatter(history: History, links: StoreLinks, nodeOf: NodeOfOper
   function formatResult(read: number, write: number, relation: 'with' | 'without'): string {
     const elements = log.collections.get(read);
     if (elements === undefined) return log.valueName(log.version[read]);
-    const size = `${elements.length} ${elements.length === 1 ? 'element' : 'elements'}`;
-    if (log.kind[write] === ACCESS.write || elements.length === 0) return size;
-    return `${size}, ${relation === 'with' ? 'including' : 'but not'} ${log.valueName(log.version[write])}`;
+    const shown = elements.slice(0, MAX_ELEMENTS).map((element) => log.valueName(element));
+    const omitted = elements.length - shown.length;
+    const list = `[${shown.join(', ')}${omitted > 0 ? `, and ${omitted} more` : ''}]`;
+    if (log.kind[write] === ACCESS.write || elements.length === 0) return list;
+    return `${list}, which ${relation === 'with' ? 'includes' : 'lacks'} ${log.valueName(log.version[write])}`;
   }
 
   function writeStep(write: number): ViolationStep {
