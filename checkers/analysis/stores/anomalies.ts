@@ -50,18 +50,18 @@ export interface StoreAnomaly {
 /** Returns the node that served an operation, in any encoding. */
 export type NodeOfOperation = (operation: number) => unknown;
 
-type Judge = (link: number, reader: number, newer: Int32Array) => Omit<StoreAnomaly, 'link'> | undefined;
+type ReadCheck = (link: number, reader: number, newer: Int32Array) => Omit<StoreAnomaly, 'link'> | undefined;
 
 /** Returns a function that lists up to `max` anomalies, one for each read. The list is incomplete if the limit is exceeded. */
 export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) {
   const searchStaleReads = createStaleReadSearch(graph);
   const observations = createObservations(graph, nodeOf);
   return (guarantee: ClientGuarantee, max: number, limit: WorkLimit): StoreAnomaly[] => {
-    const judge = createJudges(graph, observations, limit)[guarantee];
+    const checkRead = createReadChecks(graph, observations, limit)[guarantee];
     const byReader = new Map<number, StoreAnomaly>();
     searchStaleReads(limit, (link, reader, newer) => {
       limit.steps -= MAP_COST;
-      const anomaly = byReader.has(reader) ? undefined : judge(link, reader, newer);
+      const anomaly = byReader.has(reader) ? undefined : checkRead(link, reader, newer);
       if (anomaly !== undefined) byReader.set(reader, { ...anomaly, link });
       return byReader.size >= max;
     });
@@ -76,7 +76,11 @@ export function createAnomalySearch(graph: StoreGraph, nodeOf: NodeOfOperation) 
   };
 }
 
-function createJudges(graph: StoreGraph, observations: Observations, limit: WorkLimit): Record<ClientGuarantee, Judge> {
+function createReadChecks(
+  graph: StoreGraph,
+  observations: Observations,
+  limit: WorkLimit,
+): Record<ClientGuarantee, ReadCheck> {
   const { session, source, links } = graph;
   const keyOf = (link: number) => links.log.keyOf[links.log.version[links.access[link]]];
   const hasRead = (write: number, upTo: number) => observations.findRead(write, upTo, limit) !== undefined;

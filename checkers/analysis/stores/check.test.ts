@@ -102,6 +102,17 @@ test.each([
   },
 );
 
+test('an argument that may be the key does not hide a stale read with the same value of it', () => {
+  const history = historyOfStoreCalls([
+    { client: 'c1', request: { do: 'put', id: 1, value: 1 } },
+    { client: 'c1', request: { do: 'get', id: 2 }, result: { value: null } },
+    { client: 'c2', request: { do: 'put', id: 3, value: 2 } },
+    { client: 'c2', request: { do: 'get', id: 3 }, result: { value: null } },
+  ]);
+  const [{ violations }] = checkClientGuarantees(history);
+  expect(violations.map(({ summary }) => summary)).toEqual([expect.stringMatching(/^c2's get/)]);
+});
+
 test.each([
   ['unknown', 'x', { ok: false }],
   ['unknown', 'x', { ok: false, status: 404 }],

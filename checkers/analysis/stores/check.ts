@@ -114,25 +114,25 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
       'unstated-assumption',
     );
   const resolution = analysis.resolve(guarantee, MAX_LISTED_VIOLATIONS);
-  const unnamedKey =
-    resolution.is === 'violated' && 'graph' in resolution.refutation && !isConvertedLog(history)
-      ? findUnnamedKey(history, resolution.refutation.graph, resolution.refutation.anomalies)
-      : undefined;
-  if (unnamedKey !== undefined) {
-    const why = `a read misses a write with another "${unnamedKey}", which may be part of the key. If it is the key, add "rename: {key: ${unnamedKey}}" to the operations, and call it "key" under "args"`;
-    findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
-  } else if (resolution.is === 'violated') {
+  if (resolution.is === 'violated') {
     const { refutation, isGuessed } = resolution;
     const note = isGuessed ? ' Values repeat, but every other choice of their writes has a violation too.' : '';
     if ('cycle' in refutation) {
       const [summary, ...steps] = explainer.explainCycle(refutation.cycle, refutation.sources);
       if (isCausal) findings.violation('cycle', summary + note, ...steps);
       else leaveToCausalOrder(summary);
-    } else
-      for (const anomaly of refutation.anomalies) {
-        const [summary, ...steps] = explainer.explainAnomaly(refutation.graph, guarantee, anomaly);
+    } else {
+      const { graph, anomalies } = refutation;
+      const unnamedKey = isConvertedLog(history) ? undefined : findUnnamedKey(history, graph, anomalies);
+      if (unnamedKey !== undefined)
+        findings.unjudged(rules.stale, 'ambiguous', describeUnnamedKey(unnamedKey.field), 'unstated-assumption');
+      // If values repeat, the proof also rests on other choices of their writes, whose anomalies may be due to the key.
+      const proven = unnamedKey === undefined ? anomalies : isGuessed ? [] : unnamedKey.others;
+      for (const anomaly of proven) {
+        const [summary, ...steps] = explainer.explainAnomaly(graph, guarantee, anomaly);
         findings.violation(rules[anomaly.is]!, summary + note, ...steps);
       }
+    }
   } else if (resolution.is === 'ambiguous') {
     const why = `several writes may explain what ${explainer.formatOwned(links.access[resolution.link])} returned, and there are too many such reads to try every choice. ${UNIQUE_VALUES}, and delete less often`;
     findings.unjudged(rules.stale, 'ambiguous', why, 'unstated-assumption');
@@ -160,6 +160,10 @@ function checkAnalysis(analysis: StoreAnalysis, guarantee: ClientGuarantee): Fin
     );
   const counts = { pairs: analysis.counts[guarantee], operations: log.count, sessions: log.sessions };
   return { ...findings.done(counts), needs: { pairs: STORE_NEEDS[guarantee] } };
+}
+
+function describeUnnamedKey(field: string): string {
+  return `a read misses a write with another "${field}", which may be part of the key. If it is the key, add "rename: {key: ${field}}" to the operations, and call it "key" under "args"`;
 }
 
 /** The writes of a key behind which a session's reads must not fall. */

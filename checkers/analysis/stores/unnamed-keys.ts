@@ -12,12 +12,15 @@ import { firstAboveIn } from './columns.js';
 /** The fields of an invocation that Touchstone sets, or whose meaning is known. */
 const KNOWN_FIELDS = ['do', 'at', 'intended', 'key', 'value', 'from', 'to', 'ops'];
 
-/** Returns an argument that may be part of the key, and in which a stale read differs from the write that it misses. */
+/**
+ * Returns an argument that may be part of the key, and in which a stale read differs from the write that it misses. `others` are
+ * the anomalies that no such argument explains.
+ */
 export function findUnnamedKey(
   history: History,
   { links, operation }: StoreGraph,
   anomalies: readonly StoreAnomaly[],
-): string | undefined {
+): { field: string; others: StoreAnomaly[] } | undefined {
   const { invoke, args } = clientOperationsOf(history);
   const argsOf = (one: number) => args(firstAboveIn(invoke, 0, invoke.length, links.log.invoke[one] - 1));
   const readerOf = (link: number) => links.owner[links.access[link]];
@@ -26,8 +29,11 @@ export function findUnnamedKey(
     const shared = Object.keys(ofRead).filter((name) => name in ofWrite && !KNOWN_FIELDS.includes(name));
     return shared.filter((name) => JSON.stringify(ofRead[name]) !== JSON.stringify(ofWrite[name]));
   }
-  const suspects = new Set(anomalies.flatMap(({ link, newer }) => listDifferences(link, operation[newer])));
+  const differences = anomalies.map(({ link, newer }) => listDifferences(link, operation[newer]));
+  const suspects = new Set(differences.flat());
   for (let link = 0; link < links.source.length && suspects.size > 0; link++)
     if (links.source[link] >= 0) for (const name of listDifferences(link, links.source[link])) suspects.delete(name);
-  return [...suspects][0];
+  const [field] = suspects;
+  const others = anomalies.filter((_, i) => !differences[i].some((name) => suspects.has(name)));
+  return field === undefined ? undefined : { field, others };
 }
