@@ -11,3 +11,12 @@ test('finds the movements that give a balance', () => {
 test('does not search once the steps have run out', () => {
   expect(reach(10, -1)).toBe('undecided');
 });
+
+test.each([
+  [[1, 2], 4, 'none'],
+  [[0.1, 0.2], 0.3, 'undecided'],
+])('a search among the changes %j for the balance %d returns %s', (changes, balance, expected) => {
+  const movements = changes.map((change) => ({ legs: [{ account: 'a', change }] }));
+  const limits = [{ account: 'a', min: balance, max: balance }];
+  expect(findMovements(limits, () => 0, movements, { steps: 1000 })).toBe(expected);
+});

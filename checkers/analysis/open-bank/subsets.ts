@@ -19,7 +19,7 @@ const MAX_STEPS_PER_SEARCH = 200_000;
 
 /**
  * Finds some of the `optional` movements, of at most `maxPrice` together, that take the balances to the limits. Returns
- * 'none' if there are none, and 'undecided' if the steps run out first.
+ * 'none' if there are none, and 'undecided' if the steps run out first or rounding may have hidden them.
  */
 export function findMovements<Option extends Movement>(
   limits: readonly BalanceLimit[],
@@ -49,6 +49,9 @@ export function findMovements<Option extends Movement>(
   let next = sets.next();
   while (!next.done && next.value === undefined && counter.steps < MAX_STEPS_PER_SEARCH) next = sets.next();
   allowance.steps -= counter.steps;
-  if (next.done) return 'none';
+  const isExact = () =>
+    balances.every(Number.isInteger) &&
+    entries.every(({ legs }) => legs.every(({ change }) => Number.isInteger(change)));
+  if (next.done) return isExact() ? 'none' : 'undecided';
   return next.value?.map(({ task }) => optional[task]) ?? 'undecided';
 }
