@@ -165,7 +165,9 @@ function* findSuccessors(search: Search, checkpoint: Checkpoint): NonNullable<Ch
   search.bytes += bytes;
   if (window.observations.length === 0) {
     search.hasPlacedAllObservations = true;
-    return (yield* orderSegment(search, balances, transfers, undefined))?.segment;
+    const last = yield* orderSegment(search, balances, transfers, undefined);
+    search.bytes -= bytes;
+    return last?.segment;
   }
   const urgent = window.observations.reduce((a, b) => (a.end < b.end ? a : b));
   if (urgent.end > (search.furthest?.end ?? -1)) search.furthest = urgent;
