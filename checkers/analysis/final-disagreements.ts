@@ -1,7 +1,10 @@
 import type { History } from '../../src/history/history.js';
 import { canonicalJson } from '../../src/history/json/exact-json.js';
-import { meaningOf } from '../../src/history/meaning.js';
-import { groupByKey } from '../../src/support/collections.js';
+import { inOwnWords, meaningOf } from '../../src/history/meaning.js';
+import { inCheckWords } from '../../src/history/meaning-view.js';
+import { toCheckFields } from '../../src/history/rename.js';
+import { isSetValue, withSortedElements } from '../../src/history/sets.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { formatDifference } from '../invariants/values.js';
 import { finalReadsOf } from './final-reads.js';
 import { runMilestonesOf } from './incarnations.js';
@@ -28,7 +31,10 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   if (header.custom === undefined) return found;
   const { healed } = runMilestonesOf(history);
   const requestOf = (i: number) => canonicalJson({ ...args(i), at: null });
-  const resultOf = (i: number) => canonicalJson(result(i));
+  // Finding the sets takes a pass over all operations, which equal results do not need.
+  const haveSameResult = (a: number, b: number) =>
+    canonicalJson(result(a)) === canonicalJson(result(b)) ||
+    canonicalJson(comparableResultOf(history, a)) === canonicalJson(comparableResultOf(history, b));
   const last = finalReadsOf(history).operations.filter(
     (i) =>
       ending[i] === ENDED_OK &&
@@ -41,21 +47,42 @@ export const finalDisagreementsOf = oncePerHistory((history) => {
   const isUnchanged = (read: number) => {
     rounds ??= groupByKey([...invoke.keys()].filter(isHarness), addressedRequestOf);
     const earlier = rounds.get(addressedRequestOf(read))!.findLast((i) => i < read);
-    return earlier !== undefined && ending[earlier] === ENDED_OK && resultOf(earlier) === resultOf(read);
+    return earlier !== undefined && ending[earlier] === ENDED_OK && haveSameResult(earlier, read);
   };
   for (const reads of groupByKey(last, requestOf).values()) {
     const firstReplicaOf = (read: number) =>
       reads.find((i) => areReplicas(header, String(args(i).at), String(args(read).at)))!;
     const pairs = reads.map((read) => [firstReplicaOf(read), read]).filter(([first, read]) => first !== read);
     found.compared += pairs.length;
-    const pair = pairs.find(([first, read]) => resultOf(first) !== resultOf(read));
+    const pair = pairs.find(([first, read]) => !haveSameResult(first, read));
     if (pair === undefined) continue;
-    const [x, y] = formatDifference(result(pair[0]), result(pair[1]));
+    const own = clientOperationsOf(inOwnWords(history));
+    const [x, y] = formatDifference(own.result(pair[0]), own.result(pair[1]));
     const [a, b] = pair.map((i) => ({ node: String(args(i).at), row: end[i] }));
-    const text = `the final "${args(pair[0]).do}" returned ${x} at ${a.node}, but ${y} at ${b.node}`;
+    const text = `the final "${own.args(pair[0]).do}" returned ${x} at ${a.node}, but ${y} at ${b.node}`;
     found.disagreements.push({ text, reads: [a, b], isLasting: pair.every(isUnchanged) });
   }
   return found;
+});
+
+/** Returns the state in a result. The session token is no part of it, nor is the order of a set's elements. */
+function comparableResultOf(history: History, read: number): Record<string, unknown> {
+  const view = inCheckWords(history);
+  const { args, result } = clientOperationsOf(view);
+  const meanings = meaningsByKeyOf(view).get(canonicalJson(args(read).key ?? null))!;
+  const { sessionField } = history.header.spec;
+  const { $token, ...state } = toCheckFields(result(read), sessionField === undefined ? {} : { $token: sessionField });
+  return isSetValue([...meanings]) ? withSortedElements(state) : state;
+}
+
+const meaningsByKeyOf = oncePerHistory((view) => {
+  const { count, args } = clientOperationsOf(view);
+  const byKey = new Map<string, Set<string>>();
+  for (let operation = 0; operation < count; operation++) {
+    const { do: meaning, key = null } = args(operation);
+    getOrCreate(byKey, canonicalJson(key), () => new Set()).add(String(meaning));
+  }
+  return byKey;
 });
 
 /** These checks know operations of their own, which `operationsReadBy` does not list. */

@@ -3,6 +3,7 @@ import { CHECKERS } from '../../../../checkers/registry.js';
 import type { SystemSpec } from '../../../history/header.js';
 import { meaningOf } from '../../../history/meaning.js';
 import { sourceOfReference } from '../../../history/references.js';
+import { isSetValue, withSortedElements } from '../../../history/sets.js';
 import { isUpdate } from '../../../history/updates.js';
 import { SystemFileError } from '../../../runtime/clients/system-file-error.js';
 import type { EndedOperation, SetupRequest, System } from '../../../systems/api/system.js';
@@ -62,10 +63,10 @@ export function compileFinalRead(
         expected: 'operations that return the whole state, or a single one whose only argument is "key"',
       });
   }
-  // Replicas of a set may list the same elements in different orders.
+  const isSet = isSetValue(Object.keys(operations).map((name) => meaningOf(spec, name)));
   return {
     operations: names,
-    ...(spec.checks.includes('set') && { comparable: withSortedLists }),
+    ...(isSet && { comparable: withSortedElements }),
     mayLag: (result, ended) => mayLag(spec, result, withMeanings(ended)),
   };
 }
@@ -87,11 +88,6 @@ export function requiredArgumentsOf(operation: Operations[string] | undefined): 
 
 function readUsedKeys(operation: string, ended: readonly EndedOperation[]): SetupRequest[] {
   return distinctKeys(ended.map(({ arguments: { key } }) => key)).map((key) => ({ operation, arguments: { key } }));
-}
-
-function withSortedLists(result: Record<string, unknown>): unknown {
-  const sorted = (value: unknown) => (Array.isArray(value) ? value.map((one) => JSON.stringify(one)).sort() : value);
-  return Object.fromEntries(Object.entries(result).map(([key, value]) => [key, sorted(value)]));
 }
 
 /** Compiles `setup`. Returns undefined if the document has none. */
