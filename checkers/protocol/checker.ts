@@ -8,7 +8,7 @@ import { endSentence, step } from '../core/findings.js';
 import { isInvariantKind } from '../invariants/events.js';
 import { findBodyProblem, hasShortList, isUnreadableBody, summarizeMalformed } from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
-import { explainMisnamedField, explainMisnamedReply } from './misnamed.js';
+import { explainMisnamedField, explainMisnamedReply, listMisnamedEvents } from './misnamed.js';
 import { checkOrderHeaders, countDelivery } from './order-headers.js';
 import { checkRecvEvents } from './recv-events.js';
 import { checkEnvelope, describeGarbled } from './relay-errors.js';
@@ -90,6 +90,8 @@ function scan(history: History): { findings: Findings } & Pick<ProtocolState, 'd
       state.violation('garbled', endSentence(summary), step(`${node} publishes the payload`, row));
     }
   }
+  for (const { name, row, why } of listMisnamedEvents(history))
+    noteFileMistake(state, row, 'unknown-type', why, { events: [name] });
   warnOnReusedIds(state);
   if (traitsOf(history.header.spec).hasStrictEnvelopes) checkContradictoryReplies(state);
   checkRecvEvents(state);

@@ -1,16 +1,20 @@
+import { NODE_KINDS } from '../../src/history/event.js';
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { MEMBER_FIELDS } from '../../src/history/member-fields.js';
 import { isFieldMap, readFieldPath } from '../../src/history/rename.js';
+import { listSectionNames } from '../../src/history/section-names.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
+import { didYouMean } from '../../src/support/did-you-mean.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
+import { isInvariantKind } from '../invariants/events.js';
 
 /**
- * A system file tells the checks where the user's nodes put each field, and which type their replies have. If a name from the
- * file matches no publication at all, the file is wrong, and the nodes are not blamed. A name that matches some is right, so
- * the other publications are malformed.
+ * A system file names the fields, reply types and local events of the user's nodes. If a name from the file matches no
+ * publication at all, the file is wrong, and the nodes are not blamed. A name that matches some is right, so the other
+ * publications are malformed.
  */
 
 interface FieldSchema {
@@ -123,5 +127,34 @@ export function explainMisnamedReply(history: History, row: number): string | un
     if (replies.length === 0 || replies.some((one) => type[one] !== type[row])) return undefined;
     const actual = types[type[row]];
     return `${place}: every reply to ${request} has the type "${actual}". If that is right, set operations.${operation}.replyType to ${actual}`;
+  });
+}
+
+/**
+ * Finds the events that a section names and that never occur, although nodes report a kind that the file does not declare and
+ * that has the needed fields. Without such a kind, the nodes have really left out the action.
+ */
+export function listMisnamedEvents(history: History): { name: string; row: number; why: string }[] {
+  const { spec } = history.header;
+  // The events of members come from their output, and member-evidence.ts checks those.
+  if (!isUserDefined(spec) || !traitsOf(spec).recordsTestedProcesses) return [];
+  const isKnown = (kind: string) =>
+    Object.hasOwn(spec.events, kind) || Object.hasOwn(NODE_KINDS, kind) || isInvariantKind(spec, kind);
+  const firstRowOf = (kind: string): number | undefined => rowsOfKind(history, 'node', kind)[0];
+  const undeclared = history.kinds.flatMap(({ v, k }) => (v === 'node' && !isKnown(k) ? k : []));
+  if (undeclared.length === 0) return [];
+  return listSectionNames(spec, 'event').flatMap(({ name, path }) => {
+    const place = spec.definedAt![path[0]];
+    if (place === undefined || firstRowOf(name) !== undefined) return [];
+    const { required = [] }: FieldSchema = spec.events[name].fields;
+    const candidates = undeclared.filter((kind) => {
+      const row = firstRowOf(kind);
+      return row !== undefined && required.every((field) => field in history.body(row));
+    });
+    if (candidates.length === 0) return [];
+    const kind = didYouMean(name, candidates) ?? candidates[0];
+    const row = firstRowOf(kind)!;
+    const why = `${place}: no node reported "${name}", which ${path.join('.')} names, but nodes report "${kind}" (event ${row}), which the file does not declare. If they are the same event, correct the name. Otherwise list "${kind}" under "events"`;
+    return { name, row, why };
   });
 }

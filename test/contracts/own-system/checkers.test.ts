@@ -184,10 +184,18 @@ const ownerLock = (onWork: string, more = '') =>
     }}`);
 
 test.each([
-  ['only one node reports its sections', "node.id === 'n1' && section()", 'n2, n3'],
-  ['the nodes misspell the event for entering', "node.record('inn'), node.record('out')", 'n1, n2, n3'],
-])('a lock is undecided if %s', (_, onWork, nodes) => {
-  const because = expect.stringContaining(`${nodes} served clients but never reported the local event "in"`);
+  [
+    'only one node reports its sections',
+    "node.id === 'n1' && section()",
+    'n2, n3 served clients but never reported the local event "in"',
+  ],
+  [
+    'the nodes misspell the event for entering',
+    "node.record('inn'), node.record('out')",
+    'no node reported "in", which mutualExclusion.enter names, but nodes report "inn"',
+  ],
+])('a lock is undecided if %s', (_, onWork, reason) => {
+  const because = expect.stringContaining(reason);
   expect(simulate(ownerLock(onWork))).toEqual({ verdict: 'unknown', because, rules: [] });
 });
 

@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec, SystemSpec } from '../../../history/header.js';
 import { MEMBER_FIELDS } from '../../../history/member-fields.js';
+import { listSectionNames, type SectionNoun } from '../../../history/section-names.js';
 import { parseDuration } from '../../../support/parse-duration.js';
 import { readSystemSpec } from '../../../systems/spec-file.js';
 import { BANKS } from '../../catalog/registry.js';
@@ -9,45 +10,6 @@ import type { SystemDocument } from './definition.js';
 import { linkDelivery } from './delivery.js';
 import { mergeFieldSchemas } from './field-schemas.js';
 import type { SystemFileSource } from './source.js';
-
-type Noun = 'event' | 'message' | 'operation';
-
-/** What the names in each section refer to. `*` stands for every key of a map. */
-const REFERENCES: Readonly<Record<Noun, readonly string[]>> = {
-  event: [
-    ...['request', 'enter', 'leave', 'guards.events'].map((key) => `mutualExclusion.${key}`),
-    ...['record', 'channel', 'join'].map((key) => `snapshots.${key}`),
-    'lamportClock.ticks',
-    'lamportClock.receives',
-    'delivery.deliver',
-    'transit.debit',
-    'transit.credit',
-    'postings.*',
-    'hashChain.append',
-    'roles.*.*',
-  ],
-  message: [
-    ...['messages.*', 'guards.messages'].map((key) => `mutualExclusion.${key}`),
-    'delivery.messages',
-    'transit.message',
-    'snapshots.begin',
-    'snapshots.marker',
-  ],
-  operation: ['snapshots.collect', 'snapshots.script.*', 'recency.*', 'totals.*'],
-};
-
-/** Returns every string that `pattern` selects, with its path. A list stands for its elements. */
-function namesAt(
-  value: unknown,
-  pattern: readonly string[],
-  path: FieldPath = [],
-): { name: string; path: FieldPath }[] {
-  if (typeof value === 'string') return [{ name: value, path }];
-  if (Array.isArray(value)) return value.flatMap((part, i) => namesAt(part, pattern, [...path, i]));
-  return Object.entries(value ?? {})
-    .filter(([key]) => pattern[0] === '*' || pattern[0] === key)
-    .flatMap(([key, part]) => namesAt(part, pattern.slice(1), [...path, key]));
-}
 
 /** Reports a name that is not among `known`. Returns true if it is. */
 export function requireKnownName(
@@ -74,8 +36,8 @@ export function linkSections(
   operations: readonly string[],
 ): void {
   const known = { event: Object.keys(spec.events), message: Object.keys(spec.messages), operation: operations };
-  for (const [noun, patterns] of Object.entries(REFERENCES) as [Noun, string[]][]) {
-    for (const { name, path } of patterns.flatMap((pattern) => namesAt(document, pattern.split('.')))) {
+  for (const noun of ['event', 'message', 'operation'] as const) {
+    for (const { name, path } of listSectionNames(document, noun)) {
       const isOpenMessage = noun === 'message' && spec.open && !spec.listsAllMessages && path[1] !== 'begin';
       if (isOpenMessage || requireKnownName(source, noun, name, known[noun], path))
         requireFields(spec, noun, name, path, document.members !== undefined);
@@ -148,7 +110,7 @@ function withRequiredPath(schema: { properties?: Record<string, object> }, path:
 
 function requireFields(
   spec: SystemSpec,
-  noun: Noun,
+  noun: SectionNoun,
   name: string,
   [section, key]: FieldPath,
   isOfMembers: boolean,
