@@ -23,7 +23,7 @@ import {
   createSectionReader,
   findUnreportedSectionEvents,
   formatLock,
-  noteUnusedSettings,
+  noteUnrepeatedLocks,
 } from './sections.js';
 import { checkTokens, isFencedEvent } from './tokens.js';
 
@@ -121,7 +121,7 @@ function checkLocks(history: History, spec: MutualExclusionSpec): Findings {
   const why = whySectionsAreHidden(history, spec, state.reporting, silent);
   const rules = Object.keys(mutualExclusion.rules).filter((rule) => rule !== 'token' || spec.token !== undefined);
   if (why !== undefined) state.lacksEvent(rules, spec.enter, why);
-  noteUnusedSettings(state, spec, reader.sections);
+  noteUnrepeatedLocks(state, spec, reader.sections);
   const outstanding = checkStuck(state);
   const { contended } = state;
   const entered = reader.sections.filter((section) => section.entered !== undefined).length;

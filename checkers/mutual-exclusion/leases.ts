@@ -23,7 +23,7 @@ import {
 } from './lease-terms.js';
 import { mayHaveEntered, UNKNOWN_SERVER } from './members.js';
 import { checkPhysicalOverlaps, explainOverlap } from './physical-overlap.js';
-import { formatLock, lockAt, noteUnusedSettings } from './sections.js';
+import { formatLock, lockAt, noteUnrepeatedLocks } from './sections.js';
 import { checkTokens, isFencedEvent, tokenAt } from './tokens.js';
 
 /**
@@ -60,7 +60,7 @@ export function checkLeases(history: History, spec: MutualExclusionSpec): Findin
   checkPhysicalOverlaps(state, leases, certain, explainLeaseOverlap);
   checkTokens(state, spec);
   checkWaiting(state);
-  noteUnusedSettings(state, spec, leases);
+  noteUnrepeatedLocks(state, spec, leases);
   // Nodes compete for a lease on their own, so no clients are needed.
   if (history.header.nodes.length < 2)
     state.miss({ why: 'no other node could want the lock', settings: { nodes: 2, workload: {} } });

@@ -215,12 +215,6 @@ testMemberCases(mutualExclusion, 'members', [
     ANSWERS,
   ],
   [
-    'guards that match nothing get a note',
-    written('n1', 0, 5),
-    /^pass no node sent the guarded message "write" no node reported the guarded event "post"/,
-    GUARDS,
-  ],
-  [
     'guarded work inside a section passes',
     inTimeOrder(written('n1', 0, 5), [
       [1, 'n1', 'send', { type: 'write' }],

@@ -200,17 +200,13 @@ interface LockUser {
   enters: number;
 }
 
-/** A misspelled guard, or a key that names the request instead of the lock, leaves its rule with nothing to find. */
-export function noteUnusedSettings(
+/** A key that names the request instead of the lock leaves no sections to compare. */
+export function noteUnrepeatedLocks(
   { history, qualify }: FindingsBuilder,
-  { guards, key }: MutualExclusionSpec,
+  { key }: MutualExclusionSpec,
   sections: readonly CriticalSection[],
 ): void {
   if (!traitsOf(history.header.spec).allowsUndeclaredNames) return;
-  for (const type of guards?.messages ?? [])
-    if (history.typeOf(type) < 0) qualify(`no node sent the guarded message "${type}"`);
-  for (const kind of guards?.events ?? [])
-    if (history.kindOf('node', kind) < 0) qualify(`no node reported the guarded event "${kind}"`);
   const locks = sections.map(({ lock }) => lock);
   if (key !== undefined && locks.length > 1 && new Set(locks).size === locks.length)
     qualify(`no lock was taken twice, so no critical sections were compared. The field "${key}" must name the lock`);

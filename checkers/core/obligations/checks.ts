@@ -6,6 +6,7 @@ import { hasHeld } from '../exercise/hazards.js';
 import { violatedRules } from '../expected-verdict.js';
 import { REMEDY_BY_REASON, requestMissingEvents } from '../run-checker.js';
 import type { UncheckedCode, UnknownReason, Verdict } from '../verdict.js';
+import { requireAppliedGuards } from './guards.js';
 import { isBlocking, type Obligation, obligate } from './obligation.js';
 import {
   type CheckResult,
@@ -23,6 +24,7 @@ export function listCheckObligations(facts: RunFacts): Obligation[] {
   return [
     ...nameOtherUnknowns(facts.checks.map((check) => [check, requireVerdict(facts, check)])),
     ...facts.checks.flatMap((check) => [...requireTestedRules(facts, check), ...listCheckNotes(facts, check)]),
+    ...requireAppliedGuards(facts),
     requireSafetyPass(facts),
     ...(facts.isSelection
       ? []
