@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { inOwnWords, ownNameAt, SESSION_CHECKS } from '../../src/history/meaning.js';
+import { inOwnWords, isSessionCheck, ownNameAt } from '../../src/history/meaning.js';
 import { readSessionToken } from '../../src/history/meaning-results.js';
 import type { Checker, Findings } from '../core/checker.js';
 import { rowsOfKind } from './event-index.js';
@@ -28,10 +28,10 @@ export function findFileMistake(failed: FailedCheck): string | undefined {
 
 /** Without its token, a node cannot know what a client has seen. Serializability includes the order of each session. */
 function findUnusedSession({ checker, history }: FailedCheck): string | undefined {
-  const { sessionField: field, definedAt, delivery } = history.header.spec;
-  const readsMessages = checker.name === 'causal-order' && delivery !== undefined;
-  if (field === undefined || readsMessages || ![...SESSION_CHECKS, 'serializability'].includes(checker.name))
-    return undefined;
+  const { spec } = history.header;
+  const { sessionField: field, definedAt } = spec;
+  const needsToken = isSessionCheck(spec, checker.name) || checker.name === 'serializability';
+  if (field === undefined || !needsToken) return undefined;
   const recorded = inOwnWords(history);
   const replies = clientRepliesOf(recorded);
   if (replies.length === 0 || replies.some(({ row }) => readSessionToken(recorded.body(row), field) !== undefined))

@@ -1,9 +1,11 @@
 import type { CheckRequest, Header, SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { isSessionCheck } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import type { Checker, Findings } from '../core/checker.js';
 import { blameSystemFile, endSentence, unsupportedFindings } from '../core/findings.js';
+import { findExchangedResults } from '../money-conservation/unread-refusals.js';
 import { findFileMistake } from './file-mistakes.js';
 import {
   describeOpaqueSetup,
@@ -11,7 +13,8 @@ import {
   meaningAsOneKeyType,
   meaningAsSetupWrites,
 } from './mapping-suspects.js';
-import { operationsReadBy } from './operation-fields.js';
+import { isOpenBank } from './open-bank/calls.js';
+import { operationsReadBy, STORE_OPERATION_FIELDS } from './operation-fields.js';
 import { isShownReadOnly } from './read-only-operations.js';
 import {
   describeIgnoredRename,
@@ -35,9 +38,24 @@ export function checkWithMapping(
   if (header.spec.definedAt === undefined) return check(history);
   const findings = checkWithKnownFields(checker, options, history, check);
   const isAboutMeaning = !checker.isCustom && !checker.readsRecordedEvents && checker.name !== 'progress';
-  const mistake =
-    isAboutMeaning && findings.violations.length > 0 && findFileMistake({ checker, history, findings, check });
-  return mistake ? blameSystemFile(checker, mistake) : findings;
+  if (!isAboutMeaning || findings.violations.length === 0) return findings;
+  const mistake = findFileMistake({ checker, history, findings, check });
+  if (mistake !== undefined) return blameSystemFile(checker, mistake);
+  // A broken node can look just like these mistakes, so the violations stand.
+  const hint = isOpenBank(header) ? findExchangedResults(history) : findLostValues(checker, history, findings);
+  return withNotes(findings, hint === undefined ? [] : [hint]);
+}
+
+/** The reads of a shrunk run are often all empty, whatever the bug. */
+const MIN_CALLS_WITHOUT_DATA = 20;
+
+/** A node that does not find the value in a request stores null instead. */
+function findLostValues({ name }: Checker, history: History, { violations }: Findings): string | undefined {
+  if (!isSessionCheck(history.header.spec, name)) return undefined;
+  const calls = readMappedCalls(history, STORE_OPERATION_FIELDS, SAMPLED_OPERATIONS).filter(({ fields }) => fields);
+  const isSignificant =
+    calls.length >= MIN_CALLS_WITHOUT_DATA || violations.some(({ rule }) => rule === 'unwritten-value');
+  return isSignificant ? findIgnoredArgument(calls) : undefined;
 }
 
 function checkWithKnownFields(

@@ -28,6 +28,11 @@ const OPERATIONS_BY_CHECK: Readonly<Record<string, Operations>> = {
   serializability: TRANSACTIONS,
 };
 
+/** The reads and simple updates that the session checks know. They find their fields themselves. */
+export const STORE_OPERATION_FIELDS: ReadonlyMap<string, OperationFields> = new Map(
+  Object.entries({ ...OPERATIONS_BY_MODEL.register, ...OPERATIONS_BY_MODEL.map, ...OPERATIONS_BY_CHECK.set }),
+);
+
 /** Returns the operations that a built-in check recognizes by name in a user's system. Most checks have none. */
 export function operationsReadBy({
   name,

@@ -1,6 +1,6 @@
 import type { SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { ownNameAt, SESSION_CHECKS, vocabularyEntryOf } from '../../src/history/meaning.js';
+import { isSessionCheck, ownNameAt, vocabularyEntryOf } from '../../src/history/meaning.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { isUpdateIn } from '../../src/history/updates.js';
 import type { Checker, Findings } from '../core/checker.js';
@@ -10,10 +10,13 @@ import { oncePerHistory } from './once-per-history.js';
 import { isOpenBank } from './open-bank/calls.js';
 import { clientOperationsOf, ENDED_FAIL } from './operations.js';
 
-/** These explain each balance by the updates before it, so an update that they do not know might explain any balance. */
+/** These and the session checks explain each balance by the updates before it, so an unknown update might explain any balance. */
 const CHECKS_OF_BALANCES = [
-  ...['money-conservation', 'linearizability', 'serializability', 'snapshot-consistency', 'recency'],
-  ...SESSION_CHECKS,
+  'money-conservation',
+  'linearizability',
+  'serializability',
+  'snapshot-consistency',
+  'recency',
 ];
 
 /** The harness's own requests, which a system file may list to give them a weight. */
@@ -22,8 +25,8 @@ const BUILT_IN_READS = ['journal', 'dump', 'outcome'];
 /** Leaves a check of a ledger undecided if a client has sent an update without a meaning, or a refusal may have been misread. */
 export function checkWithKnownUpdates(checker: Checker, history: History, check: () => Findings): Findings {
   const { spec, accounts } = history.header;
-  const readsMessages = checker.name === 'causal-order' && spec.delivery !== undefined;
-  const readsBalances = CHECKS_OF_BALANCES.includes(checker.name) && !readsMessages && Object.keys(accounts).length > 0;
+  const explainsReads = CHECKS_OF_BALANCES.includes(checker.name) || isSessionCheck(spec, checker.name);
+  const readsBalances = explainsReads && Object.keys(accounts).length > 0;
   if (!readsBalances || spec.definedAt === undefined || traitsOf(spec).prescribesProtocol) return check();
   const { ofClients, ofGiven, hasKnownUpdate } = unknownUpdatesOf(history);
   const leaveUndecided = (row: number) => blameSystemFile(checker, describeUpdate(history, row));

@@ -14,7 +14,6 @@ import { moneyConservation } from './checker.js';
 /** Returns what the system file must add, or undefined if no unread field explains the balances. */
 export const findUnreadRefusal = oncePerHistory((history): string | undefined => {
   const suspects = listSuspects(history);
-  const isViolated = (view: History) => moneyConservation.check(view, {}).violations.length > 0;
   if (suspects.length === 0 || !isViolated(history)) return undefined;
   const found = suspects.find(
     ({ ends }) => !isViolated(reinterpret(history, [{ bodies: ends.map((end) => [end, REFUSED]), failures: [] }])),
@@ -27,6 +26,30 @@ export const findUnreadRefusal = oncePerHistory((history): string | undefined =>
 });
 
 const REFUSED = { result: 'refused' };
+const APPLIED = { result: 'applied' };
+
+const isViolated = (view: History) => moneyConservation.check(view, {}).violations.length > 0;
+
+/** Returns a hint if the balances are right only with the two outcomes under an operation's `results` exchanged. */
+export const findExchangedResults = oncePerHistory((history): string | undefined => {
+  const { meanings, definedAt } = history.header.spec;
+  const mapped = Object.entries(meanings?.operations ?? {}).filter(([, { results = {} }]) =>
+    ['applied', 'refused'].every((outcome) => Object.values<string>(results).includes(outcome)),
+  );
+  if (mapped.length === 0 || !isViolated(history)) return undefined;
+  const { end, result } = clientOperationsOf(history);
+  for (const [name] of mapped) {
+    const bodies = [...end].flatMap((row, i): [number, typeof APPLIED][] => {
+      const { result: outcome } = result(i);
+      if (outcome === undefined || ownNameAt(history, row) !== name) return [];
+      return [[row, outcome === 'applied' ? REFUSED : APPLIED]];
+    });
+    const { violations, unjudged = [] } = moneyConservation.check(reinterpret(history, [{ bodies, failures: [] }]), {});
+    if (violations.length === 0 && unjudged.length === 0)
+      return `${definedAt![`operations.${name}`]}: the balances are right if "applied" and "refused" are exchanged in operations.${name}.results`;
+  }
+  return undefined;
+});
 
 /** Returns each value of a field that may be a status, with the completion events that have it. */
 function listSuspects(history: History) {

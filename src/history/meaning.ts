@@ -83,6 +83,11 @@ export const SESSION_CHECKS: readonly string[] = [
   'causal-order',
 ];
 
+/** Whether a check is one of these in this system. With a section `delivery`, `causal-order` checks messages instead. */
+export function isSessionCheck({ delivery }: Pick<SystemSpec, 'delivery'>, check: string): boolean {
+  return SESSION_CHECKS.includes(check) && (check !== 'causal-order' || delivery === undefined);
+}
+
 type WithMeanings = Pick<SystemSpec, 'meanings'>;
 
 export function operationMeaningOf({ meanings }: WithMeanings, operation: string): OperationMeaning | undefined {

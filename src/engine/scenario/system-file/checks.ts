@@ -5,7 +5,7 @@ import { type Checker, CheckerError } from '../../../../checkers/core/checker.js
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../../checkers/core/custom-checker.js';
 import { BASIC_CHECKS, CHECKERS, isReservedCheckerName, OPERATION_CHECKS } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
-import { SESSION_CHECKS } from '../../../history/meaning.js';
+import { isSessionCheck } from '../../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
 import { traitsOf } from '../../../history/traits.js';
 import { listMemberGroups } from '../../../runtime/members/api/members.js';
@@ -166,9 +166,7 @@ function describeEvidence({ name, needs, evidence }: ListedChecker, spec: System
 
 /** Local events cannot help such a check. */
 function readsOnlyOperations(name: string, spec: SystemSpec): boolean {
-  if (OPERATION_CHECKS.includes(name)) return true;
-  if (traitsOf(spec).prescribesProtocol || (name === 'causal-order' && spec.delivery !== undefined)) return false;
-  return SESSION_CHECKS.includes(name);
+  return OPERATION_CHECKS.includes(name) || (isSessionCheck(spec, name) && !traitsOf(spec).prescribesProtocol);
 }
 
 function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPath): CustomChecker | undefined {
