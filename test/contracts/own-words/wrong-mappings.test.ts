@@ -15,18 +15,26 @@ const root = mkdtempSync(join(tmpdir(), 'wrong-mappings-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** Runs a system of testdata/wrong-mappings. `edit` is a statement that changes its document `s`. */
-function simulate(name: string, edit: string) {
+function runSystem(name: string, edit: string) {
   const folder = mkdtempSync(join(root, name));
   const source = JSON.stringify(join(PACKAGE_ROOT, `test/contracts/own-words/testdata/wrong-mappings/${name}.cjs`));
   writeFileSync(join(folder, 'system.cjs'), `const s = require(${source})(); ${edit}; module.exports = s;`);
   const workload = { clients: 4, operations: 60 };
   const scenario = { scenario: name, system: './system.cjs', workload, network: { delay: { exponential: '10ms' } } };
   writeFileSync(join(folder, 'scenario.yaml'), JSON.stringify(scenario));
-  const { verdict, checks } = runInSimulation(openScenario(join(folder, 'scenario.yaml')));
+  return runInSimulation(openScenario(join(folder, 'scenario.yaml')));
+}
+
+function summarizeFirstViolation(name: string, edit: string): string | undefined {
+  return runSystem(name, edit).checks.flatMap(({ violations }) => violations)[0]?.summary;
+}
+
+function simulate(name: string, edit: string) {
+  const { verdict, checks } = runSystem(name, edit);
   return { verdict: verdict.verdict, because: verdict.because, rules: violatedRules(checks) };
 }
 
-test.each(['cranes', 'gifts', 'depots', 'boards', 'rumors'])('%s passes with the right file', (name) => {
+test.each(['cranes', 'gifts', 'depots', 'boards', 'rumors', 'clubs'])('%s passes with the right file', (name) => {
   expect(simulate(name, '')).toMatchObject({ verdict: 'pass' });
 });
 
@@ -45,7 +53,23 @@ test.each([
 const UNNAMED_SNAPSHOTS = 'for (const one of [s.messages.flag, ...Object.values(s.events)]) delete one.rename.snapshot';
 const REVERSED = "Object.assign(s.operations.gift.rename, {from: 'taker', to: 'giver'})";
 
+const MISSPELLED_LEAVE = "s.events = ['entered', 'cleard']; s.mutualExclusion.leave = 'cleard'";
+const BOTH_LEAVE_NAMES = /"cleard", which mutualExclusion.leave names, but nodes report "cleared"/;
+
 test.each([
+  ['cranes', MISSPELLED_LEAVE, BOTH_LEAVE_NAMES],
+  ['cranes', `${MISSPELLED_LEAVE}; s.mutualExclusion.lease = '1ms'`, BOTH_LEAVE_NAMES],
+  ['cranes', `${MISSPELLED_LEAVE}; s.mutualExclusion.lease = '2s'`, BOTH_LEAVE_NAMES],
+  [
+    'cranes',
+    "s.mutualExclusion.guards = {messages: ['frees']}",
+    /no node sent "frees", so mutualExclusion.guards.messages checked nothing.* Did you mean "free"/,
+  ],
+  [
+    'cranes',
+    "s.events.push('lifting'); s.mutualExclusion.guards = {events: ['lifting']}",
+    /no node reported "lifting"/,
+  ],
   ['cranes', "s.mutualExclusion.key = 'place.isle'", /"place.isle".* has place.aisle.* in mutualExclusion.key/],
   ['cranes', "s.mutualExclusion.token = 'turn'", /"turn".* in mutualExclusion.token/],
   ['cranes', "s.operations.lift.replyType = 'done'", /set operations.lift.replyType to lifted/],
@@ -70,6 +94,59 @@ test.each([
   ['gifts', REVERSED, 'no-credit'],
 ])('%s still fails after %s, which does not explain the bug %s', (name, edit, bug) => {
   expect(simulate(name, `${edit}; s.config.bug = '${bug}'`).verdict).toBe('fail');
+});
+
+test.each([
+  ['no other event', false],
+  ['an undeclared event that lacks the key', true],
+])('a holder that never leaves fails if it reports %s', (_, logs) => {
+  const { rules } = simulate(
+    'cranes',
+    `s.mutualExclusion.lease = '2s'; s.config = {bug: 'never-leaves', logs: ${logs}}`,
+  );
+  expect(rules).toContain('mutual-exclusion/physical-overlap');
+});
+
+test('a guard with the right name is checked', () => {
+  const { rules } = simulate('cranes', "s.mutualExclusion.guards = {messages: ['free']}");
+  expect(rules).toEqual(['mutual-exclusion/outside']);
+});
+
+describe('final reads', () => {
+  const AGREEMENT = "s.checks.push('replica-agreement')";
+
+  test('of a set agree in any order', () => {
+    expect(simulate('clubs', AGREEMENT)).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('agree although each node returns a session token of its own', () => {
+    expect(simulate('clubs', `${AGREEMENT}; s.session = 'token'; s.config.hasTokens = true`).rules).not.toContain(
+      'replica-agreement/final-reads',
+    );
+  });
+
+  test.each([
+    ['of a list must have the same order', "s.operations.enroll = {means: 'append'}"],
+    ['of a set must have the same elements', "s.config.bug = 'stays-local'"],
+  ])("%s, and the report has the user's names", (_, edit) => {
+    const summary = summarizeFirstViolation('clubs', `s.checks = ['replica-agreement']; ${edit}`);
+    expect(summary).toMatch(/did not converge: the final "roster" returned {"members":/);
+  });
+});
+
+test.each([
+  ['clubs', "s.operations.enroll.rename.element = 'membr'", /"rename" sends the "element" of "enroll" as "membr"/],
+  [
+    'gifts',
+    "s.operations.gift.results = {true: 'refused', false: 'applied'}; s.checks = ['serializability']",
+    /"applied" and "refused" are exchanged in operations.gift.results/,
+  ],
+])('%s fails after %s, with a note that names the key', (name, edit, note) => {
+  expect(summarizeFirstViolation(name, edit)).toMatch(note);
+});
+
+test('a bug that exchanged results do not explain gets no such note', () => {
+  expect(summarizeFirstViolation('gifts', "s.config.bug = 'no-credit'")).not.toContain('exchanged');
 });
 
 test('a check of operations does not ask for local events', () => {

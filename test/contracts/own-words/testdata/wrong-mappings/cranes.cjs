@@ -1,12 +1,12 @@
 // The first node grants each aisle to one crane at a time.
 module.exports = () => ({
   name: 'cranes',
-  config: { bug: '' },
+  config: { bug: '', logs: false },
   operations: { lift: { args: { aisle: { oneOf: ['A', 'B'] } }, replyType: 'lifted' } },
   events: ['entered', 'cleared'],
   mutualExclusion: { enter: 'entered', leave: 'cleared', key: 'place.aisle', token: 'permit.turn' },
   checks: ['mutual-exclusion'],
-  program(node, { bug }) {
+  program(node, { bug, logs }) {
     const queues = { A: [], B: [] };
     const jobs = { A: [], B: [] };
     let turn = 0;
@@ -22,7 +22,8 @@ module.exports = () => ({
       grant({ body: { aisle, turn } }) {
         const place = bug === 'omits-field-once' && turn === 5 ? {} : { aisle };
         node.record('entered', { place, permit: { turn } });
-        node.record('cleared', { place: { aisle } });
+        if (bug !== 'never-leaves') node.record('cleared', { place: { aisle } });
+        if (logs) node.record('lifting', { turn });
         node.reply(jobs[aisle].shift(), { type: 'lifted' });
         node.send('n1', { type: 'free', aisle });
       },
