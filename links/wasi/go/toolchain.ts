@@ -13,7 +13,7 @@ export class GoBuildError extends Error {
 export type GoToolchain = Record<'GOROOT' | 'GOVERSION' | 'GOCACHE' | 'GOMODCACHE' | 'GOFLAGS' | 'GOMOD', string>;
 
 /** The newest release on which the overlay has been tested. A later one is tried all the same. */
-const TESTED_RELEASE = 'go1.26.8';
+const TESTED_RELEASE = 'go1.27.5';
 
 /** Runs `go` and returns its output. Throws GoBuildError with what it has printed. */
 export function runGo(go: string, args: readonly string[], variables: Record<string, string> = {}): string {
@@ -43,7 +43,7 @@ export function refuseToolchain({ GOVERSION }: GoToolchain, why: string): GoBuil
   );
 }
 
-/** Returns the 26 of `go1.26.8`. Throws GoBuildError if the release cannot build for WASI. */
+/** Returns the 27 of `go1.27.5`. Throws GoBuildError if the release cannot build for WASI. */
 export function ensureSupportedRelease({ GOVERSION }: GoToolchain): number {
   const minor = Number(/go1\.(\d+)/.exec(GOVERSION)?.[1]);
   if (minor >= OLDEST_GO_MINOR) return minor;
