@@ -15,6 +15,7 @@ import (
 	"example.com/go-raft/internal/stdio"
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 const (
@@ -112,8 +113,8 @@ func (s *server) read(ctx context.Context, args arguments) stdio.Fields {
 
 // submit passes a command to Raft, and waits until run has executed it.
 func (s *server) submit(ctx context.Context, kind string, args arguments) (reply stdio.Fields, err error) {
-	// An ID must never be used twice, not even after a restart or for a retry. Raft would take a late response to the
-	// first use for a response to the second.
+	// An ID must never be used twice, not even after a restart or for a retry. A late response to the first use would be
+	// taken for a response to the second.
 	c := command{fmt.Sprintf("%x", rand.Uint64()), kind, args}
 	replies := make(chan stdio.Fields, 1)
 	s.waiters.Store(c.ID, &waiter{c, replies})
@@ -136,9 +137,9 @@ func (s *server) submit(ctx context.Context, kind string, args arguments) (reply
 
 // receive passes another node's message to Raft.
 func (s *server) receive(data []byte) {
-	var m raftpb.Message
-	must(m.Unmarshal(data))
-	if m.Type != raftpb.MsgProp {
+	m := &raftpb.Message{}
+	must(proto.Unmarshal(data, m))
+	if m.GetType() != raftpb.MsgProp {
 		must(s.node.Step(context.Background(), m))
 		return
 	}
@@ -189,21 +190,21 @@ func (s *server) handleReady(ready raft.Ready) {
 	}
 }
 
-func (s *server) send(messages []raftpb.Message) {
+func (s *server) send(messages []*raftpb.Message) {
 	for _, m := range messages {
-		data, err := m.Marshal()
+		data, err := proto.Marshal(m)
 		must(err)
-		stdio.Send(s.id, s.nodeIDs[m.To-1], frame{m.Type.String(), m.Term, m.Index, data})
-		if m.Type == raftpb.MsgSnap {
+		stdio.Send(s.id, s.nodeIDs[m.GetTo()-1], frame{m.GetType().String(), m.GetTerm(), m.GetIndex(), data})
+		if m.GetType() == raftpb.MsgSnap {
 			// Raft pauses replication until this report. If the snapshot is lost, the next probe finds that out.
-			s.node.ReportSnapshot(m.To, raft.SnapshotFinish)
+			s.node.ReportSnapshot(m.GetTo(), raft.SnapshotFinish)
 		}
 	}
 }
 
 func (s *server) noteLeader(state raft.SoftState) {
 	if state.Lead != raft.None {
-		stdio.Agree(fmt.Sprint("leader/", s.storage.state.Term), s.nodeIDs[state.Lead-1])
+		stdio.Agree(fmt.Sprint("leader/", s.storage.state.GetTerm()), s.nodeIDs[state.Lead-1])
 	}
 	if isLeader := state.RaftState == raft.StateLeader; isLeader != s.isLeader {
 		s.isLeader = isLeader
@@ -211,14 +212,15 @@ func (s *server) noteLeader(state raft.SoftState) {
 	}
 }
 
-func (s *server) restore(snapshot raftpb.Snapshot) {
+func (s *server) restore(snapshot *raftpb.Snapshot) {
 	s.table = table{}
 	must(json.Unmarshal(snapshot.Data, &s.table))
-	s.applied, s.snapshotIndex = snapshot.Metadata.Index, snapshot.Metadata.Index
+	s.snapshotIndex = snapshot.GetMetadata().GetIndex()
+	s.applied = s.snapshotIndex
 }
 
-func (s *server) apply(entry raftpb.Entry) {
-	s.applied = entry.Index
+func (s *server) apply(entry *raftpb.Entry) {
+	s.applied = entry.GetIndex()
 	var c command
 	// A new leader appends an empty entry.
 	if len(entry.Data) > 0 {
@@ -228,7 +230,7 @@ func (s *server) apply(entry raftpb.Entry) {
 			w.(*waiter).reply <- reply
 		}
 	}
-	stdio.Agree(fmt.Sprint("entry/", entry.Index), []any{entry.Term, c.ID, s.table[string(c.Key)]})
+	stdio.Agree(fmt.Sprint("entry/", entry.GetIndex()), []any{entry.GetTerm(), c.ID, s.table[string(c.Key)]})
 }
 
 // tryRead answers a read, unless the table lacks entries that were committed when the read began.

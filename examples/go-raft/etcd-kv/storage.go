@@ -7,6 +7,7 @@ import (
 	"example.com/go-raft/internal/wal"
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // retainedEntries stay in memory after a snapshot, so that a follower that lags a little needs no snapshot.
@@ -16,14 +17,14 @@ const retainedEntries = 5
 type storage struct {
 	*raft.MemoryStorage
 	wal   *wal.Log[change]
-	state raftpb.HardState
+	state *raftpb.HardState
 }
 
 // A change is one record of the log, so a crash keeps all of it or nothing.
 type change struct {
 	Snapshot *raftpb.Snapshot `json:",omitempty"`
-	Entries  []raftpb.Entry   `json:",omitempty"`
-	State    raftpb.HardState
+	Entries  []*raftpb.Entry  `json:",omitempty"`
+	State    *raftpb.HardState
 }
 
 func openStorage(path string, voters []uint64) *storage {
@@ -31,10 +32,10 @@ func openStorage(path string, voters []uint64) *storage {
 	must(err)
 	s := &storage{MemoryStorage: raft.NewMemoryStorage(), wal: file}
 	// The members never change, so every node starts from the same snapshot of an empty table.
-	initial := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: raftpb.ConfState{Voters: voters}}
+	initial := &raftpb.SnapshotMetadata{Index: new(uint64(1)), Term: new(uint64(1)), ConfState: &raftpb.ConfState{Voters: voters}}
 	s.apply(change{
 		Snapshot: &raftpb.Snapshot{Metadata: initial, Data: []byte("{}")},
-		State:    raftpb.HardState{Term: 1, Commit: 1},
+		State:    &raftpb.HardState{Term: initial.Term, Commit: initial.Index},
 	})
 	for _, c := range changes {
 		s.apply(c)
@@ -50,9 +51,9 @@ func (s *storage) save(ready raft.Ready) {
 		c.State = ready.HardState
 	}
 	if !raft.IsEmptySnap(ready.Snapshot) {
-		c.Snapshot = &ready.Snapshot
+		c.Snapshot = ready.Snapshot
 	}
-	isNewState := c.State != s.state
+	isNewState := !proto.Equal(c.State, s.state)
 	if !isNewState && c.Snapshot == nil && len(c.Entries) == 0 {
 		return
 	}
@@ -68,7 +69,7 @@ func (s *storage) save(ready raft.Ready) {
 func (s *storage) compact(index uint64, data []byte) {
 	snapshot, err := s.CreateSnapshot(index, nil, data)
 	must(err)
-	c := change{Snapshot: &snapshot, State: s.state}
+	c := change{Snapshot: snapshot, State: s.state}
 	if last, _ := s.LastIndex(); last > index {
 		c.Entries, err = s.Entries(index+1, last+1, math.MaxUint64)
 		must(err)
@@ -79,7 +80,7 @@ func (s *storage) compact(index uint64, data []byte) {
 
 func (s *storage) apply(c change) {
 	if c.Snapshot != nil {
-		must(s.ApplySnapshot(*c.Snapshot))
+		must(s.ApplySnapshot(c.Snapshot))
 	}
 	must(s.Append(c.Entries))
 	must(s.SetHardState(c.State))
@@ -87,5 +88,5 @@ func (s *storage) apply(c change) {
 }
 
 func (s *storage) reportState() {
-	stdio.Monotonic("term and commit index", []uint64{s.state.Term, s.state.Commit})
+	stdio.Monotonic("term and commit index", []uint64{s.state.GetTerm(), s.state.GetCommit()})
 }
