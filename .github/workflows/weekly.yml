@@ -32,7 +32,13 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
-        with: {go-version: '1.26', cache: false}
+        with: {go-version: '1.27', cache: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: '25'}
+      - uses: stCarolas/setup-maven@v5
+        with: {maven-version: 3.10.3}
+      - uses: dtolnay/rust-toolchain@v1
+        with: {toolchain: '1.100'}
       - uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       # Debian's Python is too old, and that of actions/setup-python is built for Ubuntu's C library.
