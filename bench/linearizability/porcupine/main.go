@@ -36,31 +36,29 @@ type keyValueInput struct{ f, key, value string }
 var seed = maphash.MakeSeed()
 
 var keyValue = benchModel{
-	Model: porcupine.Model{
-		Init: func() any { return "" },
-		Step: func(state, input, output any) (bool, any) {
-			switch in := input.(keyValueInput); in.f {
-			case "get":
-				return output == nil || output.(string) == state.(string), state
-			case "put":
-				return true, in.value
-			default:
-				return true, state.(string) + in.value
-			}
-		},
-		Equal: func(a, b any) bool { return a.(string) == b.(string) },
-		Hash:  func(state any) uint64 { return maphash.String(seed, state.(string)) },
-		Partition: func(history []porcupine.Operation) (partitions [][]porcupine.Operation) {
-			byKey := map[string][]porcupine.Operation{}
-			for _, op := range history {
-				key := op.Input.(keyValueInput).key
-				byKey[key] = append(byKey[key], op)
-			}
-			for _, ops := range byKey {
-				partitions = append(partitions, ops)
-			}
-			return partitions
-		},
+	Init: func() any { return "" },
+	Step: func(state, input, output any) (bool, any) {
+		switch in := input.(keyValueInput); in.f {
+		case "get":
+			return output == nil || output.(string) == state.(string), state
+		case "put":
+			return true, in.value
+		default:
+			return true, state.(string) + in.value
+		}
+	},
+	Equal: func(a, b any) bool { return a.(string) == b.(string) },
+	Hash:  func(state any) uint64 { return maphash.String(seed, state.(string)) },
+	Partition: func(history []porcupine.Operation) (partitions [][]porcupine.Operation) {
+		byKey := map[string][]porcupine.Operation{}
+		for _, op := range history {
+			key := op.Input.(keyValueInput).key
+			byKey[key] = append(byKey[key], op)
+		}
+		for _, ops := range byKey {
+			partitions = append(partitions, ops)
+		}
+		return partitions
 	},
 	input:  func(l line) any { return keyValueInput{l.F, l.Key, decode[string](l)} },
 	output: func(l line) any { return decode[string](l) },
@@ -71,31 +69,29 @@ type balances [3]int
 type transfer struct{ From, To, Amount int }
 
 var accounts = benchModel{
-	Model: porcupine.Model{
-		Init: func() any { return balances{} },
-		Step: func(state, input, output any) (bool, any) {
-			next := state.(balances)
-			if account, isRead := input.(int); isRead {
-				return output == nil || output.(int) == next[account], state
-			}
-			in := input.(transfer)
-			if in.From >= 0 && next[in.From] < in.Amount {
-				return output != true, state
-			}
-			if output == false {
-				return false, state
-			}
-			if in.From >= 0 {
-				next[in.From] -= in.Amount
-			}
-			if in.To >= 0 {
-				next[in.To] += in.Amount
-			}
-			return true, next
-		},
-		Equal: func(a, b any) bool { return a.(balances) == b.(balances) },
-		Hash:  func(state any) uint64 { return maphash.Comparable(seed, state.(balances)) },
+	Init: func() any { return balances{} },
+	Step: func(state, input, output any) (bool, any) {
+		next := state.(balances)
+		if account, isRead := input.(int); isRead {
+			return output == nil || output.(int) == next[account], state
+		}
+		in := input.(transfer)
+		if in.From >= 0 && next[in.From] < in.Amount {
+			return output != true, state
+		}
+		if output == false {
+			return false, state
+		}
+		if in.From >= 0 {
+			next[in.From] -= in.Amount
+		}
+		if in.To >= 0 {
+			next[in.To] += in.Amount
+		}
+		return true, next
 	},
+	Equal: func(a, b any) bool { return a.(balances) == b.(balances) },
+	Hash:  func(state any) uint64 { return maphash.Comparable(seed, state.(balances)) },
 	input: func(l line) any {
 		if l.F == "balance" {
 			return decode[int](l)

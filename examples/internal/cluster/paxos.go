@@ -366,7 +366,7 @@ func (p *Paxos) Decide(tx, decision string, share *Leg) {
 	for slot, prepared := range p.open {
 		// A leader may propose only one value per instance in a ballot.
 		if prepared.Tx == tx && p.votes[decisionAt(slot)] == nil {
-			value := Value{Transfer: Transfer{Tx: tx}, Decision: decision, Share: share}
+			value := Value{Tx: tx, Decision: decision, Share: share}
 			p.propose("ACCEPT", proposal{instance: decisionAt(slot), Value: &value})
 			return
 		}

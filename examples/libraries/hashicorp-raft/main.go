@@ -68,7 +68,7 @@ func createLog(config *raft.Config, snapshots raft.SnapshotStore, transport raft
 	disk := must(boltdb.NewBoltStore("new.db"))
 	if !*isJoining {
 		var first raft.Configuration
-		for _, member := range strings.Split(*firstMembers, ",") {
+		for member := range strings.SplitSeq(*firstMembers, ",") {
 			first.Servers = append(first.Servers, raft.Server{ID: raft.ServerID(member), Address: raft.ServerAddress(member)})
 		}
 		check(raft.BootstrapCluster(config, disk, disk, snapshots, transport, first))

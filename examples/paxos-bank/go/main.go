@@ -84,7 +84,7 @@ func (n *node) onMessage(src string, body json.RawMessage) error {
 
 // onRequest serves a client's request on the leader. A follower forwards it.
 func (n *node) onRequest(client string, body json.RawMessage, forwardedBy string) {
-	req := request{requestID: requestID{client: client}, forwardedBy: forwardedBy}
+	req := request{client: client, forwardedBy: forwardedBy}
 	err := json.Unmarshal(body, &req)
 	isValid := n.Accounts[req.Account] != nil && slices.Contains(readModes, req.Read)
 	if req.Type == "transfer" {

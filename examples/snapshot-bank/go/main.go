@@ -76,7 +76,7 @@ func main() {
 }
 
 func (n *node) deliver(src string, body json.RawMessage) error {
-	msg := &message{messageID: messageID{src: src}, delivery: n.Delivery}
+	msg := &message{src: src, delivery: n.Delivery}
 	if err := json.Unmarshal(body, msg); err != nil {
 		n.reply(msg, stdio.Failure(12, err.Error()))
 	} else if n.manual != nil {

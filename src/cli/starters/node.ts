@@ -21,14 +21,14 @@ interface Language {
 
 export const STARTER_LANGUAGES: Readonly<Record<string, Language>> = {
   python: { source: 'python', setup: ['uses: actions/setup-python@v7', "with: {python-version: '3.15'}"] },
-  go: { source: 'go', setup: ['uses: actions/setup-go@v7', "with: {go-version: 'stable'}"] },
+  go: { source: 'go', setup: ['uses: actions/setup-go@v7', "with: {go-version: '1.27'}"] },
   javascript: { source: 'javascript', setup: [] },
   typescript: { source: 'javascript', translate: toTypeScript, setup: [] },
-  // GitHub's runners have Rust.
-  rust: { source: 'rust', setup: [], only: { system: 'mutex-ledger', link: 'src/link.rs' } },
+  // GitHub's runners have rustup.
+  rust: { source: 'rust', setup: ['run: rustup default 1.100'], only: { system: 'mutex-ledger', link: 'src/link.rs' } },
   java: {
     source: 'java',
-    setup: ['uses: actions/setup-java@v5', "with: {distribution: temurin, java-version: '17'}"],
+    setup: ['uses: actions/setup-java@v5', "with: {distribution: temurin, java-version: '25'}"],
     only: { system: 'mutex-ledger', link: 'src/main/java/node/Link.java' },
   },
 };

@@ -67,7 +67,7 @@ public final class Node implements Link.Handler {
     /** The msg_id of our REQUEST, by each node that has not replied yet. */
     private final Map<String, Long> awaitedReplies = new HashMap<>();
 
-    public static void main(String[] args) throws Exception {
+    static void main() throws Exception {
         Link.serve(Node::new);
     }
 
@@ -303,7 +303,7 @@ public final class Node implements Link.Handler {
         }
         try {
             return Long.parseLong(value.getAsString());
-        } catch (NumberFormatException notAnInteger) {
+        } catch (NumberFormatException _) {
             return null;
         }
     }
