@@ -16,6 +16,13 @@
       <artifactId>jnats</artifactId>
       <version>2.27.0</version>
     </dependency>
+    <!-- jnats needs this. The release that it names, 2.73.13, is missing from some mirrors. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-lts8on</artifactId>
+      <version>2.73.14</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
