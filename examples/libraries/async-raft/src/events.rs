@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::sync::LazyLock;
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 static EVENTS: LazyLock<Option<File>> = LazyLock::new(|| {
     let path = std::env::var_os("TOUCHSTONE_EVENTS")?;

@@ -6,14 +6,14 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use serde::{de::DeserializeOwned, Deserialize, Serialize};
-use serde_json::{json, Value};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 
-use crate::library::raft::raft::{AppendEntriesRequest, VoteRequest};
 use crate::Request;
+use crate::library::raft::raft::{AppendEntriesRequest, VoteRequest};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 /// async-raft repeats a failed request at once, so a refused connection is reported only after this time.

@@ -8,11 +8,11 @@ use std::sync::{Mutex, MutexGuard};
 
 use anyhow::Result;
 use serde::{Deserialize, Serialize};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use crate::library::raft::storage::HardState;
-use crate::library::{index_of, request_of, term_of, Entry};
-use crate::{events, Reply, Request};
+use crate::library::{Entry, index_of, request_of, term_of};
+use crate::{Reply, Request, events};
 
 const JOURNAL: &str = "journal";
 const NEW_JOURNAL: &str = "journal.new";
@@ -46,7 +46,7 @@ impl State {
             Change::Append(entries) => self.log.extend(entries.into_iter().map(|entry| (index_of(&entry), entry))),
             Change::Delete(start, end) => self.log.retain(|index, _| !(start, end).contains(index)),
             Change::Apply(entries) => {
-                return entries.into_iter().map(|(index, request)| Reply(self.apply(index, request))).collect()
+                return entries.into_iter().map(|(index, request)| Reply(self.apply(index, request))).collect();
             }
         }
         Vec::new()

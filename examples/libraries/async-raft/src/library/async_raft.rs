@@ -77,7 +77,8 @@ impl RaftStorage<Request, Reply> for Store {
     }
 
     async fn save_hard_state(&self, hard_state: &HardState) -> Result<()> {
-        Ok(self.save(hard_state))
+        self.save(hard_state);
+        Ok(())
     }
 
     async fn get_log_entries(&self, start: u64, stop: u64) -> Result<Vec<Entry>> {
@@ -85,15 +86,18 @@ impl RaftStorage<Request, Reply> for Store {
     }
 
     async fn delete_logs_from(&self, start: u64, stop: Option<u64>) -> Result<()> {
-        Ok(self.delete(Bound::Included(start), stop.map_or(Bound::Unbounded, Bound::Excluded)))
+        self.delete(Bound::Included(start), stop.map_or(Bound::Unbounded, Bound::Excluded));
+        Ok(())
     }
 
     async fn append_entry_to_log(&self, entry: &Entry) -> Result<()> {
-        Ok(self.append(vec![entry.clone()]))
+        self.append(vec![entry.clone()]);
+        Ok(())
     }
 
     async fn replicate_to_log(&self, entries: &[Entry]) -> Result<()> {
-        Ok(self.append(entries.to_vec()))
+        self.append(entries.to_vec());
+        Ok(())
     }
 
     async fn apply_entry_to_state_machine(&self, index: &u64, request: &Request) -> Result<Reply> {

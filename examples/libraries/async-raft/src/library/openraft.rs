@@ -94,7 +94,8 @@ impl RaftStorage<Request, Reply> for Store {
     }
 
     async fn save_hard_state(&self, hard_state: &HardState) -> Result<()> {
-        Ok(self.save(hard_state))
+        self.save(hard_state);
+        Ok(())
     }
 
     async fn read_hard_state(&self) -> Result<Option<HardState>> {
@@ -136,11 +137,13 @@ impl RaftStorage<Request, Reply> for Store {
     }
 
     async fn delete_logs_from<R: RangeBounds<u64> + Clone + Debug + Send + Sync>(&self, range: R) -> Result<()> {
-        Ok(self.delete(range.start_bound().cloned(), range.end_bound().cloned()))
+        self.delete(range.start_bound().cloned(), range.end_bound().cloned());
+        Ok(())
     }
 
     async fn append_to_log(&self, entries: &[&Entry]) -> Result<()> {
-        Ok(self.append(entries.iter().copied().cloned().collect()))
+        self.append(entries.iter().copied().cloned().collect());
+        Ok(())
     }
 
     async fn apply_to_state_machine(&self, entries: &[&Entry]) -> Result<Vec<Reply>> {
