@@ -37,7 +37,8 @@ testNatively('every style of polling ends, and its run repeats', async () => {
 });
 
 testNatively('a loop that polls for ever is reported', async () => {
-  const code = 'import multiprocessing as m, os\ne = m.Event()\nos.fork() or os._exit(0)\nwhile not e.is_set(): pass';
+  const code =
+    'import multiprocessing as m, os\ne = m.get_context("fork").Event()\nos.fork() or os._exit(0)\nwhile not e.is_set(): pass';
   const { text } = await run(`python3 -S -c '${code}'`, '--sim', '--program-timeout', '2s');
   expect(text).toMatch(/^FAIL .* did not exit within 2 s of virtual time/);
 });

@@ -69,6 +69,7 @@ if mode == 'loses a thread':
     threading.Thread(target=lambda: balances['a3']).start()
 if mode == 'polls':
     import multiprocessing
+    multiprocessing.set_start_method('fork')
     ready = multiprocessing.Event()
     multiprocessing.Process(target=lambda: (time.sleep(0.01), ready.set())).start()
     while not ready.is_set():

@@ -7,6 +7,7 @@ import os
 import sys
 import time
 
+mp.set_start_method("fork")  # The children use the closures and globals of this script.
 mode = sys.argv[1]
 script = [line.split() for line in (open(sys.argv[2]) if len(sys.argv) > 2 else sys.stdin) if line.strip()]
 if len(sys.argv) > 3:

@@ -4,6 +4,7 @@ import queue
 import threading
 import time
 
+mp.set_start_method("fork")  # The children use the closures and globals of this script.
 flag = False
 
 

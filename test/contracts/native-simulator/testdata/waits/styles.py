@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 
+mp.set_start_method("fork")  # The children use the closures and globals of this script.
 SECONDS = float(sys.argv[1])
 TURNS = 3000
 
