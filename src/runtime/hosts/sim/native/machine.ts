@@ -93,6 +93,11 @@ function createMachine(
       : refuseNatively(command, 'hang', hang + describeStack(stacks.get(0)), tail);
   }
 
+  function noteAbsentCall(name: string, program: string): void {
+    // Node.js tries io_uring for every event loop and works without it, so that explains no failure.
+    if (name !== 'io_uring_setup' || !/^node(js)?$/.test(program)) absent = { name, program, time: context.now() };
+  }
+
   function noteLookup(frame: Frame): void {
     const path = frame.payload.toString();
     const followsCrash = [...stacks.keys()].some((signal) => signal !== 0);
@@ -168,7 +173,7 @@ function createMachine(
       else if (word === 'pipe') notePipe(frame.payload.toString(), integerArgument(frame, 1));
       else if (word === 'inode') noteInode(context.disk, frame);
       else if (word === 'hidden') noteLookup(frame);
-      else if (word === 'absent') absent = { name: name!, program: frame.words[2]!, time: context.now() };
+      else if (word === 'absent') noteAbsentCall(name!, frame.words[2]!);
       else sockets.apply(frame);
     },
     refuse: (frame) => refuseNatively(command, frame.words[1] ?? '', output.decode(frame), '', frame.words[2]),
