@@ -19,12 +19,6 @@ export const BANK_SYSTEMS = Object.fromEntries(BANKS.map((one) => [one.name, one
 /** All built-in systems, by the name that scenarios use. */
 export const SYSTEMS: Record<string, System<AnyConfig>> = { ...BANK_SYSTEMS, ...MAELSTROM_SYSTEMS };
 
-/** A user's `System` can reshard and read patterns without these fields, because earlier releases did not have them. */
-export const IMPLIED_FIELDS = {
-  createResharder: paxosBank.createResharder!,
-  compilePatterns: paxosBank.compilePatterns!,
-};
-
 /** Whether a system's `program` is the reference implementation of a built-in system, which `extends` passes on. */
 export function isBuiltInProgram(program: System['program']): boolean {
   return program !== undefined && Object.values(SYSTEMS).some((system) => system.program === program);

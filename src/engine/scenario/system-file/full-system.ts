@@ -5,7 +5,6 @@ import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { defineSystem, type SystemDefinition } from '../../../systems/api/define-system.js';
 import type { System } from '../../../systems/api/system.js';
-import { IMPLIED_FIELDS } from '../../catalog/registry.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { guardClientProgram } from './client-program.js';
 import { resolveNodeCommand, validateLimits } from './compile.js';
@@ -36,7 +35,6 @@ export function adoptFullSystem(source: SystemFileSource): System {
   const operations = Object.fromEntries(entries);
   const comparable = finalRead?.comparable && guardUserFunction(file, 'finalRead.comparable', finalRead.comparable);
   return {
-    ...IMPLIED_FIELDS,
     ...system,
     operations,
     configure: guardUserFunction(file, 'configure', system.configure, JSON_OBJECT),
