@@ -36,12 +36,7 @@ export const addListCommand: AddCommand = (program, console, finish) => {
     .description(
       'list systems, requirements, checkers, rules, faults, scenarios, mutants, mutations or operations, one per line',
     )
-    .addArgument(
-      new Argument('<what>', 'what to list; "mistakes" is an alias of "mutations"').choices([
-        ...Object.keys(LISTS),
-        'requirements',
-      ]),
-    )
+    .addArgument(new Argument('<what>', 'what to list').choices([...Object.keys(LISTS), 'requirements']))
     .argument(
       '[name]',
       'for requirements, the system; otherwise list only this entry; for rules also a checker, and for mutants, operations and scenarios also a system; with the path of a system file, list what that system has',
@@ -68,8 +63,7 @@ export const addListCommand: AddCommand = (program, console, finish) => {
       if (rows.length === 0 && wanted !== undefined) {
         if (kind === 'rules' && !wanted.includes('/'))
           throw unknownValueError('checker', wanted, Object.keys(CHECKERS));
-        const singular = kind === 'mistakes' ? 'mutation' : kind.slice(0, -1);
-        throw unknownValueError(singular, wanted, [...new Set(all.map(([name]) => name!))]);
+        throw unknownValueError(kind.slice(0, -1), wanted, [...new Set(all.map(([name]) => name!))]);
       }
       if (diff) {
         const layout = layoutFor(console, 'out');
@@ -99,7 +93,6 @@ const LISTS = {
       ]),
     ),
   mutations: listMutations,
-  mistakes: listMutations,
   operations: (own?: System) =>
     systemsToList(own).flatMap(({ name: system, operations }) =>
       Object.entries<ClientOperation>(operations).map(([name, { says: description, arguments: schema }]) => [

@@ -22,8 +22,8 @@ function simulate(name: string): string {
 beforeAll(() => writeFileSync(passing, simulate('reference-original-example')));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.each(['--max', '--most'])("prints each checker's detection rate for a passing history with %s", async (flag) => {
-  const { code, out, err } = await runCli(['selftest', passing, flag, '1']);
+test("prints each checker's detection rate for a passing history", async () => {
+  const { code, out, err } = await runCli(['selftest', passing, '--max', '1']);
   expect(err).toBe('');
   expect(out).toMatch(/^ {2}\d+ mutations of \d+ kinds, one per copy of the history, in \d+\.\d s$/m);
   expect(out).toMatch(/^ {2}hash-chain {10}100\.0% {2}detected (\d+) of \1$/m);

@@ -52,11 +52,7 @@ export const addSelftestCommand: AddCommand = (program, console, finish) => {
       'a system whose mutants are run, or a passing history to mutate (default: the mutants of all systems)',
     )
     .option('--seeds <count>', 'the number of seeds with which each mutant is run', '3')
-    .option(
-      '--most, --max <count>',
-      'the maximum number of events at which each mutation is applied (--most is an alias)',
-      '5',
-    )
+    .option('--max <count>', 'the maximum number of events at which each mutation is applied', '5')
     .option('--seed <number>', 'the first seed for mutants, or the seed that chooses where a history is mutated', '1')
     .option('--checker <name...>', "test only these checkers, even if the history's header does not list them")
     .option('--level <level>', 'check transactions at this isolation level')
