@@ -52,11 +52,11 @@ test('reports a surviving mutation with the reason and a saved history', async (
 
 test('--json prints the same results as one document', async () => {
   const { code, out, err } = await runCli(['selftest', passing, '--max', '1', '--checker', 'hash-chain', '--json']);
-  const { checkers, mistakes } = JSON.parse(out);
+  const { checkers, mutations } = JSON.parse(out);
   expect(checkers).toEqual([
-    { checker: 'hash-chain', mistakes: mistakes.length, found: mistakes.length, badEvidence: 0, excused: 0 },
+    { checker: 'hash-chain', mutations: mutations.length, found: mutations.length, badEvidence: 0, excused: 0 },
   ]);
-  expect(mistakes[0].duties[0]).toMatchObject({ checker: 'hash-chain', isFound: true });
+  expect(mutations[0].detections[0]).toMatchObject({ checker: 'hash-chain', isFound: true });
   expect(err).toContain('DETECTED');
   expect(code).toBe(0);
 });
@@ -64,13 +64,13 @@ test('--json prints the same results as one document', async () => {
 test('says which mutations were detected as bad evidence rather than as violations', async () => {
   const args = ['selftest', passing, '--max', '1', '--checker', 'mutual-exclusion', 'hash-chain', '--json'];
   const { out, err } = await runCli(args);
-  const { checkers, mistakes } = JSON.parse(out);
+  const { checkers, mutations } = JSON.parse(out);
   const [{ found, badEvidence }] = checkers;
   expect(badEvidence).toBeGreaterThan(0);
   expect(badEvidence).toBeLessThan(found);
   expect(err).toContain(`detected ${found} of ${found} (${badEvidence} as bad evidence)`);
-  const { mistake } = mistakes.find(({ duties }: MutationAttempt) => duties[0]!.isBadEvidence);
-  expect(err.split('Detected as bad evidence, not as a violation')[1]).toContain(`${mistake} (mutual-exclusion)`);
+  const { mutation } = mutations.find(({ detections }: MutationAttempt) => detections[0]!.isBadEvidence);
+  expect(err.split('Detected as bad evidence, not as a violation')[1]).toContain(`${mutation} (mutual-exclusion)`);
 });
 
 test("runs a system's mutants", async () => {

@@ -135,8 +135,8 @@ function testHistory(
       formatMutationTest(report, console.program, layoutFor(console, isJson ? 'err' : 'out')),
     );
     if (isJson) console.out(`${stringifySafely(mutationTestJson(report), 2)}\n`);
-    const hasSurvivors = results.tried.some(({ duties }) =>
-      duties.some(({ isFound, excuse }) => !isFound && excuse === undefined),
+    const hasSurvivors = results.tried.some(({ detections }) =>
+      detections.some(({ isFound, excuse }) => !isFound && excuse === undefined),
     );
     return hasSurvivors ? EXIT.notAsExpected : EXIT.asExpected;
   } finally {
@@ -175,8 +175,8 @@ function unknownTargetError(name: string): UsageError {
 /** Writes each mutated history that a responsible checker did not detect. */
 function saveSurvivors({ tried }: MutationReport, out: string): Map<string, string> {
   const savedHistories = new Map<string, string>();
-  for (const { mutation, row, duties, bytes } of tried) {
-    if (duties.every(({ isFound }) => isFound)) continue;
+  for (const { mutation, row, detections, bytes } of tried) {
+    if (detections.every(({ isFound }) => isFound)) continue;
     const path = join(out, `${mutation}-${row}.jsonl`);
     ensureOutputFile('--out', path, 'history');
     writeFileSync(path, bytes());

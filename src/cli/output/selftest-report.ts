@@ -40,7 +40,7 @@ interface Survivor {
 function groupSurvivors({ tried }: MutationReport): Survivor[] {
   const survivors = new Map<string, Survivor>();
   for (const attempt of tried) {
-    for (const detection of attempt.duties.filter(({ isFound }) => !isFound)) {
+    for (const detection of attempt.detections.filter(({ isFound }) => !isFound)) {
       const key = `${attempt.mutation} ${detection.checker} ${detection.excuse !== undefined}`;
       const known = survivors.get(key);
       const attempts = tried.filter(({ mutation }) => mutation === attempt.mutation).length;
@@ -80,7 +80,7 @@ export function formatMutationTest(report: MutationTestReport, program: readonly
     '',
     ...wrapText('  ', 2, `${summary}, in ${seconds.toFixed(1)} s`, layout),
     '',
-    ...results.rates.map(({ checker, mistakes: total, found, badEvidence }) => {
+    ...results.rates.map(({ checker, mutations: total, found, badEvidence }) => {
       const color = found === total ? palette.good : palette.bad;
       const rate = `${(Math.floor((found / total) * 1000) / 10).toFixed(1)}%`.padStart(6);
       const share = badEvidence === 0 ? '' : ` (${formatThousands(badEvidence)} as bad evidence)`;
@@ -98,13 +98,13 @@ export function formatMutationTest(report: MutationTestReport, program: readonly
  * Lists the mutations that caused no violation because they were detected as bad evidence or skipped as undetectable,
  * and the rules that this history cannot exercise.
  */
-function formatCaveats({ tried, unseen, unjudged }: MutationReport, layout: TextLayout): string[] {
-  const badEvidence = tried.flatMap(({ mutation, duties }) =>
-    duties.filter(({ isBadEvidence }) => isBadEvidence).map(({ checker }) => `${mutation} (${checker})`),
+function formatCaveats({ tried, undetectable, unjudged }: MutationReport, layout: TextLayout): string[] {
+  const badEvidence = tried.flatMap(({ mutation, detections }) =>
+    detections.filter(({ isBadEvidence }) => isBadEvidence).map(({ checker }) => `${mutation} (${checker})`),
   );
-  const skipped = (Object.keys(unseen) as HistoryMutationName[]).map((name) => {
+  const skipped = (Object.keys(undetectable) as HistoryMutationName[]).map((name) => {
     const { undetectableWhen }: HistoryMutation = HISTORY_MUTATIONS[name];
-    return `${name}, ${pluralize(unseen[name]!, 'event')}: ${undetectableWhen}`;
+    return `${name}, ${pluralize(undetectable[name]!, 'event')}: ${undetectableWhen}`;
   });
   const rules = Object.entries(unjudged).map(([rule, why]) => `${rule}: ${why}`);
   const block = (title: string, lines: readonly string[]) =>
@@ -138,7 +138,7 @@ function formatSurvivor(
   ];
 }
 
-/** Builds the `--json` document for a mutated history. Its keys are public: `mistakes` lists the mutations. */
+/** Builds the `--json` document for a mutated history. */
 export function mutationTestJson(report: MutationTestReport): object {
   const { file, history, results, seed, maxPerMutation, seconds, savedHistories } = report;
   return {
@@ -147,14 +147,14 @@ export function mutationTestJson(report: MutationTestReport): object {
     system: history.header.system,
     events: history.length,
     seed,
-    most: maxPerMutation,
+    max: maxPerMutation,
     seconds,
     checkers: results.rates,
-    mistakes: results.tried.map(({ mutation, row, duties }) => {
+    mutations: results.tried.map(({ mutation, row, detections }) => {
       const path = savedHistories.get(`${mutation} ${row}`);
-      return { mistake: mutation, event: row, duties, ...(path !== undefined && { history: path }) };
+      return { mutation, event: row, detections, ...(path !== undefined && { history: path }) };
     }),
-    unseen: results.unseen,
+    undetectable: results.undetectable,
     unjudged: results.unjudged,
   };
 }

@@ -133,7 +133,7 @@ describe('the mutation', () => {
     (mutation) => {
       const detections = tried
         .get(mutation)
-        ?.flatMap(({ row, duties }) => duties.map((result) => ({ row, ...result })));
+        ?.flatMap(({ row, detections }) => detections.map((result) => ({ row, ...result })));
       expect(detections).toBeDefined();
       expect(detections!.filter(({ isFound }) => !isFound)).toEqual([]);
     },
@@ -146,8 +146,8 @@ test('reports a detection rate of zero for a checker that never finds a violatio
   const { rates } = await withCheckerSilenced('hash-chain', () => runMutationsOn(history, checkers, 2));
   const [hashChain, replicaAgreement] = rates;
   expect(hashChain).toMatchObject({ checker: 'hash-chain', found: 0, excused: 0 });
-  expect(hashChain!.mistakes).toBeGreaterThan(5);
-  expect(replicaAgreement!.found).toBe(replicaAgreement!.mistakes);
+  expect(hashChain!.mutations).toBeGreaterThan(5);
+  expect(replicaAgreement!.found).toBe(replicaAgreement!.mutations);
 });
 
 test('expects nothing from replica-agreement when each cluster has one node', () => {
@@ -159,8 +159,8 @@ test('expects nothing from replica-agreement when each cluster has one node', ()
 
 test('counts an unanswered operation as undetectable if it overlaps a fault', () => {
   const history = simulate(DELAYED_READS);
-  const { tried, unseen } = runMutationsOn(history, ['progress']);
-  expect(unseen['operation-unanswered']).toBeGreaterThan(0);
+  const { tried, undetectable } = runMutationsOn(history, ['progress']);
+  expect(undetectable['operation-unanswered']).toBeGreaterThan(0);
   expect(tried.map(({ mutation }) => mutation)).not.toContain('operation-unanswered');
 });
 

@@ -56,7 +56,7 @@ export interface MutationReport {
   /** Expected rules that cannot be checked in this history, each with the reason. */
   unjudged: Record<string, string>;
   /** For each mutation: the number of sites skipped because it would be undetectable there. */
-  unseen: Partial<Record<HistoryMutationName, number>>;
+  undetectable: Partial<Record<HistoryMutationName, number>>;
 }
 
 /** One mutation, applied at one site. */
@@ -64,7 +64,7 @@ export interface MutationAttempt {
   mutation: HistoryMutationName;
   row: number;
   /** The result of each checker that was expected to detect it. */
-  duties: DetectionResult[];
+  detections: DetectionResult[];
   /** Returns the mutated history. */
   bytes(): Uint8Array;
 }
@@ -85,7 +85,7 @@ export interface DetectionResult {
 export interface DetectionRate {
   checker: string;
   /** The number of mutated histories that it was expected to reject. */
-  mistakes: number;
+  mutations: number;
   found: number;
   /** How many of `found` it detected as bad evidence rather than as a violation. */
   badEvidence: number;
@@ -104,7 +104,7 @@ export function runHistoryMutations(
   options: MutationOptions,
 ): MutationReport {
   const index = buildHistoryIndex(history);
-  const report: MutationReport = { tried: [], rates: [], unjudged: {}, unseen: {} };
+  const report: MutationReport = { tried: [], rates: [], unjudged: {}, undetectable: {} };
   const names = Object.keys(HISTORY_MUTATIONS) as HistoryMutationName[];
   for (const [done, mutation] of names.entries()) {
     options.onProgress?.({ done, of: names.length, tried: report.tried.length });
@@ -112,22 +112,22 @@ export function runHistoryMutations(
     if (rules.length === 0) continue;
     const sites = SITE_FINDERS[mutation](index);
     const detectable = sites.filter(({ isUndetectable }) => isUndetectable !== true);
-    if (detectable.length < sites.length) report.unseen[mutation] = sites.length - detectable.length;
+    if (detectable.length < sites.length) report.undetectable[mutation] = sites.length - detectable.length;
     const random = keyedRandom(options.seed, 'mistake', mutation);
     const shuffled = detectable.map((site, k) => ({ site, rank: random(k) })).sort((a, b) => a.rank - b.rank);
     for (const { site } of shuffled.slice(0, options.maxSites))
       report.tried.push(tryMutation(index, requests, mutation, site, rules));
   }
-  report.rates = requests.map(({ name }) => rateOf(name, report.tried)).filter(({ mistakes }) => mistakes > 0);
+  report.rates = requests.map(({ name }) => rateOf(name, report.tried)).filter(({ mutations }) => mutations > 0);
   return report;
 }
 
 function rateOf(checker: string, tried: readonly MutationAttempt[]): DetectionRate {
-  const results = tried.flatMap((one) => one.duties.filter((detection) => detection.checker === checker));
+  const results = tried.flatMap((one) => one.detections.filter((detection) => detection.checker === checker));
   const found = results.filter(({ isFound }) => isFound).length;
   const excused = results.filter(({ excuse }) => excuse !== undefined).length;
   const badEvidence = results.filter(({ isBadEvidence }) => isBadEvidence).length;
-  return { checker, mistakes: results.length, found, badEvidence, excused };
+  return { checker, mutations: results.length, found, badEvidence, excused };
 }
 
 /** Returns the rules that must detect a mutation in this history. Adds those that cannot be checked to `unjudged`. */
@@ -164,19 +164,21 @@ function tryMutation(
   const responsible = requests.filter(
     ({ name }) => name !== site.hiddenFrom && rules.some((rule) => rule.startsWith(`${name}/`)),
   );
-  const duties = runCheckers(changed, responsible).map(({ checker, verdict, reason, coverage }): DetectionResult => {
-    const own = rules.filter((rule) => rule.startsWith(`${checker}/`));
-    const notChecked = coverage.unjudged.find(({ rule }) => own.includes(`${checker}/${rule}`));
-    // A mutation that leaves events malformed or missing is reported as such, and the checker must not accuse.
-    const isBadEvidence = verdict === 'unknown' && reason === 'bad-evidence';
-    const isFound = verdict === 'fail' || isBadEvidence;
-    return {
-      checker,
-      rules: own,
-      isFound,
-      ...(isBadEvidence && { isBadEvidence }),
-      ...(!isFound && notChecked !== undefined && { excuse: `${notChecked.reason}: ${notChecked.why}` }),
-    };
-  });
-  return { mutation, row: site.row, duties, bytes };
+  const detections = runCheckers(changed, responsible).map(
+    ({ checker, verdict, reason, coverage }): DetectionResult => {
+      const own = rules.filter((rule) => rule.startsWith(`${checker}/`));
+      const notChecked = coverage.unjudged.find(({ rule }) => own.includes(`${checker}/${rule}`));
+      // A mutation that leaves events malformed or missing is reported as such, and the checker must not accuse.
+      const isBadEvidence = verdict === 'unknown' && reason === 'bad-evidence';
+      const isFound = verdict === 'fail' || isBadEvidence;
+      return {
+        checker,
+        rules: own,
+        isFound,
+        ...(isBadEvidence && { isBadEvidence }),
+        ...(!isFound && notChecked !== undefined && { excuse: `${notChecked.reason}: ${notChecked.why}` }),
+      };
+    },
+  );
+  return { mutation, row: site.row, detections, bytes };
 }
