@@ -21,7 +21,7 @@ export function measureSearchProgress(
       .filter((name) => tally.reached[name] === 0)
       .sort(),
     starved: tally.starvedRuns,
-    longestOutageMs: tally.longestOutageMs ?? 0,
+    longestOutageMs: tally.longestOutageMs,
     neverFired: [...new Set([...Object.keys(tally.fired), ...declared])].filter((kind) => !tally.fired[kind]).sort(),
   };
 }

@@ -64,8 +64,8 @@ export interface SeedTally {
   reached: Record<string, number>;
   /** For each kind of fault that was planned, the number of runs in which it affected the system. */
   fired: Record<string, number>;
-  /** The longest outage of any run. The shards of earlier releases lack it. */
-  longestOutageMs?: number;
+  /** The longest outage of any run. */
+  longestOutageMs: number;
   /** Additional counters, by name. */
   counts?: Record<string, number>;
 }
@@ -112,6 +112,7 @@ export function createSeedTally(): SeedTally {
     covered: { ...EMPTY_EXPLORATION_COVERAGE },
     reached: {},
     fired: {},
+    longestOutageMs: 0,
     obligations: {},
   };
 }
@@ -259,8 +260,7 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   mergeObligations(into.obligations, from.obligations);
   mergeCounts(into.reached, from.reached);
   mergeCounts(into.fired, from.fired);
-  if (from.longestOutageMs !== undefined)
-    into.longestOutageMs = Math.max(into.longestOutageMs ?? 0, from.longestOutageMs);
+  into.longestOutageMs = Math.max(into.longestOutageMs, from.longestOutageMs);
   if (from.counts !== undefined) mergeCounts((into.counts ??= {}), from.counts);
   for (const key of Object.keys(into.covered) as (keyof ExplorationCoverage)[]) into.covered[key] += from.covered[key];
   if (from.firstNonPass !== undefined && from.firstNonPass.seed < (into.firstNonPass?.seed ?? Infinity)) {

@@ -40,11 +40,12 @@ const TALLY = closedRecord(
     asExpected: COUNT,
     reached: COUNTS,
     fired: COUNTS,
+    longestOutageMs: COUNT,
     obligations: { type: 'object', propertyNames: { pattern: '^:' }, additionalProperties: OBLIGATION_SCHEMA },
     ...Object.fromEntries(FINDING_GROUPS.map((group) => [group, { type: 'object', additionalProperties: FINDING }])),
     covered: closedRecord(Object.fromEntries(Object.keys(EMPTY_EXPLORATION_COVERAGE).map((key) => [key, COUNT]))),
   },
-  { firstNonPass: closedRecord({ seed: COUNT, because: TEXT }), longestOutageMs: COUNT },
+  { firstNonPass: closedRecord({ seed: COUNT, because: TEXT }) },
 );
 
 const CALLS = closedRecord({ before: { type: 'array', items: TEXT } }, { first: TEXT, second: TEXT });
