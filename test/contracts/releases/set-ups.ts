@@ -2,7 +2,8 @@
  * Each folder testdata/RELEASE/NAME is a correct set-up, written as the manual of that release advised. Its file `command` has the
  * arguments of `touchstone`, and its optional file `needs` has keys of PROBES.
  *
- * Users have such files, so never edit one to make it pass. After a release, add a few for what its manual newly advises.
+ * Baselines, shrunk scenarios and kept findings are stored data: a release wrote them, so never edit one. The other files are ordinary
+ * tests. Change one when the manual changes, and put the upgrade step in the changelog.
  */
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
