@@ -47,16 +47,4 @@ export const branchBank: Bank<BranchConfig> = {
   compilePatterns: createPatternCompiler(BRANCH_PATTERN_KINDS),
   forMembers: (members) => adaptBankToMembers(branchBank, members, createMemberBranchBank),
   starter: createCourseStarter('branch-bank', '{deposit: 3, withdraw: 2, query: 2}'),
-  legacyTitles: {
-    'reference-asked-twice': 'requests come twice',
-    'reference-customers-move': 'customers move between branches',
-    'reference-held-partition': 'a partition that holds messages',
-    'reference-lossy-partition': 'a partition that loses messages',
-    'reference-lost-requests': 'requests and answers get lost',
-    'reference-mistaken-amounts': 'amounts that can never be',
-    'reference-own-branch': 'everybody at once, each at its own branch',
-    'reference-random-weather': 'faults at random',
-    'reference-read-waits': "a read waits for its customer's write",
-    'reference-two-withdraw': 'two withdraw at once',
-  },
 };

@@ -50,18 +50,4 @@ export const mutexLedger: Bank<LedgerConfig> = {
   forMembers: (members) => adaptBankToMembers(mutexLedger, members, createMemberLedger),
   definesSections: ['hashChain'],
   starter: createCourseStarter('mutex-ledger', '{transfer: 3, balance: 1}'),
-  legacyTitles: {
-    'reference-contention': 'three clients contend for the ledger',
-    'reference-duplicates': 'messages come twice',
-    'reference-long-stays': 'long stays inside',
-    'reference-lost-requests': 'requests get lost',
-    'reference-mistaken-transfers': 'transfers that can never be',
-    'reference-one-way': 'links that work one way',
-    'reference-original-example': "the original's example",
-    'reference-random-weather': 'faults at random',
-    'reference-retried-transfer': 'transfers asked for twice',
-    'reference-slow-replies': 'slow replies',
-    'reference-stopped-holder': 'the holder stands still',
-    'reference-who-comes-first': 'two at once',
-  },
 };

@@ -64,14 +64,4 @@ export const snapshotBank: Bank<SnapshotBankConfig> = {
   forMembers: (members) => adaptBankToMembers(snapshotBank, members, createMemberSnapshotBank),
   definesSections: ['transit', 'snapshots'],
   starter: createCourseStarter('snapshot-bank', '{send: 8, snapshot: 1, collect: 1, balance: 1}'),
-  legacyTitles: {
-    'reference-duplicates': 'messages that come twice',
-    'reference-late-nodes': 'nodes that come later',
-    'reference-mistaken-sends': 'sends that are mistakes',
-    'reference-no-income': 'a node without income',
-    'reference-original-example': "the original's example",
-    'reference-random-receives': 'receives at random',
-    'reference-retried-sends': 'sends and snapshots asked for twice',
-    'reference-snapshots': 'snapshots one after the other',
-  },
 };

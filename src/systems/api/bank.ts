@@ -8,8 +8,6 @@ export interface Bank<Config> extends System<Config> {
   forMembers?(members: MembersSection): System;
   /** The sections of a system file whose events and messages must have the fields that this bank's spec gives them. */
   definesSections?: readonly string[];
-  /** The titles by which old baselines name the reference scenarios, by file name. Never reword one, and add none. */
-  legacyTitles?: Readonly<Record<string, string>>;
 }
 
 /** What `init` needs besides the bank's example nodes. */

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { obligate } from '../../../../checkers/core/obligations/obligation.js';
 import { checkModelTrial } from '../../../../test/support/history/trial-histories.js';
 import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
-import { BANKS } from '../../../engine/catalog/registry.js';
 import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
 import type { Report } from '../../../report/report.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { compareWithBaseline, type SuiteEvidence, type SuiteScope, updateBaseline } from './apply-baseline.js';
 import { formatBaseline, parseBaseline, readBaseline } from './baseline-file.js';
 import { formatGap, listGapLines, listRunGaps } from './gaps.js';
+import { LEGACY_TITLES } from './legacy-titles.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-baseline-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -129,8 +129,8 @@ describe('the file', () => {
   const file = join(folder, 'known.txt');
 
   test('may name a scenario by any old title', () => {
-    for (const { name: system, legacyTitles = {} } of BANKS)
-      for (const [name, title] of Object.entries(legacyTitles)) {
+    for (const [system, titles] of Object.entries(LEGACY_TITLES))
+      for (const [name, title] of Object.entries(titles)) {
         expect(parseBaseline(`${title}: protocol/died`, system).lines).toEqual(new Set([`${name}: protocol/died`]));
         expect([name, existsSync(join(PACKAGE_ROOT, 'scenarios', system, `${name}.yaml`))]).toEqual([name, true]);
       }

@@ -4,11 +4,11 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { BANK_SYSTEMS } from '../../../engine/catalog/registry.js';
 import { decodeText, normalizeNewlines } from '../../../support/plain-text.js';
 import type { RunRequest } from '../../options/run-request.js';
 import { ensureFileWritable } from '../../reports/output-paths.js';
 import { UsageError } from '../../usage-error.js';
+import { LEGACY_TITLES } from './legacy-titles.js';
 
 export interface Baseline {
   /** The known failures and the user's comments, in their order. */
@@ -25,8 +25,7 @@ const KNOWN_FAILURE = /^(?<scenario>.+?): (?<problem>(?:unknown|missed|broken|un
 
 /** Throws SyntaxError for a line that is neither a known failure nor a comment. */
 export function parseBaseline(text: string, system: string): Baseline {
-  const { legacyTitles = {} } = BANK_SYSTEMS[system] ?? {};
-  const nameByTitle = new Map(Object.entries(legacyTitles).map(([name, title]) => [title, name]));
+  const nameByTitle = new Map(Object.entries(LEGACY_TITLES[system] ?? {}).map(([name, title]) => [title, name]));
   const written = normalizeNewlines(text)
     .split('\n')
     .map((line) => line.trim());
