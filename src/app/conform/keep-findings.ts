@@ -1,7 +1,5 @@
 /** The last stage of `conform`: it chooses a failure to shrink, and saves failures as scenario files for `--save-failures`. */
 
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { findingIdOf, listFindingIds } from '../../../checkers/core/finding-id.js';
 import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import type { ShrunkFile } from '../../engine/explore/shrink/scenario-file.js';
@@ -14,8 +12,8 @@ import type { SuiteFinding } from '../../report/conformance/comparison.js';
 import type { ConformanceRun } from '../../report/conformance/conformance-run.js';
 import type { ConformanceSummary } from '../../report/conformance/summary.js';
 import { slugify } from '../../support/slug.js';
+import { writeNewFile } from '../../support/write-new-file.js';
 import { chooseRuleToShrink } from '../explore/shrink-failures.js';
-import { createOutputDirectory, writeOutputFile } from '../reports/output-paths.js';
 import { withReportedSimulator } from '../run/native-fallback.js';
 import { formatScenarioFor } from '../scenario-files.js';
 import type { TestedSuite } from './conclude-suite.js';
@@ -105,21 +103,11 @@ function keepFinding(finding: SuiteFinding, folder: string): SuiteFinding {
     `${finding.name} (${maskReportText(finding.trial)})`,
     '"touchstone run" fails on this file until the bug is fixed or waived. It computes the serial runs anew.',
   ]);
-  return { ...finding, file: writeKeptFile(finding.name, text, folder) };
+  return { ...finding, file: writeNewFile(folder, slugify(finding.name, MAX_NAME_LENGTH), '.yaml', text) };
 }
 
 /** Returns the path of the copy. */
 function keepFailedScenario(scenario: Scenario, folder: string): string {
   const text = formatScenarioFor(scenario, folder, ['This failed in real time, so a run does not repeat exactly.']);
-  return writeKeptFile(scenario.name, text, folder);
-}
-
-/** A different file of the same name may be the test of an earlier bug, so it stays, and the new file gets a number. */
-function writeKeptFile(name: string, text: string, folder: string): string {
-  const stem = join(folder, slugify(name, MAX_NAME_LENGTH));
-  let file = `${stem}.yaml`;
-  for (let count = 2; existsSync(file) && readFileSync(file, 'utf8') !== text; count++) file = `${stem}_${count}.yaml`;
-  createOutputDirectory(folder);
-  writeOutputFile('--save-failures', file, text);
-  return file;
+  return writeNewFile(folder, slugify(scenario.name, MAX_NAME_LENGTH), '.yaml', text);
 }
