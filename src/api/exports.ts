@@ -1,7 +1,6 @@
 /** The public API of the `touchstone` package. Other projects depend on these names. */
 export type { Findings, Rule } from '../../checkers/core/checker.js';
 export type { CustomChecker as Checker } from '../../checkers/core/custom-checker.js';
-export { step } from '../../checkers/core/findings.js';
 export type { RuleOperation, Rules } from '../../checkers/core/rules/types.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomModel as Model, ModelInput } from '../app/guard-model.js';
@@ -55,7 +54,6 @@ export { type BenchResult, bench } from './bench.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
 export { type ConformResult, type ConformRun, conform } from './conform.js';
 export { type ExploredViolation, type ExploreResult, exploreSeeds as explore } from './explore.js';
-export { createPublicFindings as createFindings } from './findings.js';
 export { historyOf, type Operation, type ReadOptions, readHistory } from './histories.js';
 export type {
   BenchOptions,
