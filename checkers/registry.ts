@@ -70,12 +70,8 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
 /** The entries of `CHECKERS` that run another checker under a second name, each with that checker's name. */
 export const CHECKER_ALIASES: ReadonlyMap<string, string> = new Map([[causalOrder.name, causalDelivery.name]]);
 
-/**
- * Whether a user's checker must not have this name. `invariants`, `compare` and the aliases are free, because users gave those names to
- * their own checkers before they were built in. Such a checker replaces the built-in one.
- */
-export function isReservedCheckerName(name: string): boolean {
-  return Object.hasOwn(CHECKERS, name) && ![invariants.name, compare.name].includes(name) && !CHECKER_ALIASES.has(name);
+export function isBuiltInChecker(name: string): boolean {
+  return Object.hasOwn(CHECKERS, name);
 }
 
 /** These run for every system. They show that nodes respond, but not that the responses are right. */

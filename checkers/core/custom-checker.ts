@@ -8,7 +8,7 @@ import {
   runUserCheck,
   userCallLimitSeconds,
 } from '../../src/support/user-code-guards.js';
-import { CHECKER_ALIASES, CHECKERS } from '../registry.js';
+import { isBuiltInChecker } from '../registry.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
 import { looksLikeRules, mergeExportedRules, parseRules, toRuleId } from './rules/parse-rules.js';
@@ -30,8 +30,7 @@ export function convertRules(given: unknown, label: string, file?: string): unkn
   if (!looksLikeRules(candidate)) return candidate;
   const name = file === undefined ? 'rules' : toRuleId(parse(file).name);
   const rules = parseRules(candidate as object, label);
-  const isTaken = Object.hasOwn(CHECKERS, name) && !CHECKER_ALIASES.has(name);
-  return createRulesChecker(isTaken ? `${name}-rules` : name, rules, Object(given));
+  return createRulesChecker(isBuiltInChecker(name) ? `${name}-rules` : name, rules, Object(given));
 }
 
 /**

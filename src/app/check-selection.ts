@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Checker } from '../../checkers/core/checker.js';
 import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
 import { invariants } from '../../checkers/invariants/checker.js';
-import { CHECKER_ALIASES, CHECKERS, isReservedCheckerName } from '../../checkers/registry.js';
+import { CHECKER_ALIASES, CHECKERS, isBuiltInChecker } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
 import { recordedCheckersOf } from '../engine/run/recorded-system.js';
 import type { CheckRequest } from '../history/header.js';
@@ -38,8 +38,7 @@ export function selectChecks(history: History, selection: CheckSelection = {}): 
   if (selection.system !== undefined) ensureSystemOfHistory(selection.system, history);
   const own = recordedCheckersOf(history.header, selection.system);
   // A history must not be able to replace a built-in checker.
-  const isOwn = ({ name, custom }: CheckerRequest) =>
-    custom === undefined && own.has(name) && !isReservedCheckerName(name);
+  const isOwn = ({ name, custom }: CheckerRequest) => custom === undefined && own.has(name) && !isBuiltInChecker(name);
   return selectRequests(history, selection).map((request) =>
     isOwn(request) ? { ...request, custom: own.get(request.name)! } : request,
   );
@@ -125,9 +124,9 @@ export function validateCheckSelection({
 /** Throws UsageError if two checkers have the same name, because verdicts are identified by that name. */
 export function validateCheckerNames(checkers: readonly (string | Checker)[]): void {
   const names = checkers.filter((checker) => typeof checker !== 'string').map(({ name }) => name);
-  const duplicate = names.find((name, i) => isReservedCheckerName(name) || names.indexOf(name) < i);
+  const duplicate = names.find((name, i) => isBuiltInChecker(name) || names.indexOf(name) < i);
   if (duplicate === undefined) return;
-  const other = isReservedCheckerName(duplicate) ? 'a built-in checker' : 'another custom checker';
+  const other = isBuiltInChecker(duplicate) ? 'a built-in checker' : 'another custom checker';
   throw new UsageError(`the custom checker "${duplicate}" has the same name as ${other}. Rename it.`);
 }
 

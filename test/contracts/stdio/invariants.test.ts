@@ -82,17 +82,16 @@ describe('in a system file', () => {
     expect((await run(scenario('', system('events: [assert]')), 2)).checkers).not.toContain('invariants');
   });
 
-  test('a custom checker may be named invariants', async () => {
+  test('a custom checker must have another name', async () => {
     const checker = write(
       'cjs',
       `module.exports = { name: 'invariants', says: 'the history has events', needs: { events: 'an event' },
         rules: { own: { says: 'never violated', kind: 'safety' } },
         check: (history) => ({ violations: [], counts: { events: history.length } }) };`,
     );
-    const file = system(`checks: [${checker}]`);
-    const { code, report } = await run(scenario('', file), 2);
-    expect(code).toBe(0);
-    expect((await runCli(['check', report.history, '--system', file])).code).toBe(0);
+    const { code, err } = await runCli(['run', scenario('', system(`checks: [${checker}]`)), '--sim']);
+    expect(err).toContain('"invariants" is the name of a built-in checker');
+    expect(code).toBe(2);
   });
 });
 

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { SECTION_READERS } from '../../../../checkers/analysis/mapping.js';
 import { type Checker, CheckerError } from '../../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker, convertRules } from '../../../../checkers/core/custom-checker.js';
-import { BASIC_CHECKS, CHECKERS, isReservedCheckerName, OPERATION_CHECKS } from '../../../../checkers/registry.js';
+import { BASIC_CHECKS, CHECKERS, isBuiltInChecker, OPERATION_CHECKS } from '../../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../../history/header.js';
 import { isSessionCheck } from '../../../history/meaning.js';
 import { findIntendedField, MEMBER_MESSAGE_KINDS } from '../../../history/member-messages.js';
@@ -180,7 +180,7 @@ function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPat
   try {
     const candidate = convertRules(exported, label, file);
     const { name } = adaptCustomChecker(candidate, label);
-    if (!isReservedCheckerName(name)) return candidate as CustomChecker;
+    if (!isBuiltInChecker(name)) return candidate as CustomChecker;
     source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
   } catch (error) {
     if (!(error instanceof CheckerError)) throw error;

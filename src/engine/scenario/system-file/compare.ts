@@ -38,7 +38,6 @@ export function compileCompare(
   source: SystemFileSource,
   { compare, members }: SystemDocument,
   [example]: readonly string[],
-  ownCheckers: readonly { name: string }[],
 ): Pick<SystemSpec, 'compare'> {
   if (compare === undefined) return {};
   if (compare === false) return { compare };
@@ -48,13 +47,6 @@ export function compileCompare(
       key: true,
       message: 'compare needs a service',
       expected: 'a section "members"',
-    });
-  if (ownCheckers.some(({ name }) => name === 'compare'))
-    source.report({
-      path: ['compare'],
-      key: true,
-      message: 'your checker "compare" replaces the built-in one',
-      expected: 'another name for your checker',
     });
   const settings = compare === true ? {} : compare;
   for (const [i, waiver] of (settings.allow ?? []).entries())

@@ -83,7 +83,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
     ...compileVariedSettings(source, document, { ...inherited, ...configuration, ...cluster }),
     name: document.name,
     says: document.description ?? base?.says ?? document.name,
-    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames, checkers) },
+    spec: { ...spec, ...checks, ...compileCompare(source, document, operationNames) },
     operations,
     defaultMix,
     checkers,
