@@ -8,6 +8,7 @@ test.each([
   ['a regular expression', 'x.replace(/Date"[/"]/g, y)', 'x.replace( , y)'],
   ['a regular expression after a word', 'return /Date"/.test(x)', 'return .test(x)'],
   ['a division', 'a / b / Date', 'a / b / Date'],
+  ['a division after an assertion', 'a! / Date.now() / 2', 'a! / Date.now() / 2'],
   ['a division after a call', 'f(x) / 2 / g["Date"]', 'f(x) / 2 / g[ ]'],
   ['code', 'const t = Date.now();', 'const t = Date.now();'],
 ])('%s', (_, source, expected) => {
