@@ -1,5 +1,5 @@
+import TinyQueue from 'tinyqueue';
 import { getOrCreate } from '../../../src/support/collections.js';
-import { createMinHeap } from '../../../src/support/min-heap.js';
 import type { Explanation } from '../../core/findings.js';
 import { type BankCall, limitsOf } from './calls.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
@@ -25,7 +25,7 @@ export function sortByStamps(calls: readonly BankCall[]): { order: BankCall[] } 
   const layers = createLayers(calls);
   if (Array.isArray(layers)) return { conflict: layers };
   const waiting = new Map(calls.map((call) => [call, layers.get(call)!.filter(({ previous }) => previous).length]));
-  const ready = createMinHeap<BankCall>((a, b) => a.invoke < b.invoke);
+  const ready = new TinyQueue<BankCall>([], (a, b) => a.invoke - b.invoke);
   for (const call of calls) if (waiting.get(call) === 0) ready.push(call);
   const byEnd = calls.toSorted((a, b) => (a.end === b.end ? 0 : a.end - b.end));
   const order: BankCall[] = [];

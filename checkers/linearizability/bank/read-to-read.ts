@@ -1,4 +1,4 @@
-import { createMinHeap } from '../../../src/support/min-heap.js';
+import TinyQueue from 'tinyqueue';
 import { changeBy } from '../../analysis/open-bank/legs.js';
 import type { PartitionSearch } from '../partition.js';
 import { amountOf, type BankLedger, type LedgerEntry, type ObservationEntry, type TransferEntry } from './ledger.js';
@@ -80,7 +80,7 @@ export function* searchFromReadToRead(
     furthest: undefined,
     hasPlacedAllObservations: false,
   };
-  const queue = createMinHeap<Checkpoint>((a, b) => a.rank < b.rank);
+  const queue = new TinyQueue<Checkpoint>([], (a, b) => a.rank - b.rank);
   const enqueue = (checkpoint: Checkpoint) => {
     checkpoint.rank = roughLog2(checkpoint.work + FREE_WORK) - checkpoint.score;
     queue.push(checkpoint);

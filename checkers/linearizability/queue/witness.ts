@@ -1,4 +1,4 @@
-import { createMinHeap } from '../../../src/support/min-heap.js';
+import TinyQueue from 'tinyqueue';
 import { firstAbove } from '../../../src/support/numbers.js';
 import { NEVER_DEQUEUED, type Stay } from './stays.js';
 
@@ -44,7 +44,7 @@ export function buildQueueWitness(stays: readonly Stay[], empties: readonly Empt
  */
 function orderValues(stays: readonly Stay[]): Stay[] {
   const deadlineOf = ({ enqueue, dequeue }: Stay) => Math.min(enqueue.end, dequeue.end);
-  const candidates = createMinHeap<Stay>((a, b) => a.dequeue.invoke < b.dequeue.invoke);
+  const candidates = new TinyQueue<Stay>([], (a, b) => a.dequeue.invoke - b.dequeue.invoke);
   const order = new Set<Stay>();
   let next = 0;
   for (const urgent of stays.toSorted((a, b) => deadlineOf(a) - deadlineOf(b))) {

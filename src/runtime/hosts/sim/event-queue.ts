@@ -1,4 +1,4 @@
-import { createMinHeap } from '../../../support/min-heap.js';
+import TinyQueue from 'tinyqueue';
 import type { Timer } from '../../node-api/program.js';
 
 /** The simulator's virtual clock and pending actions: a binary heap ordered by time, then by scheduling order. */
@@ -10,7 +10,7 @@ export interface EventQueue {
 }
 
 export function createEventQueue(): EventQueue {
-  const { push, pop } = createMinHeap(isBefore);
+  const entries = new TinyQueue<Entry>([], (a, b) => a.time - b.time || a.number - b.number);
   let clock = 0;
   let scheduled = 0;
 
@@ -21,11 +21,11 @@ export function createEventQueue(): EventQueue {
         entry.isCanceled = true;
       };
       const entry: Entry = { time: Math.max(time, clock), number: scheduled++, action, isCanceled: false, cancel };
-      push(entry);
+      entries.push(entry);
       return entry;
     },
     step() {
-      for (let entry = pop(); entry !== undefined; entry = pop()) {
+      for (let entry = entries.pop(); entry !== undefined; entry = entries.pop()) {
         if (entry.isCanceled) continue;
         clock = entry.time;
         entry.action();
@@ -41,8 +41,4 @@ interface Entry extends Timer {
   number: number;
   action: () => void;
   isCanceled: boolean;
-}
-
-function isBefore(a: Entry, b: Entry): boolean {
-  return a.time < b.time || (a.time === b.time && a.number < b.number);
 }
