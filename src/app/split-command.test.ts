@@ -4,6 +4,7 @@ import { UsageError } from './usage-error.js';
 test.each([
   ['python3 my_node.py', ['python3', 'my_node.py']],
   ['  ./node   --flag ', ['./node', '--flag']],
+  ['node a.mjs "\\d+"', ['node', 'a.mjs', '\\d+']],
   [`"my node" 'a "b"' c\\ d`, ['my node', 'a "b"', 'c d']],
   ['node -e "console.log(\\"x\\")" \'\'', ['node', '-e', 'console.log("x")', '']],
   ["'back\\slash' $HOME *", ['back\\slash', '$HOME', '*']],

@@ -1,3 +1,4 @@
+import { split } from 'shlex';
 import { UsageError } from './usage-error.js';
 
 /**
@@ -5,23 +6,12 @@ import { UsageError } from './usage-error.js';
  * expanded.
  */
 export function splitCommand(command: string, flag: '--node' | '--client' | '--program' = '--node'): string[] {
-  const words: string[] = [];
-  let word: string | undefined;
-  let quote = '';
-  for (let i = 0; i < command.length; i++) {
-    const c = command[i]!;
-    if (quote === '' && /\s/.test(c)) {
-      if (word !== undefined) words.push(word);
-      word = undefined;
-    } else if (quote === '' ? c === '"' || c === "'" : c === quote) {
-      quote = quote === '' ? c : '';
-      word ??= '';
-    } else if (c === '\\' && quote !== "'" && i + 1 < command.length) {
-      word = (word ?? '') + command[++i]!;
-    } else word = (word ?? '') + c;
+  let words: string[];
+  try {
+    words = split(command);
+  } catch {
+    throw new UsageError((nameOf) => `${nameOf(flag)} has an unclosed quote, or ends in a backslash: ${command}`);
   }
-  if (quote !== '') throw new UsageError((nameOf) => `${nameOf(flag)} has an unclosed ${quote} quote: ${command}`);
-  if (word !== undefined) words.push(word);
   if (words.length === 0)
     throw new UsageError(
       (nameOf) => `${nameOf(flag)} is empty. Expected a command, such as "python3 my_${flag.slice(2)}.py".`,

@@ -196,6 +196,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@exodus': ['src/support/plain-text.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
+  shlex: ['src/app/split-command.ts'],
   tinyqueue: ['checkers', 'src/runtime/hosts/sim/event-queue.ts'],
   '@babel': ['tools/lint/code-only.ts'],
   esbuild: ['src/support/typescript/compiler-main.ts', 'test/campaigns/checker-mutants', 'tools'],

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { quoteForSh } from '../../../../support/quote-for-sh.js';
 import { kindOfPath } from '../../../../support/source-files.js';
 import { locateExecutable, readFileStart, searchPathFolders } from '../../process/executable-check.js';
 import { findCachedFolder } from './cache.js';
@@ -76,12 +77,11 @@ function createForwarders(folders: readonly string[], kept: readonly string[]): 
 
 function writeForwarder(path: string, target: string, PATH: string): void {
   const folder = dirname(target);
-  const quote = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
   // A version manager may search PATH for the same name, and must not find the forwarder again.
-  const prefix = holdsShims(folder) ? `export PATH=${quote(PATH)}\n` : '';
+  const prefix = holdsShims(folder) ? `export PATH=${quoteForSh(PATH)}\n` : '';
   // Scripts and the Python of a virtual environment find their files beside the path by which they were started.
   if (prefix || readFileStart(target).startsWith('#!') || existsSync(join(folder, '../pyvenv.cfg')))
-    writeFileSync(path, `#!/bin/sh\n${prefix}exec ${quote(target)} "$@"\n`, { mode: 0o755 });
+    writeFileSync(path, `#!/bin/sh\n${prefix}exec ${quoteForSh(target)} "$@"\n`, { mode: 0o755 });
   else symlinkSync(target, path);
 }
 
