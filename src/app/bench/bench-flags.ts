@@ -33,9 +33,8 @@ export function parsePercentFlag(flag: string, text: string): number {
 
 /** Adds `unit` to a bare number, and returns the duration in scenario syntax and in ns. Throws UsageError. */
 export function parseDurationFlag(flag: string, given: string, unit: 's' | 'ms'): { text: string; ns: number } {
-  const text = DECIMAL.test(given) ? `${given}${unit}` : given;
-  const ns = parseDuration(text);
-  if (ns !== undefined) return { text, ns };
+  const ns = parseDuration(given, unit);
+  if (ns !== undefined) return { text: DECIMAL.test(given) ? `${given}${unit}` : given, ns };
   throw new UsageError((nameOf) => `${nameOf(flag)} must be a duration such as 250ms, 30s or 2m, but got "${given}".`);
 }
 

@@ -47,15 +47,8 @@ export function parseFractionFlag(flag: string, text: string): number {
 export function parseTimeoutFlag(flag: string, text: string): number {
   const ns = parseDuration(text);
   if (ns !== undefined && ns > 0) return ns / 1e6;
-  throw new UsageError((nameOf) => `${nameOf(flag)} must be a positive duration such as 30s or 5m, but got "${text}".`);
-}
-
-/** Parses a positive duration as milliseconds. Unlike a duration in a scenario, it can be given in hours. */
-export function parseTimeLimitFlag(flag: string, text: string): number {
-  const ms = ((parseDuration(text.replace(/h$/, 'm')) ?? 0) / 1e6) * (text.endsWith('h') ? 60 : 1);
-  if (ms > 0) return ms;
   throw new UsageError(
-    (nameOf) => `${nameOf(flag)} must be a positive duration such as 30s, 10m or 2h, but got "${text}".`,
+    (nameOf) => `${nameOf(flag)} must be a positive duration such as 30s, 5m or 2h, but got "${text}".`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { SIMULATOR_CHOICES } from '../../engine/scenario/simulator-choice.js';
 import { TRANSPORTS } from '../../runtime/node-api/transport.js';
 import { UsageError } from '../usage-error.js';
-import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeLimitFlag, parseTimeoutFlag } from './numbers.js';
+import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeoutFlag } from './numbers.js';
 
 /** How the value of an option is written and parsed. */
 export interface OptionValue<T> {
@@ -38,7 +38,7 @@ export const OPTION_VALUES = {
   /** In milliseconds. A number reaches the parser, whose error says that it needs a unit. */
   timeout: { type: 'number or string', parse: parseTimeoutFlag, schema: { type: 'number', minimum: 0 } },
   /** In milliseconds. */
-  timeLimit: { type: 'number or string', parse: parseTimeLimitFlag },
+  timeLimit: { type: 'number or string', parse: parseTimeoutFlag },
   transport: oneOf('transport', TRANSPORTS),
   simulator: oneOf('simulator', SIMULATOR_CHOICES),
 } satisfies Record<string, OptionValue<unknown>>;

@@ -71,7 +71,7 @@ function parseListenFlag(text: string, broker: string): ExternalNodes['listen'] 
 }
 
 function parseJoinTimeoutFlag(text: string): number {
-  const ms = (parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / 1e6;
+  const ms = (parseDuration(text, 's') ?? 0) / 1e6;
   if (ms >= 1 && ms <= MAX_JOIN_TIMEOUT_MS) return ms;
   throw new UsageError(`invalid --join-timeout "${text}". Expected a duration of at most a week, such as 30s or 20m.`);
 }

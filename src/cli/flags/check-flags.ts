@@ -15,6 +15,7 @@ import type { History } from '../../history/history.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
 import { importWarningsOf } from '../../history/import/warnings.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { parseDuration } from '../../support/parse-duration.js';
 import { mainExportOf } from '../../support/typescript/user-modules.js';
 import type { CliConsole } from '../console.js';
 
@@ -128,9 +129,9 @@ function givenFlags(flags: Record<string, unknown>): string[] {
 /** Starts the time budget given with `--budget`. Returns undefined if there is no limit. Throws UsageError. */
 export function startTimeBudget({ budget }: CheckFlags): TimeBudget | undefined {
   if (budget === undefined) return undefined;
-  const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m)?$/.exec(budget) ?? [];
-  if (number === undefined) throw new UsageError(`--budget must be a duration such as 60s or 5m, but got "${budget}".`);
-  const seconds = Number(number) * { ms: 0.001, s: 1, m: 60 }[unit as 's'];
+  const ns = parseDuration(budget, 's');
+  if (ns === undefined) throw new UsageError(`--budget must be a duration such as 60s or 5m, but got "${budget}".`);
+  const seconds = ns / 1e9;
   const deadline = performance.now() + seconds * 1000;
   return { isOver: () => performance.now() > deadline, seconds };
 }

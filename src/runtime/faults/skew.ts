@@ -17,8 +17,7 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
       node: { title: 'node', description: 'The node whose clock is changed.', type: 'string' },
       by: {
         title: 'duration',
-        description:
-          'Clock offset. A positive value sets the clock ahead, and a negative one sets it back. The units h and d are also allowed.',
+        description: 'Clock offset. A positive value sets the clock ahead, and a negative one sets it back.',
         type: 'string',
         pattern: '^-?\\d{1,9}(\\.\\d{1,9})?(ns|us|ms|s|m|h|d)$',
         examples: ['200ms', '-1s', '-365d'],
@@ -53,18 +52,16 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
   }),
 };
 
-const DAY = 86_400e9;
-const OFFSET_UNITS: Readonly<Record<string, number>> = { ...DURATION_UNITS, h: DAY / 24, d: DAY };
 /** A simulated run begins in 2024, and Unix time must stay positive. */
 const MAX_OFFSET_DAYS = 19_700;
 
 /** Returns the size of an offset, in ns. It may be years, which no other duration can. */
 function parseOffset(by: string): number {
   const [size, number, unit] = /([\d.]+)([a-z]+)/.exec(by)!;
-  const rounded = Math.round(Number(number) * OFFSET_UNITS[unit!]!);
-  if (rounded > MAX_OFFSET_DAYS * DAY)
+  const rounded = Math.round(Number(number) * DURATION_UNITS[unit!]!);
+  if (rounded > MAX_OFFSET_DAYS * DURATION_UNITS.d!)
     throw new FaultError(`${by} is too large; a clock can be off by at most ${MAX_OFFSET_DAYS}d`, ['skew', 'by']);
-  const ns = unit! in DURATION_UNITS && Number.isSafeInteger(rounded) ? parseDuration(size) : rounded;
+  const ns = Number.isSafeInteger(rounded) ? parseDuration(size) : rounded;
   if (ns === undefined) throw new FaultError(`${by} is not a whole number of nanoseconds`, ['skew', 'by']);
   return ns;
 }

@@ -42,7 +42,7 @@ export function parseDistribution(value: unknown): DurationDistribution | undefi
     return mean === undefined ? undefined : { exponential: mean };
   }
   if (!Array.isArray(fields.uniform) || fields.uniform.length !== 2) return undefined;
-  const [low, high] = fields.uniform.map(parseDuration);
+  const [low, high] = fields.uniform.map((text) => parseDuration(text));
   return low === undefined || high === undefined || low > high ? undefined : { uniform: [low, high] };
 }
 

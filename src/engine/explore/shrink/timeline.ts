@@ -185,7 +185,7 @@ export function removeInterval(timeline: FailureTimeline, from: number, to: numb
 
 function moveFault({ entry, from, to }: TimedFault, move: (time: number) => number): TimedFault {
   const moved: Record<string, unknown> = { ...entry };
-  const [at, lasts] = [entry.at, entry.for].map(parseDuration);
+  const [at, lasts] = [entry.at, entry.for].map((text) => parseDuration(text));
   const when = entry.when as { nth?: number; since?: string } | undefined;
   if (at !== undefined) {
     moved.at = formatScenarioDuration(move(at));

@@ -88,6 +88,10 @@ const UNIT_NAMES: Readonly<Record<string, string>> = {
   mins: 'm',
   minute: 'm',
   minutes: 'm',
+  hour: 'h',
+  hours: 'h',
+  day: 'd',
+  days: 'd',
 };
 
 /** Explains why a value is not a valid duration, and suggests the duration that was probably intended. */
@@ -97,8 +101,6 @@ export function explainBadDuration(value: unknown): { message: string; nearest?:
   const [, number, unit] = match as unknown as [string, string, string];
   if (unit === '') return { message: `${quoteYamlValue(value)} has no unit` };
   const lower = unit.toLowerCase();
-  if (/^h(ours?)?$/.test(lower))
-    return { message: `${quoteYamlValue(value)} has an unknown unit`, nearest: `${Number(number) * 60}m` };
   const intendedUnit =
     lower in DURATION_UNITS ? lower : (UNIT_NAMES[lower] ?? didYouMean(unit, Object.keys(DURATION_UNITS)));
   const message =
