@@ -1,6 +1,8 @@
 /** Shortens a text to `limit` characters, including the mark that shows where it was cut. */
 export function truncateText(text: string, limit: number, mark = '…'): string {
-  return text.length <= limit ? text : `${text.slice(0, limit - mark.length)}${mark}`;
+  if (text.length <= limit) return text;
+  // The cut may fall between the two halves of a character.
+  return text.slice(0, limit - mark.length).replace(/[\ud800-\udbff]$/, '') + mark;
 }
 
 /** A unit of up to six characters, such as `\u0000`, that occurs at least 16 times in a row. */
@@ -25,12 +27,4 @@ export function joinWithOr(words: readonly string[]): string {
 
 function joinWords(words: readonly string[], conjunction: string): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} ${conjunction} ${words.at(-1)}`;
-}
-
-/** Formats rows as lines of a table. The first column is aligned left, and the others as `align` says. */
-export function alignColumns(rows: readonly (readonly string[])[], align: 'left' | 'right'): string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
-  const pad = (cell: string, column: number) =>
-    column === 0 || align === 'left' ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
-  return rows.map((row) => row.map(pad).join('  ').trimEnd());
 }

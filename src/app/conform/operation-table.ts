@@ -13,9 +13,10 @@ import { unwrapResult } from '../../history/references.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findLoggedException } from '../../report/explanation/server-errors.js';
 import { cleanLogLine } from '../../report/node-log.js';
-import { padToWidth, type TextLayout, truncateToWidth, wrapText } from '../../report/terminal/layout.js';
+import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { splitStamp } from '../../runtime/hosts/sim/lockstep/stamped-log.js';
 import { groupByKey } from '../../support/collections.js';
+import { padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { joinWithAnd, truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 

@@ -1,4 +1,4 @@
-import { alignColumns } from '../../support/format-text.js';
+import { alignColumns } from '../../support/display-width.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import type { PlannedMove, ReshardPlan } from './problem.js';
 

@@ -3,13 +3,14 @@ import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
 import type { History } from '../../history/history.js';
 import { groupByKey } from '../../support/collections.js';
+import { displayWidth, padToWidth } from '../../support/display-width.js';
 import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatCounter } from '../format.js';
 import type { Report } from '../report.js';
 import { countViolations } from '../violations.js';
-import { displayWidth, padToWidth, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
+import { type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { outcomeColor } from './palette.js';
 
 /**

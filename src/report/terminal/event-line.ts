@@ -1,11 +1,12 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import type { History } from '../../history/history.js';
+import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatFields, formatTimestamp } from '../format.js';
 import { shownBodyOf } from '../shown-body.js';
-import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
+import { PLAIN_LAYOUT, type TextLayout } from './layout.js';
 import { formatStallLength } from './stall-list.js';
 
 /** The part of a history that is needed to describe an event. The timeline script has only this part. */

@@ -1,9 +1,10 @@
+import { displayWidth, padToWidth } from '../../support/display-width.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { type ExplanationStep, formatStepText, isExplainedByTraffic, RELEVANCE } from '../explanation/step.js';
 import { formatMilliseconds, formatTimestamp } from '../format.js';
-import { displayWidth, padToWidth, type TextLayout, wrapText } from './layout.js';
+import { type TextLayout, wrapText } from './layout.js';
 
 /** A longer route pushes its own text to the right, but not that of the other lines. */
 const MAX_SUBJECT_WIDTH = 12;

@@ -1,7 +1,8 @@
+import { displayWidth, truncateToWidth } from '../../support/display-width.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { type ExplanationStep, isExplainedByTraffic } from '../explanation/step.js';
 import { formatRelevantSteps } from './explanation-steps.js';
-import { displayWidth, type TextLayout, truncateToWidth } from './layout.js';
+import type { TextLayout } from './layout.js';
 
 /** A failure as `run`, `check` and `explore` print it by default. All but the steps are formatted lines. */
 export interface FailureScreen {

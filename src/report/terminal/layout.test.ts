@@ -1,4 +1,5 @@
-import { displayWidth, PLAIN_LAYOUT, padToWidth, truncateToWidth, wrapOnTerminal, wrapText } from './layout.js';
+import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
+import { PLAIN_LAYOUT, wrapOnTerminal, wrapText } from './layout.js';
 
 test('measures the display width of wide and combining characters', () => {
   expect(['', 'n1', '銀行', 'Ａ', 'e\u0301', '🏦', '🇩🇪', '→ …'].map(displayWidth)).toEqual([0, 2, 4, 2, 1, 2, 2, 3]);

@@ -1,3 +1,4 @@
+import { displayWidth } from '../../support/display-width.js';
 import { escapeTerminal } from '../escape.js';
 import { NO_COLORS, type Palette } from './palette.js';
 
@@ -17,42 +18,6 @@ export const PLAIN_LAYOUT: TextLayout = { palette: NO_COLORS, width: 100, isTerm
 
 /** Text wraps at this width even on a wider terminal, because longer lines are hard to read. */
 const MAX_TEXT_WIDTH = 100;
-
-/**
- * Returns the number of terminal columns that `text` occupies. The text must have passed through `escapeTerminal`, which
- * removes control sequences and joining characters.
- */
-export function displayWidth(text: string): number {
-  if (/^[ -~]*$/.test(text)) return text.length;
-  let columns = 0;
-  for (const character of text) columns += COMBINING_MARK.test(character) ? 0 : WIDE.test(character) ? 2 : 1;
-  return columns;
-}
-
-/** Combining marks such as accents, which take no column of their own. */
-const COMBINING_MARK = /[\p{Mn}\p{Me}]/u;
-
-/** Characters that are wide or fullwidth in Unicode's East Asian Width property: CJK scripts and emoji. */
-const WIDE =
-  /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97c\uac00-\ud7a3\uf900-\ufaff\ufe10-\ufe19\ufe30-\ufe6b\uff01-\uff60\uffe0-\uffe6\u{16fe0}-\u{18dff}\u{1aff0}-\u{1b2ff}\u{1f200}-\u{1f2ff}\u{20000}-\u{3fffd}]|(?![\u{1f1e6}-\u{1f1ff}])\p{Emoji_Presentation}/u;
-
-/** Pads text with spaces to the given display width. */
-export function padToWidth(text: string, columns: number): string {
-  return text + ' '.repeat(Math.max(columns - displayWidth(text), 0));
-}
-
-/** Cuts text to the given display width, ending with an ellipsis if it was too long. */
-export function truncateToWidth(text: string, columns: number): string {
-  if (displayWidth(text) <= columns) return text;
-  let kept = '';
-  let remaining = columns - 1;
-  for (const character of text) {
-    remaining -= displayWidth(character);
-    if (remaining < 0) break;
-    kept += character;
-  }
-  return `${kept}…`;
-}
 
 /**
  * Escapes `text` and wraps it between words. The first line starts with `prefix`, which is `prefixWidth` columns wide,

@@ -1,5 +1,6 @@
 import type { History } from '../../history/history.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
+import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatExchange, nameMachine } from '../exchange-text.js';
@@ -10,7 +11,7 @@ import { findRoutineExchanges } from '../explanation/traffic/routine.js';
 import { formatTimestamp } from '../format.js';
 import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
 import type { EventFilter } from './event-list.js';
-import { displayWidth, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
+import type { TextLayout } from './layout.js';
 
 interface ListedLine {
   time: number;
