@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { maskReportText } from '../history/output-masking.js';
 import { maskFields } from '../history/traffic/masking.js';
 import { truncateText } from '../support/format-text.js';
@@ -20,17 +21,10 @@ const MAX_LINE_LENGTH = 400;
 /** The simulator rounds the time of a line to a microsecond. */
 export const LOG_ROUNDING_NS = 501;
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: a color code begins with the escape character
-const COLOR_CODES = /\x1b\[[0-9;]*m/g;
-
 /** Masks before the final cut, which could remove the `@` that identifies a URL's password. */
 export function cleanLogLine(line: string): string {
   const masked = redactUrls(
-    maskPasswords(
-      maskReportText(line)
-        .slice(0, 2 * MAX_LINE_LENGTH)
-        .replace(COLOR_CODES, ''),
-    ),
+    maskPasswords(stripVTControlCharacters(maskReportText(line).slice(0, 2 * MAX_LINE_LENGTH))),
   );
   // Only a quoted or assigned value counts, because a sentence may go on after `token: `.
   const withoutFields = maskFields(masked, (_name, value, isLiteral) => isLiteral && !/^\*+$/.test(value));

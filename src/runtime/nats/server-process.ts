@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { watchChild } from '../../support/child-processes.js';
 import { guardGroup, releaseGroup } from '../../support/process-groups.js';
 
@@ -51,7 +52,7 @@ export function startServerProcess(
       while (isRunning && performance.now() < deadline) {
         const port = readPort(folder);
         if (port !== undefined) return port;
-        await new Promise((resolve) => setTimeout(resolve, 10));
+        await sleep(10);
       }
       return undefined;
     },

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type EncodedHeaders, isNoResponders, type NatsClient } from '../../nats/client.js';
 
 /**
@@ -54,8 +55,4 @@ export function createSubscriberProbe(client: NatsClient, run: string): Subscrib
       while ((await probe(subject, new Uint8Array(0))) && performance.now() < deadline) await sleep(FIRST_PAUSE_MS);
     },
   };
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
