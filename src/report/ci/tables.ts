@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { maskReportText } from '../../history/output-masking.js';
 import { escapeTerminalData } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
@@ -42,14 +43,15 @@ export function renderCsv(reports: readonly Report[], skipped: readonly SkippedS
     ...reports.map((report) => ({ ...report.metrics, ...toTableRow(report) })),
     ...skipped.map(({ name, why }) => ({ name: maskReportText(name), verdict: 'skipped', sentence: why })),
   ];
-  const rows = records.map((row) => columns.map((column) => csvCell(row[column] ?? '')).join(','));
-  return `${[columns.join(','), ...rows].join('\r\n')}\r\n`;
+  const rows = records.map((row) => columns.map((column) => escapeCsvCell(row[column] ?? '')));
+  const { stringify }: typeof import('csv-stringify/sync') = createRequire(import.meta.url)('csv-stringify/sync');
+  return stringify([columns, ...rows], { record_delimiter: 'windows', quoted_match: '\n' });
 }
 
-function csvCell(text: string): string {
+/** The library's `escape_formulas` misses a formula that follows a space. */
+function escapeCsvCell(text: string): string {
   const printable = text.split('\n').map(escapeTerminalData).join('\n');
-  const safe = /^\s*[=+\-@]/.test(printable) ? `'${printable}` : printable;
-  return /[",\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  return /^\s*[=+\-@]/.test(printable) ? `'${printable}` : printable;
 }
 
 /** Renders a Markdown table for a pull request comment or a build summary. */
