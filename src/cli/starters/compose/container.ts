@@ -138,12 +138,17 @@ function readDockerfile(repository: Repository, build: NonNullable<ComposeServic
   return stage;
 }
 
-function listInstructions(text: string) {
+/** Its body may hold the commands of a RUN. For a COPY it is the content of a file. */
+const HERE_DOCUMENT = /^(.*?)<<-?["']?(\w+)["']?[ \t]*(.*)\n([\s\S]*?)^\s*\2$/gm;
+
+export function listInstructions(text: string) {
   const joined = text
     .replaceAll('\r', '')
     .replace(/^[ \t]*(#.*)?\n/gm, '')
     .replace(/\\[ \t]*\n/g, '')
-    .replace(/<<-?["']?(\w+)["']?.*\n([\s\S]*?)^\s*\1$/gm, (_, _end, body: string) => body.replaceAll('\n', ';'));
+    .replace(HERE_DOCUMENT, (_, start: string, _end, rest: string, body: string) =>
+      /^\s*RUN\b/i.test(start) ? `${start}${rest && `${rest};`}${body.replaceAll('\n', ';')}` : start + rest,
+    );
   return [...joined.matchAll(/^[ \t]*(\w+)[ \t]+((?:--\S+[ \t]+)*)(.*)/gm)].map(([, keyword, flags, rest]) => ({
     keyword: keyword!.toUpperCase(),
     flags: flags!,
