@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readNodeLogs } from '../../src/app/reports/node-logs.js';
 import { readHistoryFile } from '../../src/history/io/read.js';
-import { whyNotRunnable } from '../../src/runtime/hosts/process/executable-check.js';
 import { whyNoLossyDisk, whyNoNamespaces } from '../../src/runtime/members/requirements.js';
+import { whyNotRunnable } from '../../src/support/executable-check.js';
 import { type ClusterProject, runClusterProject } from '../support/run/cluster-project.js';
 
 /** The network, disks, processes and files of members. The scenarios have steps, so that no result depends on timing. */

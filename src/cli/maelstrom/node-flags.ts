@@ -4,7 +4,7 @@ import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { MAX_SCENARIO_NODES } from '../../engine/scenario/schema/nodes.js';
 import { ID_PATTERN } from '../../history/event.js';
-import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../runtime/hosts/process/executable-check.js';
+import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../support/executable-check.js';
 import { findFolderContaining } from '../../support/package-root.js';
 import { decodeLossily, normalizeNewlines } from '../../support/plain-text.js';
 import type { MaelstromFlags } from './test-flags.js';

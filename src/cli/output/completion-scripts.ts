@@ -1,3 +1,4 @@
+import { quoteForSh } from '../../support/quote-for-sh.js';
 /** What a completion script needs to know about a command. */
 export interface CompletionCommand {
   name: string;
@@ -40,9 +41,8 @@ complete -o default -F _touchstone touchstone
 }
 
 function zshScript(commands: readonly CompletionCommand[]): string {
-  const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
   const describe = (name: string, description: string): string =>
-    quote(`${name.replaceAll(':', '\\:')}:${description}`);
+    quoteForSh(`${name.replaceAll(':', '\\:')}:${description}`);
   const cases = commands.flatMap(({ name, values, valuesAfter, flags }) => [
     ...Object.entries(valuesAfter).map(
       ([argument, next]) => `    '${name} ${argument}') compadd -- ${next.join(' ')}; return ;;`,

@@ -1,7 +1,7 @@
 import type { AdapterSimulator } from '../../history/header.js';
 import { revisionOf } from '../../history/revisions.js';
-import { isWasmFile } from '../../runtime/hosts/process/executable-check.js';
 import { keyedRandom } from '../../runtime/node-api/random.js';
+import { isWasmFile } from '../../support/executable-check.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { isAutomaticSimulator } from '../scenario/simulator-choice.js';
 

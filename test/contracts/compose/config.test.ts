@@ -11,7 +11,7 @@ import {
 } from '../../../src/cli/starters/compose/repository.js';
 import type { ComposeService } from '../../../src/cli/starters/compose/service-fields.js';
 import { selectByProfiles } from '../../../src/cli/starters/compose/services.js';
-import { whyNotRunnable } from '../../../src/runtime/hosts/process/executable-check.js';
+import { whyNotRunnable } from '../../../src/support/executable-check.js';
 import { createMemoryRepository, listComposeProjects, writeComposeProject } from '../../support/compose-projects.js';
 
 const testWithCompose = whyNotRunnable('docker-compose') !== undefined && !process.env.CI ? test.skip : test;

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { locateExecutable } from '../../../runtime/hosts/process/executable-check.js';
 import { findTypeScriptLaunch } from '../../../runtime/hosts/sim/lockstep/typescript-launch.js';
 import { parseGoRunCommand } from '../../../runtime/hosts/sim/lockstep/wasi/go-command.js';
 import { latestGoModule } from '../../../runtime/hosts/sim/lockstep/wasi/go-modules.js';
+import { locateExecutable } from '../../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { redactUrls } from '../../../support/redact.js';
 import {

@@ -1,8 +1,8 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UTILITY_TIMEOUT_MS, watchChild } from '../../../support/child-processes.js';
+import { whyNotRunnable } from '../../../support/executable-check.js';
 import { guardGroup, releaseGroup, signalGroup } from '../../../support/process-groups.js';
-import { whyNotRunnable } from '../../hosts/process/executable-check.js';
 import { spawnWithPipes } from '../../hosts/process/pipes.js';
 import { withDeadline } from '../adapter/adapter.js';
 

@@ -2,9 +2,9 @@ import { delimiter, dirname } from 'node:path';
 import type { AdapterSimulator } from '../../../history/header.js';
 import type { RevisionSettings } from '../../../history/revisions.js';
 import { getOrCreate } from '../../../support/collections.js';
+import { locateExecutable } from '../../../support/executable-check.js';
 import { inheritForMember } from '../../../support/inherited-variables.js';
 import { compiledEntry } from '../../../support/package-root.js';
-import { locateExecutable } from '../../hosts/process/executable-check.js';
 import { refusePortableAdapter } from '../../hosts/sim/lockstep/adapter-kind.js';
 import {
   createAdapterLinkCommand,

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
+import { isWasmFile } from '../../../../support/executable-check.js';
 import type { Transport } from '../../../node-api/transport.js';
-import { isWasmFile } from '../../process/executable-check.js';
 import { NATS_HINT, NATS_SERVICE_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
 import { LinkLimitError, NotSimulableError } from '../not-simulable-error.js';
 import type { ProcessEnd } from './monitor.js';

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { join, resolve } from 'node:path';
 import { withActivity } from '../../../../support/activity.js';
+import { locateExecutable } from '../../../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
-import { locateExecutable } from '../../process/executable-check.js';
 import { NotSimulableError } from '../not-simulable-error.js';
 import { findCachedFolder } from './cache.js';
 

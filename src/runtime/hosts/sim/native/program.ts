@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { locateExecutable, readFileStart } from '../../../../support/executable-check.js';
 import { inheritForNode } from '../../../../support/inherited-variables.js';
-import { locateExecutable, readFileStart } from '../../process/executable-check.js';
 import { type GoRunCommand, parseGoRunCommand } from '../lockstep/wasi/go-command.js';
 import { forgetGoModule } from '../lockstep/wasi/go-modules.js';
 import { NotSimulableError } from '../not-simulable-error.js';

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
+import { isWasmFile } from '../../../../../support/executable-check.js';
 import { PACKAGE_ROOT } from '../../../../../support/package-root.js';
 import type { Transport } from '../../../../node-api/transport.js';
-import { isWasmFile } from '../../../process/executable-check.js';
 import { parseGoRunCommand } from './go-command.js';
 import { findGoModule, refuseNats } from './go-modules.js';
 

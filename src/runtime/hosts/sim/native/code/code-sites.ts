@@ -1,7 +1,7 @@
 import { readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { withActivity } from '../../../../../support/activity.js';
-import { locateExecutable } from '../../../process/executable-check.js';
+import { locateExecutable } from '../../../../../support/executable-check.js';
 import { NotSimulableError } from '../../not-simulable-error.js';
 import { findCachedFolder } from '../cache.js';
 import { readElfSections } from './elf.js';
