@@ -4,10 +4,10 @@ import { checkModelTrial } from '../../test/support/history/trial-histories.js';
 import type { TrafficExchange } from '../history/traffic/exchange.js';
 import type { CompareSettings } from '../history/trials.js';
 import { listComparisonSections, listUncompared, summarizeComparison } from './conformance/comparison.js';
+import { describeEvent } from './describe-event.js';
 import { explainChecks } from './explanation/explain.js';
 import { renderHtmlReport } from './html/page.js';
 import type { Report } from './report.js';
-import { describeEvent } from './terminal/event-line.js';
 import { renderTerminalReport } from './terminal/terminal-report.js';
 
 const SECRET = 'hunter2hunter2';

@@ -1,5 +1,5 @@
 import type { History } from '../history/history.js';
-import { describeEvent } from './terminal/event-line.js';
+import { describeEvent } from './describe-event.js';
 
 /** The point at which a participant's events differ between two histories. */
 export interface HistoryDifference {

@@ -2,10 +2,10 @@ import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { ASKED_MEMBER, HTTP_STATUS, THROWN, TIMED_OUT, UNMATCHED, WHOLE_RESULT } from '../../history/event.js';
 import { describeLostReply, readLostReply } from '../../history/lost-replies.js';
 import { truncateText } from '../../support/format-text.js';
+import type { DescribableHistory } from '../describe-event.js';
+import { describeStallEvent } from '../describe-event.js';
 import { escapeTerminal } from '../escape.js';
 import { shownBodyOf } from '../shown-body.js';
-import type { DescribableHistory } from '../terminal/event-line.js';
-import { describeStallEvent } from '../terminal/event-line.js';
 import { labelFault, labelOperatorStep } from './fault-label.js';
 
 const MAX_LABEL_LENGTH = 72;

@@ -1,7 +1,7 @@
 import { describeExitCause } from '../../../checkers/protocol/exit-summary.js';
 import { findFaultKind, isOperatorKind } from '../../history/fault-kinds.js';
 import { describeOperatorStep, readOperatorStep } from '../../history/operator-steps.js';
-import type { DescribableHistory } from '../terminal/event-line.js';
+import type { DescribableHistory } from '../describe-event.js';
 
 /** What a fault event says about its fault. Histories may be hand-written, so every field is checked. */
 export interface FaultDescription {

@@ -5,6 +5,7 @@ import { nemesisLogOf } from '../../history/nemesis-log.js';
 import type { CapturedTraffic, TrafficExchange } from '../../history/traffic/exchange.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { eventActor } from '../describe-event.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { listExchangeDetails } from '../exchange-text.js';
@@ -18,7 +19,6 @@ import { type ExplanationStep, isExplainedByTraffic, type LineText } from '../ex
 import { placeExchange } from '../explanation/traffic/traffic-story.js';
 import { formatTimestamp } from '../format.js';
 import { shownBodyTextOf } from '../shown-body.js';
-import { eventActor } from '../terminal/event-line.js';
 import { isLongHeading, layOutHeadings } from './lane-headings.js';
 import { clientsFirst, untangleLanes } from './lane-order.js';
 import { renderLineMarks } from './story/marks.js';

@@ -1,9 +1,9 @@
 import type { History } from '../../history/history.js';
 import { pluralize } from '../../support/pluralize.js';
+import { describeEvent } from '../describe-event.js';
 import { escapeXml } from '../escape.js';
 import type { HistoryDifference } from '../first-difference.js';
 import { shownBodyTextOf } from '../shown-body.js';
-import { describeEvent } from '../terminal/event-line.js';
 import { contextRows } from '../terminal/event-list.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';

@@ -1,8 +1,8 @@
 import { truncateText } from '../../../support/format-text.js';
+import { describeEvent, eventActor } from '../../describe-event.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
 import { formatTimestamp } from '../../format.js';
-import { describeEvent, eventActor } from '../../terminal/event-line.js';
 import { createElement } from './dom.js';
 import type { TimelineState } from './state.js';
 import type { UnpackedHistory } from './unpack.js';

@@ -1,7 +1,7 @@
+import { eventActor } from '../../describe-event.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
 import { findFaultBegin } from '../../explanation/fault-label.js';
-import { eventActor } from '../../terminal/event-line.js';
 import { computeCausalCone } from '../causal-cone.js';
 import { type AxisRange, buildAxis, clampRange, lowerBoundOnAxis, panRange, zoomRange } from './axis.js';
 import { describeListedEvent, renderEventDetails, renderEventItem } from './details.js';

@@ -1,4 +1,4 @@
-import type { DescribableHistory } from '../../terminal/event-line.js';
+import type { DescribableHistory } from '../../describe-event.js';
 import {
   EVENT_SEPARATOR,
   EVENTS_PER_BLOCK,
