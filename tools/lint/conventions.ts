@@ -193,7 +193,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'src/systems',
   ],
   commander: ['bench', 'src/cli', 'test/campaigns', 'tools/ci', 'tools/docs'],
-  '@exodus': ['src/support/plain-text.ts'],
+  '@exodus': ['src/support/plain-text.ts', 'src/runtime/members/requests/http-body.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   shlex: ['src/app/split-command.ts'],

@@ -1,6 +1,8 @@
 /** Turns the bytes of an HTTP reply into text. */
+
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { decompressHttpBody } from '../../../history/traffic/http/content-encoding.js';
 import { ReplyLimitError } from '../adapter/adapter.js';
 
@@ -21,15 +23,11 @@ export function decodeHttpBody(body: Buffer, headers: IncomingHttpHeaders): stri
   return chooseDecoder(bytes, type).decode(bytes);
 }
 
-const BYTE_ORDER_MARKS = { efbbbf: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' };
-
 /** As in a browser, a byte order mark overrides the charset. The decoder drops the mark. */
 function chooseDecoder(bytes: Buffer, contentType: string) {
-  const start = bytes.toString('hex', 0, 3);
-  const [, marked] = Object.entries(BYTE_ORDER_MARKS).find(([mark]) => start.startsWith(mark)) ?? [];
   const [, charset] = /;\s*charset="?([^\s";]+)/i.exec(contentType) ?? [];
   try {
-    const decoder = new TextDecoder(marked ?? charset);
+    const decoder = new TextDecoder(getBOMEncoding(bytes) ?? charset);
     // Many servers label every text as Latin-1 or ASCII by default. Real Latin-1 is hardly ever valid UTF-8.
     return decoder.encoding === 'windows-1252' && isUtf8(bytes) ? new TextDecoder() : decoder;
   } catch {
