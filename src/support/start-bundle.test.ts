@@ -73,10 +73,10 @@ test('a command works where no cache can be written', () => {
 });
 
 test("a cached command loads a user's ES module, and stack traces are readable", () => {
-  const checker = `import { step } from ${JSON.stringify(compiledEntry('src/api/exports.ts'))};
+  const checker = `import { historyOf } from ${JSON.stringify(compiledEntry('src/api/exports.ts'))};
     await 0;
     export default { name: 'mine', says: 'x', rules: { one: { says: 'x', kind: 'safety' } }, needs: { things: 'x' },
-      check() { console.log(typeof step, new Error().stack); return { violations: [], counts: { things: 1 } }; } };`;
+      check() { console.log(typeof historyOf, new Error().stack); return { violations: [], counts: { things: 1 } }; } };`;
   writeFileSync(join(home, 'mine.mjs'), checker);
   const log = join(PACKAGE_ROOT, 'examples/transactions/write-skew.edn');
   const args = [compiledEntry('src/cli/main.ts'), 'check', log, '--checker', './mine.mjs'];

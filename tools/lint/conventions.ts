@@ -196,6 +196,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@exodus': ['src/support/plain-text.ts', 'src/runtime/members/requests/http-body.ts'],
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
+  'csv-stringify': ['src/report/ci/tables.ts'],
+  'string-width': ['src/support/display-width.ts'],
   shlex: ['src/app/split-command.ts'],
   tinyqueue: ['checkers', 'src/runtime/hosts/sim/event-queue.ts'],
   '@babel': ['tools/lint/code-only.ts'],

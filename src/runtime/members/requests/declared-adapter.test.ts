@@ -236,6 +236,11 @@ describe('over HTTP', () => {
     expect(await open({})()).toMatchObject({ body: { name: 'Zoë' } });
   });
 
+  test('decodes the characters in which Windows-1252 differs from Latin-1', async () => {
+    replies = [[200, inCharset('windows-1252'), Buffer.from('{"name":"\x80"}', 'latin1')]];
+    expect(await open({})()).toMatchObject({ body: { name: '€' } });
+  });
+
   test.each<[string, OutgoingHttpHeaders, Buffer, string]>([
     ['a long body', {}, Buffer.alloc(17 * 2 ** 20), '16 MiB'],
     ['one that is long after decompression', encodedAs('gzip'), gzipSync(Buffer.alloc(17 * 2 ** 20)), '16 MiB'],
