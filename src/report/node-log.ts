@@ -1,4 +1,3 @@
-import { stripVTControlCharacters } from 'node:util';
 import { maskReportText } from '../history/output-masking.js';
 import { maskFields } from '../history/traffic/masking.js';
 import { truncateText } from '../support/format-text.js';
@@ -21,10 +20,18 @@ const MAX_LINE_LENGTH = 400;
 /** The simulator rounds the time of a line to a microsecond. */
 export const LOG_ROUNDING_NS = 501;
 
+// Node's `stripVTControlCharacters` may also remove the letter after an escape character, and so hide the name of a secret field.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a color code begins with the escape character
+const COLOR_CODES = /\x1b\[[0-9;]*m/g;
+
 /** Masks before the final cut, which could remove the `@` that identifies a URL's password. */
 export function cleanLogLine(line: string): string {
   const masked = redactUrls(
-    maskPasswords(stripVTControlCharacters(maskReportText(line).slice(0, 2 * MAX_LINE_LENGTH))),
+    maskPasswords(
+      maskReportText(line)
+        .slice(0, 2 * MAX_LINE_LENGTH)
+        .replace(COLOR_CODES, ''),
+    ),
   );
   // Only a quoted or assigned value counts, because a sentence may go on after `token: `.
   const withoutFields = maskFields(masked, (_name, value, isLiteral) => isLiteral && !/^\*+$/.test(value));

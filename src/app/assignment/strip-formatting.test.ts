@@ -15,3 +15,8 @@ test.each([
 ])('strips code fences and preserves line numbers with %s', (_, given, plain) => {
   expect(stripFormatting(given)).toBe(plain);
 });
+
+test('removes a whole escape sequence, and no line after an unterminated one', () => {
+  expect(stripFormatting('\u001b[2Xa: 1')).toBe('a: 1');
+  expect(stripFormatting('\u001b]0;title\na: 1\n\u0007')).toContain('\na: 1\n');
+});

@@ -1,7 +1,10 @@
-import { stripVTControlCharacters } from 'node:util';
-
-/** Zero-width characters. Joiners are kept, because scripts and emoji need them. */
-const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
+/**
+ * ANSI escape sequences and zero-width characters. Joiners are kept, because scripts and emoji need them. Node's
+ * `stripVTControlCharacters` does not fit: it can remove whole lines, and takes quadratic time on unterminated sequences.
+ */
+const INVISIBLE =
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match the escape character.
+  /\u001b\[[0-?]*[ -/]*[@-~]|[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
 const UNICODE_SPACE = /(?! )\p{Zs}/gu;
 const FENCE = /^\s*```+\s*[\w.+-]*\s*$/;
 
@@ -10,7 +13,7 @@ const FENCE = /^\s*```+\s*[\w.+-]*\s*$/;
  * code fences together with the text outside them. Unicode spaces become ASCII spaces. Line numbers are preserved.
  */
 export function stripFormatting(text: string): string {
-  return stripCodeFences(stripVTControlCharacters(text).replace(INVISIBLE, '').replace(UNICODE_SPACE, ' '));
+  return stripCodeFences(text.replace(INVISIBLE, '').replace(UNICODE_SPACE, ' '));
 }
 
 function stripCodeFences(text: string): string {

@@ -59,13 +59,13 @@ test('a long simulated log is cut to the lines around the violation', () => {
   ]);
 });
 
-test('masks secrets, drops escape sequences, escapes control characters and cuts long lines', () => {
+test('masks secrets, drops colors, escapes control characters and cuts long lines', () => {
   addSecretVariables({ LOG_TEST_TOKEN: 'inherited-value' });
-  const lines = ['got inherited-value', 'db://me:pw@db', '\x1b[31mred\x1b[0m\x1b[2J \x07', 'x'.repeat(1e5)];
+  const lines = ['got inherited-value', 'db://me:pw@db', '\x1b[31mred\x1b[0m \x1b[2J', 'x'.repeat(1e5)];
   writeFileSync(join(folder, 'n1.1.err.log'), lines.join('\n'));
   writeFileSync(join(folder, 'n1.1.err.times'), 'not times');
   expect(place('nats')[0]!.lines).toEqual(
-    ['got ***', 'db://***@db', 'red \\x07', `${'x'.repeat(399)}…`].map((text) => ({ text })),
+    ['got ***', 'db://***@db', 'red \\x1b[2J', `${'x'.repeat(399)}…`].map((text) => ({ text })),
   );
 });
 
