@@ -197,7 +197,6 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@jest': ['tools/jest'],
   'jest-circus': ['tools/jest'],
   'csv-stringify': ['src/report/ci/tables.ts'],
-  'string-width': ['src/support/display-width.ts'],
   shlex: ['src/app/split-command.ts'],
   tinyqueue: ['checkers', 'src/runtime/hosts/sim/event-queue.ts'],
   '@babel': ['tools/lint/code-only.ts'],

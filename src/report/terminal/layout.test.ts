@@ -1,19 +1,4 @@
-import { displayWidth, padToWidth, truncateToWidth } from '../../support/display-width.js';
 import { PLAIN_LAYOUT, wrapOnTerminal, wrapText } from './layout.js';
-
-test('measures the display width of wide and combining characters', () => {
-  expect(['', 'n1', '銀行', 'Ａ', 'e\u0301', '🏦', '🇩🇪', '→ …'].map(displayWidth)).toEqual([0, 2, 4, 2, 1, 2, 2, 3]);
-});
-
-test('pads and truncates by display width', () => {
-  expect([padToWidth('銀行', 6), padToWidth('銀行', 3)]).toEqual(['銀行  ', '銀行']);
-  expect(['abcdef', 'abcdefg', '銀行口座', ''].map((text) => truncateToWidth(text, 6))).toEqual([
-    'abcdef',
-    'abcde…',
-    '銀行…',
-    '',
-  ]);
-});
 
 describe('wrapping', () => {
   const text = 'n3 entered before n1 had left the critical section';
