@@ -10,9 +10,12 @@ import { formatMigrationSummary } from '../../report/terminal/migration-summary.
 import { paxosBank } from '../paxos-bank/system.js';
 
 /** Three clusters of one node each: n1 owns the accounts 1 to 4, n2 5 to 8, and n3 9 to 12. */
+function textOf(rest: string) {
+  return `scenario: s\nsystem: paxos-bank\nnodes: {count: 3}\nconfig: {clusters: 3, items: 12}\n${rest}`;
+}
+
 function scenarioOf(rest: string) {
-  const text = `scenario: s\nsystem: paxos-bank\nnodes: {count: 3}\nconfig: {clusters: 3, items: 12}\n${rest}`;
-  return parseScenario(text, 's.yaml', SCENARIO_CONTEXT);
+  return parseScenario(textOf(rest), 's.yaml', SCENARIO_CONTEXT);
 }
 
 function run(rest: string) {
@@ -109,9 +112,15 @@ test.each(['own', 'any', 'sticky'])('a mix with migrations passes with route %s'
   expect(formatMigrationSummary(log)).toEqual([expect.stringMatching(/^moved \d+ accounts in \d+ migrations/)]);
 });
 
-test("a user's system that can migrate accounts needs no resharder of its own", () => {
+test("a user's system can move accounts only if it has a resharder", () => {
   const { createResharder: _own, ...fields } = paxosBank;
-  const scenario = scenarioOf('steps: [{move: {accounts: [1], to: g2}}]');
-  const { log } = checkInSimulation({ ...scenario, definition: resolveSystemOption(fields) });
-  expect(findReshardings(log!)).toMatchObject([{ end: { moved: 1, unmoved: 0 } }]);
+  const parseFor = (system: typeof fields) =>
+    parseScenario(textOf('steps: [{move: {accounts: [1], to: g2}}]'), 's.yaml', {
+      ...SCENARIO_CONTEXT,
+      systems: { 'paxos-bank': resolveSystemOption(system) },
+    });
+  expect(findReshardings(checkInSimulation(parseFor({ ...paxosBank })).log!)).toMatchObject([
+    { end: { moved: 1, unmoved: 0 } },
+  ]);
+  expect(() => parseFor(fields)).toThrow('move needs a system that can migrate accounts');
 });

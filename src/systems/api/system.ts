@@ -89,7 +89,7 @@ export interface System<Config = Record<string, unknown>> {
   isDefaultCheck?(name: string, config: Config): boolean;
   /** For a workload with `reads`: the operation that reads a balance, and the relative weights of the rest. */
   standardMix?: { read: string; others: Record<string, number> };
-  /** Executes a scenario's `move` and `reshard`. A built-in system needs it if one of its operations migrates accounts. */
+  /** Executes a scenario's `move` and `reshard`. Without it, a scenario that has them is invalid. */
   createResharder?(ports: ResharderPorts): Resharder;
   /**
    * Parses an assignment input file. Each returned part is a separate run from the initial state. Throws

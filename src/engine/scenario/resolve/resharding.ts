@@ -62,7 +62,7 @@ export function requireMigration(
   { document, system }: Pick<ReshardingContext, 'document' | 'system'>,
   path: FieldPath,
 ): void {
-  if (system === undefined || findMigrationOperation(system.operations) !== undefined) return;
+  if (system === undefined || (system.createResharder && findMigrationOperation(system.operations))) return;
   const message = `${path.at(-1)} needs a system that can migrate accounts, and ${system.name} cannot`;
   const able = BANKS.filter((bank) => bank.createResharder).map(({ name }) => name);
   document.report({ path, key: true, message, expected: `system: ${able.join(' or ')}` });
