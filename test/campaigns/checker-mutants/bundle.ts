@@ -34,8 +34,8 @@ export async function bundleWithMutants(
     write: false,
     bundle: true,
     packages: 'external',
-    // This package has no CommonJS form.
-    alias: { nanoid: './node_modules/nanoid/index.js' },
+    // This package has no CommonJS form, and esbuild would take its whole namespace for the default export.
+    alias: { tinyqueue: './node_modules/tinyqueue/index.js' },
     platform: 'node',
     format: 'cjs',
     target: 'node26',
