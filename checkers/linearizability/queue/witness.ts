@@ -44,7 +44,8 @@ export function buildQueueWitness(stays: readonly Stay[], empties: readonly Empt
  */
 function orderValues(stays: readonly Stay[]): Stay[] {
   const deadlineOf = ({ enqueue, dequeue }: Stay) => Math.min(enqueue.end, dequeue.end);
-  const candidates = new TinyQueue<Stay>([], (a, b) => a.dequeue.invoke - b.dequeue.invoke);
+  // Two values that are never dequeued differ by NaN, and are a tie.
+  const candidates = new TinyQueue<Stay>([], (a, b) => a.dequeue.invoke - b.dequeue.invoke || 0);
   const order = new Set<Stay>();
   let next = 0;
   for (const urgent of stays.toSorted((a, b) => deadlineOf(a) - deadlineOf(b))) {
