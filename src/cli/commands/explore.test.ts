@@ -146,7 +146,7 @@ test('rejects invalid flags', async () => {
     '2 --jobs must be at most 256, but got 1000.',
     '2 --rule selects what to shrink, so it requires --shrink.',
     '2 unknown rule "mutual-exclusion/stale"',
-    '2 --shrink-timeout must be a positive duration such as 30s or 5m, but got "10".',
+    '2 --shrink-timeout must be a positive duration such as 30s, 5m or 2h, but got "10".',
     '2 --shrink cannot be combined with --nats, because a run on a broker cannot be repeated exactly.',
     expect.stringMatching(/^2 --node: ".\/no-such-program"/),
   ]);

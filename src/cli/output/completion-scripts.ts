@@ -1,4 +1,5 @@
 import { quoteForSh } from '../../support/quote-for-sh.js';
+
 /** What a completion script needs to know about a command. */
 export interface CompletionCommand {
   name: string;

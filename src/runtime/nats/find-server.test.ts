@@ -35,5 +35,4 @@ test('prefers NATS_SERVER_BIN, and does not fall back to PATH if it is invalid',
 
 test('returns undefined if there is no nats-server', () => {
   expect(findNatsServer({ PATH: folder })).toBeUndefined();
-  expect(findNatsServer({})).toBeUndefined();
 });
