@@ -16,7 +16,7 @@ const { scenarioOfSeed } = (await import(join(checkout, 'dist/src/engine/explore
 };
 const source = await planGeneratedSource(system);
 for (const seed of seeds) {
-  // With its revision, a newer checkout would run the scenario as the older one does.
+  // An older checkout would refuse a newer revision, and a newer one would migrate the scenario.
   const { revision: _revision, ...document } = scenarioOfSeed(source, Number(seed)).source as { revision?: number };
   writeFileSync(join(folder, `${seed}.yaml`), JSON.stringify({ ...document, system }));
 }

@@ -1,6 +1,5 @@
 import { findReportedError } from '../../src/history/error-table.js';
 import type { SystemSpec } from '../../src/history/header.js';
-import { revisionOf } from '../../src/history/revisions.js';
 import { classifyReply } from './classify-reply.js';
 
 const rows = {
@@ -61,11 +60,6 @@ describe('with errorsIn', () => {
     expect(classify({ problems: ['too many'] }, 'remove')).toBe('acknowledged');
     expect(classify({ jobs: [{ errorCode: 'NO_STOCK' }] }, 'list')).toBe('acknowledged');
   });
-});
-
-test('a run of revision 6 takes a declared error below 400 for an acknowledgment', () => {
-  const reply = { status: 200, body: failWith('ROOM_TAKEN') };
-  expect(classifyReply(spec, 'add', reply, revisionOf({ workloadRevision: 6 })).class).toBe('acknowledged');
 });
 
 test.each([

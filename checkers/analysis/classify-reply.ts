@@ -8,7 +8,6 @@ import {
 import { findErrorRow, listDefaultRedirects, statusOfReply } from '../../src/history/error-table.js';
 import { THROWN, TIMED_OUT } from '../../src/history/event.js';
 import type { Header, SystemSpec } from '../../src/history/header.js';
-import { LATEST_SETTINGS, type RevisionSettings } from '../../src/history/revisions.js';
 import { traitsOf } from '../../src/history/traits.js';
 
 /** What one reply shows by its code, its status and the `errors` table. node-answers.ts adds what other events show. */
@@ -36,19 +35,17 @@ export interface ReplyClass {
 
 export const ACKNOWLEDGED: ReplyClass = { class: 'acknowledged' };
 
-/** `reply` is the body of an error or of a result. A run passes its revision, so that it repeats, but verdicts use the latest. */
+/** `reply` is the body of an error or of a result. */
 export function classifyReply(
   spec: SystemSpec,
   operation: string,
   reply: Record<string, unknown>,
-  revision = LATEST_SETTINGS,
   status = statusOfReply(spec, reply),
 ): ReplyClass {
-  const plain = classifyByNumbers(reply, revision, status);
+  const plain = classifyByNumbers(reply, status);
   const row = findErrorRow(spec, operation, reply);
-  if (plain === ACKNOWLEDGED && (row === undefined || !revision.reportedErrors)) return plain;
-  if (row === undefined)
-    return listDefaultRedirects(reply, revision).length > 0 ? { ...plain, class: 'redirected' } : plain;
+  if (plain === ACKNOWLEDGED && row === undefined) return plain;
+  if (row === undefined) return listDefaultRedirects(reply).length > 0 ? { ...plain, class: 'redirected' } : plain;
   if (typeof row === 'object') return { class: 'refused', cause: 'data', isDeclared: true };
   if (row === 'refused') return { class: row, cause: plain.cause === 'denied' ? 'denied' : 'own', isDeclared: true };
   // A reply below 400 has no cause of its own.
@@ -58,7 +55,7 @@ export function classifyReply(
 
 /** Whether a result, as opposed to an error, shows by its status, `ok` or `result` that the request has not succeeded. */
 export function isRefusedResult({ status, ok, result }: Record<string, unknown>): boolean {
-  return classifyByNumbers({ ok, result }, LATEST_SETTINGS, Number(status)) !== ACKNOWLEDGED;
+  return classifyByNumbers({ ok, result }, Number(status)) !== ACKNOWLEDGED;
 }
 
 /** Whether it is an exception that no row explains. */
@@ -66,7 +63,7 @@ export function isException(found: ReplyClass): boolean {
   return found.cause === 'exception' && found.class !== 'redirected' && !found.isDeclared;
 }
 
-function classifyByNumbers(reply: Record<string, unknown>, revision: RevisionSettings, status = 0): ReplyClass {
+function classifyByNumbers(reply: Record<string, unknown>, status = 0): ReplyClass {
   const { type, code, ok, result } = reply;
   if (type !== 'error') {
     if (status >= 400) return classifyStatus(status);
@@ -83,7 +80,6 @@ function classifyByNumbers(reply: Record<string, unknown>, revision: RevisionSet
   const isRefusal = isDefiniteError(code) && reply[THROWN] === undefined;
   // An adapter that returns a definite error for a 500 knows more about it than the status says.
   const isOverruled = isRefusal && status >= 500;
-  if (isOverruled && !revision.widerRefusals) return { ...classifyStatus(status), class: 'refused' };
   if (status >= 300 && !isOverruled) return classifyStatus(status);
   return isRefusal ? { class: 'refused', cause: 'unavailable' } : { class: 'unknown', cause: 'exception' };
 }

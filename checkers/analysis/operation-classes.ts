@@ -2,7 +2,6 @@ import { statusOfReply } from '../../src/history/error-table.js';
 import { PAUSE_AFTER_EXCEPTION_MS, THROWN } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { withCheckFields } from '../../src/history/meaning-view.js';
-import { revisionOf } from '../../src/history/revisions.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { ACKNOWLEDGED, classifyReply, type ReplyClass } from './classify-reply.js';
 import { lastErrorsOf } from './last-errors.js';
@@ -58,9 +57,7 @@ function findDoubtfulResult(history: History, operation: number): Record<string,
 
 function findError(history: History, operation: number): Record<string, unknown> | undefined {
   const error = lastErrorsOf(history).get(operation);
-  const { spec, workloadRevision = 1 } = history.header;
-  if (error === undefined || !traitsOf(spec).hasAdapterErrors || revisionOf({ workloadRevision }).classifiedReplies)
-    return error;
+  if (error === undefined || !history.header.hasUnmarkedExceptions) return error;
   // In older histories, only the pause that follows an exception sets it apart from a refusal.
   const { invoke, end } = clientOperationsOf(history);
   const hasPaused = history.time[end[operation]] - history.time[invoke[operation]] >= PAUSE_AFTER_EXCEPTION_MS * 1e6;

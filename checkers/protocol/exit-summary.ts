@@ -18,7 +18,6 @@ export function describeExitCause(recorded: string): string {
 /**
  * Summarizes an exit as its status plus the last output line that mentions an error, or else the last non-empty line.
  * The first line of output follows the status. It is left out if it is unrelated to a later error.
- * Histories record this text, so a change to it needs a revision.
  */
 export function summarizeExit(recorded: string): string {
   const [status, ...output] = recorded.split('\n').map((line) => line.trim());

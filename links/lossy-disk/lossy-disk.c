@@ -4,8 +4,7 @@
 // old bytes until the file is synced. Creating, renaming, truncating and removing are durable at once.
 //
 // Each byte on stdin is a command. 'd' is a power loss: a file that was never synced loses all its writes, and any other keeps
-// a random subset of its pages or sectors, and its old or its new length. 's' ends the first start. Two commands serve old
-// revisions: 'k' keeps the writes so far, and 'a' makes every later 'd' discard all unsynced writes.
+// a random subset of its pages or sectors, and its old or its new length. 's' ends the first start.
 //
 // One line on stdout confirms the mount, and one each command. It has the number of bytes written since the first start.
 // The program ends with stdin.
@@ -47,7 +46,6 @@ struct dirty {
 static struct dirty *dirty_files;
 static int root;
 static unsigned long long written_bytes;
-static int partial_power_loss = 1;
 // The numbers of the files that have been synced.
 static void *synced_inodes;
 
@@ -93,7 +91,7 @@ static void free_undo(void *undo) {
 
 static void discard_pages(const struct dirty *file) {
   static const char zeros[PAGE_BYTES];
-  int is_torn = partial_power_loss && tfind((void *)file->inode, &synced_inodes, compare_numbers) && random() % 4 != 0;
+  int is_torn = tfind((void *)file->inode, &synced_inodes, compare_numbers) && random() % 4 != 0;
   off_t size = is_torn && random() % 4 != 0 ? lseek(file->fd, 0, SEEK_END) : file->synced_size;
   int unit = random() % 2 == 0 ? PAGE_BYTES : SECTOR_BYTES;
   for (const struct undo *undo = file->latest; undo; undo = undo->earlier)
@@ -306,8 +304,7 @@ static void confirm(void) {
 }
 
 static void run_command(char command) {
-  if (command == 'a') partial_power_loss = 0;
-  while ((command == 'd' || command == 'k') && dirty_files) settle(&dirty_files, command == 'd');
+  while (command == 'd' && dirty_files) settle(&dirty_files, 1);
   if (command == 's') written_bytes = 0;
   confirm();
 }

@@ -20,7 +20,6 @@ function countRead(): void {
   const state = reads();
   if (state.step !== incarnation.step) [state.step, state.count] = [incarnation.step, 0];
   if (++state.count > MAX_READS_PER_STEP) blockFor(SPIN_NS);
-  if (incarnation.frozenClocks) return;
   const elapsedNs = incarnation.leadNs < LARGE_LEAD_NS ? READ_NS : FAST_READ_NS;
   incarnation.nowNs += elapsedNs;
   incarnation.leadNs += elapsedNs;

@@ -24,8 +24,6 @@ export interface Incarnation {
   nowNs: number;
   /** How far readings have advanced the clocks beyond the simulator's. `nowNs` includes this, and `wallNs` does not. */
   leadNs: number;
-  /** Whether readings take no time. */
-  readonly frozenClocks: boolean;
   /** The wall clock in nanoseconds, as the simulator sent it. It is too large for a number. */
   wallNs: string;
   isDiskFull: boolean;
@@ -73,7 +71,7 @@ export function createIncarnation(
   launch: ProgramLaunch,
   { words, payload }: InputFrame,
 ): Incarnation {
-  const { seed, env, machine, frozenClocks = false } = JSON.parse(payload.toString());
+  const { seed, env, machine } = JSON.parse(payload.toString());
   return {
     channel,
     launch,
@@ -85,7 +83,6 @@ export function createIncarnation(
     startNs: Number(words[1]),
     nowNs: Number(words[1]),
     leadNs: 0,
-    frozenClocks,
     wallNs: String(words[2]),
     isDiskFull: words.includes('full'),
     step: 0,

@@ -1,6 +1,5 @@
 import { HTTP_STATUS, WHOLE_RESULT } from './event.js';
 import type { SystemSpec } from './header.js';
-import { LATEST_SETTINGS } from './revisions.js';
 import { traitsOf } from './traits.js';
 
 type Fields = Record<string, unknown>;
@@ -34,7 +33,6 @@ const DEFAULT_REDIRECTS = [
   '(?<![a-z]|marked as )read only(?! (file|property|attribute|record|database))',
   REDIRECT_WORD,
 ].map(compileRow);
-const REDIRECTS_OF_REVISION_6 = ['not (the )?leader', 'wrong shard', REDIRECT_WORD].map(compileRow);
 
 export const isNumericKey = (key: string): boolean => /^\d+$/.test(key);
 
@@ -145,9 +143,8 @@ function chooseRow(table: Record<string, ErrorRow>, searched: Fields, codes: unk
 }
 
 /** Returns the parts of a reply that match a default row. */
-export function listDefaultRedirects(reply: Fields, { widerRefusals } = LATEST_SETTINGS): string[] {
-  const rows = widerRefusals ? DEFAULT_REDIRECTS : REDIRECTS_OF_REVISION_6;
-  return listMatchedTexts(reply).flatMap((text) => rows.flatMap((row) => row.exec(text)?.[0] ?? []));
+export function listDefaultRedirects(reply: Fields): string[] {
+  return listMatchedTexts(reply).flatMap((text) => DEFAULT_REDIRECTS.flatMap((row) => row.exec(text)?.[0] ?? []));
 }
 
 /** Begins the error of a request whose attempts ended differently. A row that matches one of them says nothing about the others. */

@@ -51,8 +51,10 @@ export interface Header {
   scenario: unknown;
   /** Set for an assignment output: the wrong total and the disagreeing replicas that it shows, if any. */
   damage?: PrintedDamage;
-  /** See revisions.ts. Absent means 1. */
+  /** Identifies the release that recorded the history. See revision.ts. Absent means 1. */
   workloadRevision?: number;
+  /** Set by the reader of an old history, in which an adapter's exception looks like an error that it returned. */
+  hasUnmarkedExceptions?: boolean;
   /** The scenario's `limits.patience`, in ns. */
   patience?: number;
   /** Set if the native simulator ran nodes: the CPU model, and the SHA-256 digests of executables, scripts and jars. */
@@ -64,7 +66,7 @@ export interface Header {
     /** The inherited environment variables. Each is a name, a space and one byte of a digest. Older histories lack them. */
     variables?: string[];
   };
-  /** What ran the adapter of simulated members. Before revision 4, it was native and this is absent. */
+  /** What ran the adapter of simulated members. Older histories lack it. */
   adapterSimulator?: AdapterSimulator;
   /** How late the timers of simulated members could expire, in ns. */
   timerSlack?: number;

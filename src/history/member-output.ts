@@ -4,7 +4,7 @@ export interface MemberOutputGaps {
   emptyFiles: EmptyEventFile[];
   /** At most one for each member. */
   exceptions: PrintedException[];
-  /** Likewise, and only in revision 4. */
+  /** Likewise. Only stored histories of an earlier release have it. */
   repeatedErrors?: RepeatedError[];
   /** The first `assert` event with `ok: false` that each member printed, as a node would, instead of writing it to its event file. */
   falseAssertions?: { member: string; line: string }[];

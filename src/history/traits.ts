@@ -48,8 +48,8 @@ function participantTraits(hasMembers: boolean) {
     mayListenEarly: hasMembers,
     /** Whether threads stall unless a scenario turns that off. Stalls make a large server several times slower. */
     stallsByDefault: !hasMembers,
-    /** Whether scenarios were shrunk or generated for such a system before the key `revision` existed. */
-    predatesRevisionKey: !hasMembers,
+    /** Whether simulated timers may expire late. See `limits.timerSlack`. */
+    hasTimerSlack: hasMembers,
     /** Whether a scenario's nodes may use a broker. Otherwise all of them use stdio. */
     allowsBroker: !hasMembers,
   };

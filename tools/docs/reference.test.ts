@@ -8,9 +8,7 @@ test.each(REFERENCE_PAGES)('docs/reference/%s is up to date', async (file) => {
   expectGolden(join(PACKAGE_ROOT, 'docs', 'reference', file), await generateReferencePage(file));
 });
 
-const PAGES_WITH_TABLES = REFERENCE_PAGES.filter((file) => file !== 'revisions.md');
-
-test.each(PAGES_WITH_TABLES)('every row of docs/reference/%s has a description', async (file) => {
+test.each(REFERENCE_PAGES)('every row of docs/reference/%s has a description', async (file) => {
   const rows = (await generateReferencePage(file)).split('\n').filter((line) => line.startsWith('| '));
   expect(rows.length).toBeGreaterThan(10);
   expect(rows.filter((row) => /\| (Required\.)? ?(Default: `[^`]*`\.)? \|$/.test(row))).toEqual([]);

@@ -12,7 +12,6 @@ import { editorSchema, schemaForSystem } from '../../src/engine/scenario/schema/
 import { SPEC_SECTIONS } from '../../src/engine/scenario/system-file/definition.js';
 import { GENERATOR_WORDS } from '../../src/engine/scenario/system-file/generator-schema.js';
 import { systemEditorSchema } from '../../src/engine/scenario/system-file/schema.js';
-import { REVISION_CHANGES, WORKLOAD_REVISION } from '../../src/history/revisions.js';
 import { FAULTS } from '../../src/runtime/faults/registry.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -28,7 +27,6 @@ const PAGES: Readonly<Record<string, () => string[] | Promise<string[]>>> = {
   'scenario.md': scenarioPage,
   'system-file.md': systemFilePage,
   'faults.md': faultsPage,
-  'revisions.md': revisionsPage,
   'judgments.md': judgmentsPage,
   'spec-json.md': specPage,
   'json-output.md': jsonOutputPage,
@@ -300,25 +298,6 @@ function judgmentsPage(): string[] {
       ['Judgment', 'A correct service that needs it', 'A bug that it may hide'],
       Object.values(JUDGMENTS).map(({ rule, spares, hides }) => [rule, spares, hides]),
     ),
-  ];
-}
-
-function revisionsPage(): string[] {
-  const latest = Object.values(REVISION_CHANGES).filter(([revision]) => revision === WORKLOAD_REVISION);
-  return [
-    '# Revisions',
-    'A history, a generated scenario and a shrunk scenario name the revision that wrote them, so that later releases repeat ' +
-      'the same run. A run has the changes of its revision and of all earlier ones. They cannot be selected one by one.',
-    `A scenario without the key \`revision\` runs on the latest, which is ${WORKLOAD_REVISION}. The exception is a scenario ` +
-      'without members that has the title and keys of one that revision 2 generated or shrank: it runs on revision 2. ' +
-      '`run` prints the revision if it is not the latest.',
-    'A release keeps the meaning of a comparison, but not its sequence of trials. `replay` of a ' +
-      'history with trials from an older revision runs them anew, and compares the verdicts instead of the events. A kept ' +
-      'finding still fails until its bug is fixed.',
-    "Up to revision 3, a cluster's adapter runs on a native machine. Its timing then also depends on the release of " +
-      'Touchstone and on the folder in which it is installed.',
-    `[revisions.ts](../../src/history/revisions.ts) lists all changes. These are new in revision ${WORKLOAD_REVISION}:`,
-    latest.map(([, text]) => `- ${text}`).join('\n'),
   ];
 }
 

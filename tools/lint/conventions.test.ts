@@ -1,16 +1,7 @@
 import { posix } from 'node:path';
 import { CHECKERS } from '../../checkers/registry.js';
-import { REVISION_CHANGES } from '../../src/history/revisions.js';
 import { codeOnly } from './code-only.js';
-import {
-  BANS,
-  isInFileSet,
-  PACKAGES,
-  REVISION_COMPARISON,
-  SCENARIO_INTERPRETERS,
-  TEST_FOR_MEMBERS,
-  TOP_LEVEL,
-} from './conventions.js';
+import { BANS, isInFileSet, PACKAGES, SCENARIO_INTERPRETERS, TEST_FOR_MEMBERS, TOP_LEVEL } from './conventions.js';
 import { forbiddenImports, importsOf, LAYERS, resolveImport, SERVICE_ORDER } from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
@@ -108,22 +99,6 @@ test.each([
   ['if (account.cluster === undefined) return;', false],
 ])('whether `%s` counts as a test for members: %s', (code, isTest) => {
   expect(TEST_FOR_MEMBERS.test(code)).toBe(isTest);
-});
-
-test.each([
-  ['ports.workloadRevision === 1', true],
-  ['(header.workloadRevision ?? 1) < 4', true],
-  ['3 >= scenario.workloadRevision', true],
-  ['number !== WORKLOAD_REVISION', true],
-  ['workloadRevision !== undefined', false],
-  ['isSet === revision.timeWait', false],
-])('whether `%s` compares revisions: %s', (code, compares) => {
-  expect(REVISION_COMPARISON.test(code)).toBe(compares);
-});
-
-test('every change of a revision has code that reads it', () => {
-  const readers = productFiles.filter(({ path }) => path !== 'src/history/revisions.ts');
-  expect(Object.keys(REVISION_CHANGES).filter((name) => !readers.some(({ text }) => text.includes(name)))).toEqual([]);
 });
 
 test('no file is longer than 400 lines', () => {

@@ -106,15 +106,7 @@ export const TEST_FOR_MEMBERS = new RegExp(
   ].join('|'),
 );
 
-export const REVISION_COMPARISON =
-  /revision!?( \?\? \w+\))? ([<>]=?|[!=]==) (?!undefined)| ([<>]=?|[!=]==) \(?[\w.?]*revision\b(?!\.)|switch \(.*revision\)/i;
-
 export const BANS: readonly Ban[] = [
-  {
-    files: { paths: ['checkers', 'links', 'src'], except: ['src/history/revisions.ts'] },
-    words: REVISION_COMPARISON,
-    instead: 'a named setting from revisionOf(scenario)',
-  },
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
   {
     files: DETERMINISTIC,

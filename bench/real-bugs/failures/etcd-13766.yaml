@@ -3,7 +3,7 @@
 scenario: a member crashes while it applies a write
 system: ../../../examples/databases/etcd/system.yaml
 host: sim
-revision: 3 # The timing below fits this schedule.
+revision: 3 # The timing below was found with that release.
 steps:
   - {wait: 30ms} # Both writes must fall between two commits.
   - together:

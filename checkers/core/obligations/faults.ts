@@ -5,7 +5,7 @@ import type { History } from '../../../src/history/history.js';
 import { MEMBER_MESSAGE_KINDS } from '../../../src/history/member-messages.js';
 import { readOperatorStep } from '../../../src/history/operator-steps.js';
 import { isCrashExit, readExitStatus } from '../../../src/history/recorded-why.js';
-import { revisionOf } from '../../../src/history/revisions.js';
+import { UNKNOWN_DIGEST } from '../../../src/history/revision.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { didYouMean } from '../../../src/support/did-you-mean.js';
@@ -65,11 +65,7 @@ function listPlannedFaults({ history, author, isSelection }: RunFacts): Requeste
 
 /** An older shrunk file has no digest that would show an edit. But the shrinker never misspells a trigger. */
 function isEditedWithoutDigest(history: History, faults: readonly FaultResult[]): boolean {
-  const { generated, steps, kept } = scenarioFieldsOf(history);
-  const { workloadRevision = 1 } = history.header;
-  if (generated !== true || steps === undefined || kept !== undefined || revisionOf({ workloadRevision }).digestKey)
-    return false;
-  return warnMisspelledTriggers(history, faults).length > 0;
+  return scenarioFieldsOf(history).digest === UNKNOWN_DIGEST && warnMisspelledTriggers(history, faults).length > 0;
 }
 
 /** A kept file tests its failure only while its faults hit what they hit then. After an edit, the idle ones must fire. */

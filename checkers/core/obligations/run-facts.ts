@@ -1,6 +1,6 @@
 import type { Header, PromiseSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { revisionOf } from '../../../src/history/revisions.js';
+import { UNKNOWN_DIGEST } from '../../../src/history/revision.js';
 import { operationStepsOf } from '../../analysis/operation-steps.js';
 import type { Checker } from '../checker.js';
 import type { RunExercise } from '../exercise/exercise.js';
@@ -66,21 +66,14 @@ export function expectsValues(history: History): boolean {
   );
 }
 
-/** Recognizes what the search and the shrinker write. Before it had a mark, it always had the same keys in the same order. */
-export function findGeneratingAuthor({
-  scenario,
-  workloadRevision = 1,
-}: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor | undefined {
+/** Recognizes what the search and the shrinker write. */
+export function findGeneratingAuthor({ scenario }: Pick<Header, 'scenario'>): ScenarioAuthor | undefined {
   const fields = Object(scenario);
   if ('kept' in fields) return 'touchstone';
   // The parser leaves a digest only in a file that was edited.
-  if ('digest' in fields) return undefined;
-  if (fields.generated === true) return 'workload' in fields ? 'search' : 'touchstone';
-  const { generatedKey, revisionKey } = revisionOf({ workloadRevision });
-  if ('revision' in fields ? generatedKey : revisionKey) return undefined;
-  const keys = Object.keys(fields).join(' ');
-  if ('workload' in fields) return /^scenario system seed (revision|host) .*limits/.test(keys) ? 'search' : undefined;
-  return /^scenario system seed host .*(revision|expect)/.test(keys) ? 'touchstone' : undefined;
+  if ('digest' in fields && fields.digest !== UNKNOWN_DIGEST) return undefined;
+  if (fields.generated !== true) return undefined;
+  return 'workload' in fields ? 'search' : 'touchstone';
 }
 
 export function sourceOfOperation(history: History, operation: number): string {

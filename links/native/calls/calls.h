@@ -18,7 +18,6 @@ typedef struct {
   enum { NO_TEST, IS_EQUAL, HAS_ANY_BIT, HAS_SECOND_BYTE, AFTER_STOP_AT_CALL } test;
   int argument;
   uint32_t value;
-  const bool *change;  // If set, the test applies only in revisions with that change.
 } Condition;
 
 // What a call learns about a file, besides its status and contents. Removing or replacing a folder reveals whether it is empty.

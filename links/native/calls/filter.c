@@ -17,7 +17,7 @@ static void emit(int operation, uint32_t value, int skipped) {
 static void emit_load(size_t offset) { emit(BPF_LD | BPF_W | BPF_ABS, offset, 0); }
 
 static void emit_condition(Condition condition) {
-  if (condition.test == AFTER_STOP_AT_CALL || (condition.change && !*condition.change)) return;
+  if (condition.test == AFTER_STOP_AT_CALL) return;
   emit_load(offsetof(struct seccomp_data, args) + sizeof(uint64_t) * condition.argument);
   if (condition.test == HAS_SECOND_BYTE) emit(BPF_ALU | BPF_RSH, 8, 0);
   emit(BPF_JMP | (condition.test == HAS_ANY_BIT ? BPF_JSET : BPF_JEQ), condition.value, 1);

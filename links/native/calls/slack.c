@@ -70,7 +70,7 @@ void note_code_for_cores(Thread *thread) {
 // other goroutine while a core is free. A program may use fewer cores than the machine has, so this needs evidence: a thread
 // gives up a core just before it waits for the network, and that is not one of the cores that the spinning threads had by then.
 static bool spins_beside_free_core(Thread *monitor) {
-  if (!revision.dozing || startup_phase != STARTED) return false;
+  if (startup_phase != STARTED) return false;
   int spinning = 0;
   long spinners_since = 0;
   const Thread *poller = nullptr;

@@ -15,7 +15,7 @@
 #define HANDLE(call, ...) [SYS_##call] = {.name = #call, .handler = __VA_ARGS__}
 
 static Outcome control_device(Thread *thread, const long *args) {
-  if ((unsigned)args[1] == SIOCOUTQ && revision.tcp_send_queue) return query_send_queue(thread, args);
+  if ((unsigned)args[1] == SIOCOUTQ) return query_send_queue(thread, args);
   return (unsigned)args[1] >> 8 == SOCK_IOC_TYPE ? query_interface(thread, args) : control_terminal(thread, args);
 }
 
@@ -126,9 +126,9 @@ const CallEntry call_table[CALL_COUNT] = {
     HANDLE(getrusage, get_usage),
     HANDLE(nanosleep, sleep_thread),
     HANDLE(clock_nanosleep, sleep_thread),
-    HANDLE(prlimit64, use_cpu_limit, .only_if = {{IS_EQUAL, 1, RLIMIT_CPU, &revision.cpu_limit}}),
-    HANDLE(getrlimit, use_cpu_limit, .only_if = {{IS_EQUAL, 0, RLIMIT_CPU, &revision.cpu_limit}}),
-    HANDLE(setrlimit, use_cpu_limit, .only_if = {{IS_EQUAL, 0, RLIMIT_CPU, &revision.cpu_limit}}),
+    HANDLE(prlimit64, use_cpu_limit, .only_if = {{IS_EQUAL, 1, RLIMIT_CPU}}),
+    HANDLE(getrlimit, use_cpu_limit, .only_if = {{IS_EQUAL, 0, RLIMIT_CPU}}),
+    HANDLE(setrlimit, use_cpu_limit, .only_if = {{IS_EQUAL, 0, RLIMIT_CPU}}),
     HANDLE(alarm, set_alarm),
     HANDLE(setitimer, use_interval_timer),
     HANDLE(getitimer, use_interval_timer),
@@ -277,8 +277,7 @@ const CallEntry call_table[CALL_COUNT] = {
     HANDLE(getpeername, get_socket_address),
     HANDLE(setsockopt, set_socket_option),
     HANDLE(getsockopt, get_socket_option),
-    HANDLE(ioctl, control_device,
-           .only_if = {{HAS_SECOND_BYTE, 1, SOCK_IOC_TYPE}, {IS_EQUAL, 1, SIOCOUTQ, &revision.tcp_send_queue}},
+    HANDLE(ioctl, control_device, .only_if = {{HAS_SECOND_BYTE, 1, SOCK_IOC_TYPE}, {IS_EQUAL, 1, SIOCOUTQ}},
            .serves_terminal = true),
 
     // These affect only speed. Linux promises no durability for sync_file_range.

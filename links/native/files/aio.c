@@ -48,7 +48,6 @@ static void free_unused_contexts(void) {
 }
 
 Outcome create_aio_context(Thread *thread, const long *args) {
-  if (!revision.async_io) return deny_and_report(thread, args);
   long count = (unsigned)args[0];
   long address;
   if (!READ(thread, args[1], address)) return finish(thread, -EFAULT);

@@ -49,7 +49,7 @@ void restore_inodes(void) {
 void report_inode(const char *path, long reserved) {
   char name[MAX_NAME];
   struct stat status;
-  if (!revision.lasting_inodes || !format_stored_name(path, name) || lstat(path, &status) < 0) return;
+  if (!format_stored_name(path, name) || lstat(path, &status) < 0) return;
   Inode *inode = inode_at(status.st_dev, status.st_ino);
   inode->reserved = reserved;
   send_frame("inode %d %ld %s", inode->number, reserved, name);

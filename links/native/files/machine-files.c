@@ -54,8 +54,6 @@ bool is_hidden_in_proc(const char *path) {
 }
 
 void report_if_hidden(const char *path) {
-  // An old revision hides files that every runtime looks for. They must not excuse a kept failure.
-  if (!revision.hidden_file_reports) return;
   const char *rest = path_within(path, "/sys");
   bool is_hidden = rest ? access(path, F_OK) < 0 && faccessat(host_sys_folder, rest + 1, F_OK, 0) == 0
                         : is_hidden_in_proc(path) && access(path, F_OK) == 0;
@@ -195,7 +193,6 @@ static void generate_boot_id(FILE *out, const char *real) {
 
 static Generator *find_generator(const char *path) {
   const char *rest = find_process_file(path);
-  if (!revision.machine_files) return nullptr;
   if (rest) return equals(rest, "/stat") ? generate_stat : equals(rest, "/status") ? generate_status : nullptr;
   if (equals(path, "/proc/sys/kernel/random/uuid")) return generate_uuid;
   return equals(path, "/proc/sys/kernel/random/boot_id") ? generate_boot_id : nullptr;

@@ -14,8 +14,7 @@ static PendingSync *pending_syncs;
 static enum { DISK_UNASKED, DISK_HEALTHY, DISK_FAILED } disk_state;
 
 bool has_failed_sync(void) {
-  if (disk_state == DISK_UNASKED && revision.shared_sync_errors)
-    disk_state = equals(ask_simulator("disk")->payload, "failed") ? DISK_FAILED : DISK_HEALTHY;
+  if (disk_state == DISK_UNASKED) disk_state = equals(ask_simulator("disk")->payload, "failed") ? DISK_FAILED : DISK_HEALTHY;
   return disk_state == DISK_FAILED;
 }
 
@@ -34,11 +33,11 @@ void complete_sync(int id, bool has_succeeded) {
   PendingSync *sync = *link;
   if (!sync) return;
   *link = sync->next;
-  if (!has_succeeded && revision.shared_sync_errors) spread_sync_error(sync->inode);
+  if (!has_succeeded) spread_sync_error(sync->inode);
   bool has_earlier_error = take_sync_error(sync->fd, sync->inode);
   close_scoped(&sync->fd);
   sync->handler(sync->context, has_succeeded && !has_earlier_error);
-  if (!has_succeeded && revision.shared_sync_errors) disk_state = DISK_FAILED;
+  if (!has_succeeded) disk_state = DISK_FAILED;
   free(sync);
 }
 
@@ -82,8 +81,6 @@ Outcome sync_everything(Thread *thread, const long *args) {
   SCOPED_FD fd = thread->call.number == SYS_syncfs ? borrow_descriptor(thread, args[0]) : -1;
   if (thread->call.number == SYS_syncfs && fd < 0) return finish(thread, -EBADF);
   report_stores(nullptr, 0, LONG_MAX);
-  if (revision.whole_disk_sync) begin_sync(thread, nullptr, fd);
-  else
-    for (const Inode *inode = changed_inodes; inode; inode = inode->next_changed) begin_sync(thread, inode, -1);
+  begin_sync(thread, nullptr, fd);
   return finish(thread, 0);
 }

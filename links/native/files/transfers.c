@@ -109,7 +109,7 @@ bool is_misaligned(int fd, const struct stat *status, const Transfer *transfer, 
   size_t bits = start;
   for (int i = 0; i < transfer->part_count; i++)
     if (transfer->parts[i].iov_len > 0) bits |= (size_t)transfer->parts[i].iov_base | transfer->parts[i].iov_len;
-  return bits % LOGICAL_BLOCK_BYTES != 0 && revision.direct_io_alignment;
+  return bits % LOGICAL_BLOCK_BYTES != 0;
 }
 
 bool gather_bytes(const Thread *thread, const Transfer *transfer, long size) {

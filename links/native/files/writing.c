@@ -55,7 +55,7 @@ static Outcome send_from_thread(Thread *thread, int fd, const Transfer *transfer
 static Outcome write_at_once(Thread *thread, int fd, const struct stat *status, long offset, long size) {
   const Inode *inode = inode_at(status->st_dev, status->st_ino);
   if (inode->kind != OUTPUT) return write_regular_file(thread, fd, status, offset, size);
-  if (size > 0 && inode->is_terminal && revision.whole_lines) print_to_terminal(thread, transfer_buffer(), size);
+  if (size > 0 && inode->is_terminal) print_to_terminal(thread, transfer_buffer(), size);
   else if (size > 0) send_payload(transfer_buffer(), size, "%s", inode->frame);
   if (size > 0 && is_recording) record_output(inode->frame, transfer_buffer(), size);
   return finish(thread, size);

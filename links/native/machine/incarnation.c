@@ -15,7 +15,7 @@ bool is_disk_full;
 #define LONGEST_STEP (2 * MILLISECOND)
 
 // A start-up is one step, during which the machine gets no input.
-#define LONGEST_STARTUP ((revision.long_startups ? 200 : 20) * MILLISECOND)
+#define LONGEST_STARTUP (200 * MILLISECOND)
 // It reports its progress this often, so that it does not look like a hang.
 #define STARTUP_REPORT_INTERVAL (5 * MILLISECOND)
 
@@ -44,7 +44,6 @@ static void boot(const Frame *start, int vdso) {
   mount_file_systems();
   shared = map_shared_page(vdso);
   shared->started_at = parse_number(start->words[1]);
-  shared->has_steady_readings = !revision.slow_reading_streaks;
   shared->boots_until = shared->started_at + LONGEST_BOOT;
   start_file_times();
   start_network();

@@ -77,17 +77,6 @@ typedef struct {
   Strings blobs, redirects;
 } Settings;
 extern Settings settings;
-// The changes that the revision of the run has. src/history/revisions.ts describes them.
-typedef struct {
-  bool machine_files, hidden_file_reports, slow_reading_streaks, busy_loop_limit, empty_reads_poll;
-  bool shared_sync_errors, whole_disk_sync, async_io, direct_io_alignment, whole_lines;
-  bool ethernet, time_wait, listen_backlog, listener_shutdown, socket_buffers, ranked_receivers, reset_poll_error;
-  bool long_startups;
-  bool closed_udp_ports, counted_bytecodes, tcp_send_queue, lasting_inodes;
-  bool dozing;
-  bool cpu_limit;
-} Revision;
-extern Revision revision;
 void parse_settings(const Frame *start);
 
 // mounts.c

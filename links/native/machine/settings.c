@@ -2,40 +2,11 @@
 #include "machine/machine.h"
 
 Settings settings = {.cores = 1, .real_core = -1, .hostname = "localhost", .address = "127.0.0.1", .cwd = DATA_FOLDER};
-Revision revision;
 
 static void append_string(Strings *list, char *item) {
   list->items = resize(list->items, (list->count + 2) * sizeof *list->items);
   list->items[list->count++] = item;
   list->items[list->count] = nullptr;
-}
-
-static void enable_change(const char *name) {
-  if (equals(name, "machineFiles")) revision.machine_files = true;
-  else if (equals(name, "hiddenFileReports")) revision.hidden_file_reports = true;
-  else if (equals(name, "slowReadingStreaks")) revision.slow_reading_streaks = true;
-  else if (equals(name, "longStartups")) revision.long_startups = true;
-  else if (equals(name, "busyLoopLimit")) revision.busy_loop_limit = true;
-  else if (equals(name, "dozing")) revision.dozing = true;
-  else if (equals(name, "wholeLines")) revision.whole_lines = true;
-  else if (equals(name, "emptyReadsPoll")) revision.empty_reads_poll = true;
-  else if (equals(name, "sharedSyncErrors")) revision.shared_sync_errors = true;
-  else if (equals(name, "wholeDiskSync")) revision.whole_disk_sync = true;
-  else if (equals(name, "asyncIo")) revision.async_io = true;
-  else if (equals(name, "directIoAlignment")) revision.direct_io_alignment = true;
-  else if (equals(name, "ethernet")) revision.ethernet = true;
-  else if (equals(name, "timeWait")) revision.time_wait = true;
-  else if (equals(name, "listenBacklog")) revision.listen_backlog = true;
-  else if (equals(name, "listenerShutdown")) revision.listener_shutdown = true;
-  else if (equals(name, "socketBuffers")) revision.socket_buffers = true;
-  else if (equals(name, "rankedReceivers")) revision.ranked_receivers = true;
-  else if (equals(name, "resetPollError")) revision.reset_poll_error = true;
-  else if (equals(name, "closedUdpPorts")) revision.closed_udp_ports = true;
-  else if (equals(name, "countedBytecodes")) revision.counted_bytecodes = true;
-  else if (equals(name, "tcpSendQueue")) revision.tcp_send_queue = true;
-  else if (equals(name, "lastingInodes")) revision.lasting_inodes = true;
-  else if (equals(name, "cpuLimit")) revision.cpu_limit = true;
-  else refuse("internal", "change %s", name);
 }
 
 static void apply_setting(const char *key, char *value) {
@@ -55,7 +26,6 @@ static void apply_setting(const char *key, char *value) {
   else if (equals(key, "real-core")) settings.real_core = (int)parse_number(value);
   else if (equals(key, "terminal")) settings.has_terminal = true;
   else if (equals(key, "lookups")) settings.reports_lookups = true;
-  else if (equals(key, "change")) enable_change(value);
   else if (equals(key, "home")) settings.home = value;
   else if (equals(key, "bin")) settings.forwarders = value;
   else if (equals(key, "hostname")) settings.hostname = value;

@@ -43,11 +43,11 @@ bool admit_datagram(const Arrival *arrival) {
   Socket *receiver = arrival->receiver;
   long queued = receiver->queued + arrival->size + DATAGRAM_OVERHEAD;
   bool fits = receiver->queued == 0 || queued <= buffer_size(receiver, SO_RCVBUF, SYSTEM_BUFFER_SIZE);
-  if (!fits && revision.socket_buffers) return false;
+  if (!fits) return false;
   SCOPED_FD sender = MUST(socket(AF_UNIX, SOCK_DGRAM, 0));
   if (connect_to_name(sender, receiver->id) < 0) return true;
   // The Unix socket also limits the number of datagrams.
-  if (send(sender, arrival->bytes, arrival->size, MSG_DONTWAIT) < 0) return errno != EAGAIN || !revision.socket_buffers;
+  if (send(sender, arrival->bytes, arrival->size, MSG_DONTWAIT) < 0) return errno != EAGAIN;
   enqueue(&receiver->senders, (const char *)&arrival->from, sizeof arrival->from);
   receiver->queued = queued;
   return true;
@@ -57,7 +57,7 @@ void deliver_datagram(const char *const *arguments, const Frame *frame) {
   Address from = parse_address(arguments[0], arguments[1]);
   Socket *receiver = find_receiver(SOCK_DGRAM, from, parse_address(arguments[2], arguments[3]));
   if (receiver) offer_arrival((Arrival){receiver, .from = from, .bytes = frame->payload, .size = frame->size});
-  else if (revision.closed_udp_ports) send_frame("refused %s %s %s %s", arguments[2], arguments[3], arguments[0], arguments[1]);
+  else send_frame("refused %s %s %s %s", arguments[2], arguments[3], arguments[0], arguments[1]);
 }
 
 // A Unix datagram socket gets an error, and so POLLERR, when its peer disconnects with unread data. This empties its own queue.

@@ -107,13 +107,6 @@ void start_network(void) {
   MUST(sethostname(settings.hostname, MIN(strlen(settings.hostname), HOST_NAME_MAX)));
   own_address = parse_address(settings.address, "0");
   in_addr_t host = is_loopback(own_address) ? INADDR_ANY : own_address.host.s6_addr32[3];
-  // A program that finds an interface or a route makes other calls, which would change the schedule of an old scenario. Only
-  // this incarnation leaves the shared namespace.
-  if (!revision.ethernet) {
-    enter_network_namespace();
-    start_loopback();
-    has_ethernet = false;
-  }
   if (has_ethernet) configure_ethernet(host);
   else configure_alias(host);
   start_streams();

@@ -23,16 +23,14 @@ int integer_option(const Socket *socket, int level, int name, int otherwise) {
 long buffer_size(const Socket *socket, int name, long otherwise) {
   enum { MIN_SEND_BUFFER = 4608, MIN_RECEIVE_BUFFER = 2304 };
   const unsigned *size = find_option_value(socket, SOL_SOCKET, name);
-  if (!size || !revision.socket_buffers) return otherwise;
+  if (!size) return otherwise;
   long least = name == SO_SNDBUF ? MIN_SEND_BUFFER : MIN_RECEIVE_BUFFER;
   return MAX(2L * MIN(*size, SYSTEM_BUFFER_SIZE), least);
 }
 
 void set_send_buffer(int fd, long size) { setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){(int)size / 2}, sizeof(int)); }
 
-static bool is_buffer_size(int level, int name) {
-  return level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF) && revision.socket_buffers;
-}
+static bool is_buffer_size(int level, int name) { return level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF); }
 
 // The values for TCP are those of tcp(7).
 static long default_buffer_size(const Socket *socket, int name) {
@@ -70,7 +68,7 @@ void apply_options(const Socket *socket, int fd) {
 // The defaults are those of tcp(7).
 void report_timeouts(const Socket *socket) {
   if (socket->far_end < 0) return;
-  int syn_retries = revision.tcp_send_queue ? integer_option(socket, IPPROTO_TCP, TCP_SYNCNT, 0) : 0;
+  int syn_retries = integer_option(socket, IPPROTO_TCP, TCP_SYNCNT, 0);
   if (syn_retries == 0 && !find_option(socket, SOL_SOCKET, SO_KEEPALIVE) && !find_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT))
     return;
   int idle = integer_option(socket, SOL_SOCKET, SO_KEEPALIVE, 0) ? integer_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, 7200) : 0;

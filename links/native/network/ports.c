@@ -104,7 +104,7 @@ static bool is_held_by_earlier_incarnation(const Socket *socket, Address address
 }
 
 static bool is_port_held(const Socket *socket, Address address) {
-  if (socket->type != SOCK_STREAM || !revision.time_wait) return false;
+  if (socket->type != SOCK_STREAM) return false;
   return is_held_by_own_connection(socket, address) || is_held_by_earlier_incarnation(socket, address);
 }
 
@@ -143,10 +143,9 @@ static bool is_better_receiver(const Socket *older, const Socket *newer, Address
 Socket *find_receiver(int type, Address from, Address to) {
   forget_closed_sockets(to.port);
   Socket *chosen = nullptr;
-  long count = 1;
   for (Socket *socket = bound_sockets; socket; socket = socket->next_bound) {
     if (socket->type != type || !covers(socket, socket->local, to) || !takes_input_from(socket, from)) continue;
-    if (!chosen || (revision.ranked_receivers ? is_better_receiver(socket, chosen, from) : choose(++count) == 0)) chosen = socket;
+    if (!chosen || is_better_receiver(socket, chosen, from)) chosen = socket;
   }
   return chosen;
 }

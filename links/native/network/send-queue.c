@@ -32,7 +32,7 @@ static long linger_time_of(const Socket *socket) {
 }
 
 void prepare_to_linger(Thread *thread, const Socket *socket) {
-  if (!revision.tcp_send_queue || thread->process->stops_at_close || linger_time_of(socket) == 0) return;
+  if (thread->process->stops_at_close || linger_time_of(socket) == 0) return;
   thread->process->stops_at_close = true;
   stop_at_call(thread, SYS_close);
 }

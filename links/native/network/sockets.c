@@ -154,12 +154,11 @@ static void stop_listening(Socket *listener) {
 
 static long start_listening(Socket *socket, int fd, unsigned backlog) {
   if (socket->state != UNCONNECTED && socket->state != LISTENING) return -EINVAL;
-  if (socket->state == LISTENING && !revision.listen_backlog) return 0;
   if (socket->local.port == 0) claim_port(socket, fd, socket->local);
   if (socket->state != LISTENING && is_port_taken(socket, socket->local)) return -EADDRINUSE;
   MUST(listen(fd, SOMAXCONN));
   socket->state = LISTENING;
-  socket->backlog = revision.listen_backlog ? MIN(backlog, SOMAXCONN) : INT_MAX;
+  socket->backlog = MIN(backlog, SOMAXCONN);
   send_frame("listen tcp %s %ld %d", format_address(socket->local).text, socket->backlog, reuse_bits_of(socket));
   return 0;
 }
@@ -238,9 +237,9 @@ Outcome accept_connection(Thread *thread, const long *args) {
   if (!is_listening(fd)) return RUN;
   int events = poll_events(fd, POLLIN | POLLRDHUP);
   if (events == 0 && is_blocking(fd)) return park_on_descriptor(thread, fd, POLLIN);
-  if (events == 0) return revision.empty_reads_poll ? finish(thread, -EAGAIN) : RUN;
+  if (events == 0) return finish(thread, -EAGAIN);
   Socket *listener = socket_of(fd);
-  if (listener && events & POLLRDHUP && revision.listener_shutdown) {
+  if (listener && events & POLLRDHUP) {
     stop_listening(listener);
     return finish(thread, -EINVAL);
   }

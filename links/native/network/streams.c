@@ -179,8 +179,7 @@ static void send_fin(Socket *socket) {
 }
 
 static void report_window(Socket *socket, bool is_full) {
-  if (revision.tcp_send_queue && is_full != socket->is_window_full)
-    send_frame("window %ld %s", socket->id, is_full ? "full" : "open");
+  if (is_full != socket->is_window_full) send_frame("window %ld %s", socket->id, is_full ? "full" : "open");
   socket->is_window_full = is_full;
 }
 
@@ -243,7 +242,7 @@ static void leave_unread_byte(const Socket *socket) {
 }
 
 static void receive_reset(Socket *socket, const char *reason) {
-  if (socket->state == CONNECTED && revision.reset_poll_error) leave_unread_byte(socket);
+  if (socket->state == CONNECTED) leave_unread_byte(socket);
   socket->error = error_of_reset(socket, reason);
   socket->state = socket->state == CONNECTING ? REFUSED : RESET;
   socket->time_wait_ends = 0;

@@ -182,7 +182,7 @@ static bool belongs_to_startup(const Thread *thread, const long *args) {
 
 void check_startup_call(const Thread *thread) {
   const long *args = thread->call.args;
-  if (belongs_to_startup(thread, args) || (revision.long_startups && is_harmless_call(thread, args))) return;
+  if (belongs_to_startup(thread, args) || is_harmless_call(thread, args)) return;
   startup_phase = ENDING;
   note_call("call", thread, thread->call);
 }

@@ -17,7 +17,7 @@ enum { NAMED_CALLS = 64 };
 void count_busy_call(Thread *thread) {
   static bool is_named[CALL_COUNT];
   // A thread that only yields costs little, because it is held for longer each time.
-  if (thread->call.number == SYS_sched_yield || !revision.busy_loop_limit) return;
+  if (thread->call.number == SYS_sched_yield) return;
   thread->busy_calls = thread->state == READY ? thread->busy_calls + 1 : 0;
   if (thread->busy_calls <= settings.max_busy_calls - NAMED_CALLS) return;
   is_named[thread->call.number] = true;

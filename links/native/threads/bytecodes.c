@@ -47,7 +47,7 @@ static void set_table_entry(const Thread *thread, int opcode, long address) {
 
 void install_bytecode_counter(Thread *thread) {
   Image *image = &thread->process->image;
-  if (image->dispatch_table == 0 || image->counts_bytecodes || !revision.counted_bytecodes) return;
+  if (image->dispatch_table == 0 || image->counts_bytecodes) return;
   // The trap ends a start-up, which a long import should not do.
   if (startup_phase != STARTED && !has_had_threads) return;
   long handlers[OPCODE_COUNT];

@@ -167,7 +167,7 @@ static void watch_stop(Thread *thread, int effort) {
 
 void count_stop(Thread *thread, int effort) {
   if (call_trace && !thread->progress.is_open) trace_preemption(thread);
-  if (!revision.dozing || startup_phase != STARTED) return;
+  if (startup_phase != STARTED) return;
   thread->cycle.stopped_at = shared->now;
   busy_effort += effort;
   if (!cycle_watch.is_on && busy_effort >= patience_for_watch) {

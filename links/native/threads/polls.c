@@ -4,7 +4,7 @@
 // the locks that a thread takes without a stop, and watches its memory. The interpreter's counters wrap around, but a loop
 // that does work has a number that keeps rising or falling. A thread without one is polling, and takes naps from then on.
 // All of this depends only on counts, so it happens at the same instruction in every run. Locks are counted only where
-// bytecodes are not (see slices.c): in old revisions, and in an interpreter without a table of handlers.
+// bytecodes are not (see slices.c): in an interpreter without a table of handlers.
 #include "calls/calls.h"
 
 // A nap lasts this share of the time for which the thread has polled, which bounds how late it notices a change.
@@ -98,7 +98,7 @@ static bool is_poll(long call) {
 // Such a call is a poll if it fails with EAGAIN.
 static bool takes_input(long call) {
   bool is_accept = call == SYS_accept || call == SYS_accept4;
-  return (is_accept || call == SYS_read || call == SYS_recvfrom || call == SYS_recvmsg) && revision.empty_reads_poll;
+  return is_accept || call == SYS_read || call == SYS_recvfrom || call == SYS_recvmsg;
 }
 
 void note_poll_result(Thread *thread, bool has_result) {

@@ -32,7 +32,7 @@ typedef struct {
   char path[64];       // A path that the link passes to a call in place of the program's.
   // These are for pass_reading_time. A streak is the readings in a row, without a stop, at the same two depths of the stack.
   long streak, streak_depths[2], last_reading_at, boots_until;
-  bool has_steady_readings, has_threads;
+  bool has_threads;
   bool allows_steep_streaks, is_streak_steep;
   long steep_spent_until[STEEP_BUDGETS];
   // These describe the running thread, if it runs Python.
@@ -62,7 +62,7 @@ static inline long steep_reading_time(SharedPage *page, long depth) {
 // so that a loop which starts with much work also reaches that peak in time.
 static inline void pass_reading_time(SharedPage *page, long depth) {
   bool is_known = depth == page->streak_depths[0] || depth == page->streak_depths[1];
-  if (!is_known || page->now != page->last_reading_at || page->has_steady_readings) page->streak = 0;
+  if (!is_known || page->now != page->last_reading_at) page->streak = 0;
   if (depth != page->streak_depths[0]) page->streak_depths[1] = page->streak_depths[0];
   page->streak_depths[0] = depth;
   long peak = page->now >= page->boots_until ? SERVING_DOUBLINGS : page->has_threads ? RUNTIME_DOUBLINGS : BOOT_DOUBLINGS;

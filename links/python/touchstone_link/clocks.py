@@ -42,11 +42,10 @@ def monotonic_ns() -> int:
     _equal_readings += 1
     if _equal_readings > _READINGS_PER_TICK:
         steps.block_until(steps.monotonic_ns + TICK_NS)
-    if not steps.frozen_clocks:
-        elapsed_ns = _READING_NS if steps.lead_ns < _LARGE_LEAD_NS else _FAST_READING_NS
-        steps.monotonic_ns += elapsed_ns
-        steps.wall_ns += elapsed_ns
-        steps.lead_ns += elapsed_ns
+    elapsed_ns = _READING_NS if steps.lead_ns < _LARGE_LEAD_NS else _FAST_READING_NS
+    steps.monotonic_ns += elapsed_ns
+    steps.wall_ns += elapsed_ns
+    steps.lead_ns += elapsed_ns
     return steps.monotonic_ns
 
 

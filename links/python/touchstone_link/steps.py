@@ -18,8 +18,6 @@ monotonic_ns = 0
 wall_ns = 0
 # How far readings have advanced both clocks beyond the simulator's.
 lead_ns = 0
-# Whether readings take no time.
-frozen_clocks = False
 
 # Whether creating or growing a file must fail.
 is_disk_full = False
@@ -33,12 +31,10 @@ deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 
 def await_start(description: str) -> tuple[int, dict[str, str]]:
     """Announces that the link is ready, and returns the next incarnation's seed and environment."""
-    global frozen_clocks
     line = b'ready %d %b space' % (PROTOCOL_VERSION, HANG_SIGNAL.name.encode())
     channel.flush(channel.encode(line, description.encode()))
     _, payload = _read_input(b'start')
     start = json.loads(payload)
-    frozen_clocks = start.get('frozenClocks', False)
     return start['seed'], start['env']
 
 

@@ -16,7 +16,6 @@ import { findUnsupportedFeature } from '../../engine/run/unsupported-features.js
 import { isPeer } from '../../engine/scenario/scenario.js';
 import type { DerivedScenario } from '../../engine/service/suite/suite.js';
 import type { History } from '../../history/history.js';
-import { WORKLOAD_REVISION } from '../../history/revisions.js';
 import { matchesIgnored } from '../../history/trials.js';
 import { hasKnownCause, isFaultSymptom, type Symptom, toSymptom } from '../../report/conformance/causes.js';
 import { type ConformanceRun, hasOnlyWarning, measureCoverage } from '../../report/conformance/conformance-run.js';
@@ -177,7 +176,7 @@ function mayShowAgain(finding: Symptom, { contested = [] }: SuiteRun): boolean {
 function groupScenarios(selected: PlannedSuite['selected'], isUnordered: boolean): RunGroup[] {
   return selected.map(({ scenario, isDerived }, id) =>
     !isDerived
-      ? { id, isBorrowed: authorOf({ scenario: scenario.source, workloadRevision: WORKLOAD_REVISION }) !== 'user' }
+      ? { id, isBorrowed: authorOf({ scenario: scenario.source }) !== 'user' }
       : { id: 'derived', isFragment: true, isUnordered },
   );
 }

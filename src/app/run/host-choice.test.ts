@@ -99,9 +99,3 @@ test('describes a host and formats its flags without the password', () => {
     ['--nats', 'nats://h:1'],
   ]);
 });
-
-test('names an old revision', () => {
-  expect(describeHostChoice({ kind: 'sim' }, { nodes: [], workloadRevision: 2 })).toBe(
-    'in simulation on the old revision 2',
-  );
-});

@@ -2,7 +2,6 @@ import { needsBroker, stdioNodesOf } from '../../engine/run/header.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
 import { findUnsupportedFault } from '../../engine/run/unsupported-faults.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
-import { hasOldRevision } from '../../history/revisions.js';
 import type { ExternalNodes } from '../../runtime/hosts/process/join/external-nodes.js';
 import { whyNoSimulator } from '../../runtime/hosts/sim/native/availability.js';
 import { parseBrokerChoice } from '../../runtime/nats/open-broker.js';
@@ -83,18 +82,13 @@ export function externalNodesOf(host: HostChoice): readonly string[] {
   return host.kind === 'sim' ? [] : (host.external?.nodes ?? []);
 }
 
-type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program' | 'workloadRevision'>;
+type HostedScenario = Pick<Scenario, 'nodes' | 'client' | 'members' | 'simulator' | 'program'>;
 
-/** Describes the host as a phrase, without any credentials in the broker's URL. It names the revision if that is old. */
+/** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(host: HostChoice, scenario?: HostedScenario): string {
-  const isOld = scenario !== undefined && hasOldRevision(scenario);
-  return `${describeHost(host, scenario)}${isOld ? ` on the old revision ${scenario.workloadRevision}` : ''}`;
-}
-
-function describeHost(host: HostChoice, scenario?: HostedScenario): string {
   if (host.kind === 'sim') return scenario && hasNativeNodes(scenario) ? 'in native simulation' : 'in simulation';
   if (host.external !== undefined)
-    return `${describeHost({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
+    return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
   if (scenario?.program !== undefined) return 'in real time';
   if (scenario?.members !== undefined) return 'on real servers';
   if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';

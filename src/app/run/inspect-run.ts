@@ -1,6 +1,7 @@
 import { compareEvents } from '../../engine/explore/replay/replay.js';
 import { type InspectedRun, inspectInSimulation, type RunMoment } from '../../engine/run/inspect.js';
 import type { Scenario } from '../../engine/scenario/scenario.js';
+import { isFromOtherRelease } from '../../history/revision.js';
 import { traitsOf } from '../../history/traits.js';
 import { formatTimestamp } from '../../report/format.js';
 import type { Inspection } from '../../runtime/members/api/inspection.js';
@@ -13,7 +14,7 @@ import { joinWithAnd } from '../../support/format-text.js';
 import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
-import { hasOldTrials, type RecordedRun } from './replay-with-programs.js';
+import type { RecordedRun } from './replay-with-programs.js';
 import { createProgramPreparer } from './simulated-programs.js';
 
 export interface InspectionFlags {
@@ -42,6 +43,10 @@ export function inspectRun(
     throw new UsageError(`--exec needs a system with members, and ${scenario.system} has none.`);
   if (recorded !== undefined && recorded.history.header.host !== 'sim')
     throw new UsageError('--exec needs a simulated run, because only that repeats. Run the scenario with --sim.');
+  if (recorded !== undefined && isFromOtherRelease(recorded.history.header))
+    throw new UsageError(
+      'another release recorded this history, so its events would have other numbers and times. Run "replay" without --at, and inspect the history that it writes.',
+    );
   const names = planMembers(scenario.members!).map(({ name }) => name);
   if (on !== undefined && !names.includes(on)) throw unknownValueError('member', on, names);
   if (recorded !== undefined && 'event' in moment && moment.event >= recorded.history.length)
@@ -70,9 +75,6 @@ export function inspectRun(
     ...(divergence === undefined
       ? []
       : [`The replay differs from the history from event #${divergence} on, so this may not be the recorded state.`]),
-    ...(divergence !== undefined && hasOldTrials(scenario)
-      ? ['An earlier release recorded these trials. Run "replay" without --at, and inspect the history that it writes.']
-      : []),
   ];
   if (run.inspection.code !== 0) return { stdout, stderr, notes, code: EXIT.notAsExpected };
   return { stdout, stderr, notes, code: divergence === undefined ? EXIT.asExpected : EXIT.undecided };

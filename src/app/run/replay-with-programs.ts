@@ -6,7 +6,6 @@ import type { Verdict } from '../../../checkers/core/verdict.js';
 import { repeatThoroughly } from '../../engine/explore/determinism.js';
 import { compareEvents, type ReplayResult } from '../../engine/explore/replay/replay.js';
 import { whyConfigUntrusted } from '../../engine/run/members/foreign-config.js';
-import { mayDifferOnlyInGroups } from '../../engine/run/native-inputs.js';
 import { parseRecordedScenario } from '../../engine/run/open-scenario.js';
 import { isSystemCommand } from '../../engine/run/open-system.js';
 import { needsRecordedCommands } from '../../engine/run/unsupported-faults.js';
@@ -14,7 +13,7 @@ import { listInheritedNames, withClientCommand, withNodeCommand } from '../../en
 import type { Scenario } from '../../engine/scenario/scenario.js';
 import type { Header } from '../../history/header.js';
 import type { History } from '../../history/history.js';
-import { hasOldRevision } from '../../history/revisions.js';
+import { isFromOtherRelease } from '../../history/revision.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { joinWithAnd } from '../../support/format-text.js';
@@ -60,16 +59,11 @@ export interface ProgramReplay {
 
 const VIOLATION_GONE = obligate('search', 'the recorded violation is gone', 'replay');
 
-const OLD_TRIALS_NOTE =
-  'An earlier release recorded these trials, and this one performs others. The trials were run anew, and the verdicts were compared instead of the events.';
-
-/** Releases keep the meaning of a comparison, and not its sequence of trials. So such a scenario has other events than it had. */
-export function hasOldTrials(scenario: Scenario): boolean {
-  return scenario.trials !== undefined && hasOldRevision(scenario);
-}
+const OTHER_RELEASE_NOTE =
+  'Another release recorded this history, and the events of this one may differ. The scenario was run again, and the verdicts were compared instead of the events.';
 
 /**
- * Runs a history's scenario and seed again with the programs that the user named. The commands in the history are never
+ * Runs a history's scenario and seed again with the programs that the user named, if any. The commands in the history are never
  * run, because a history may come from anyone. Throws UsageError if one of them has no replacement.
  */
 export async function replayWithPrograms(
@@ -94,7 +88,7 @@ export async function replayWithPrograms(
   const run = await runAndReport(planned, again, request, context);
   const { history: path, log: history } = run.result;
   const areBothSimulated = wasSimulated && hostChoice.kind === 'sim';
-  const comparesVerdicts = areBothSimulated && hasOldTrials(planned.scenario);
+  const comparesVerdicts = isFromOtherRelease(recorded.history.header);
   const comparison =
     areBothSimulated && !comparesVerdicts
       ? compareEvents(recorded.history, recorded.bytes, readFileSync(path!))
@@ -103,11 +97,12 @@ export async function replayWithPrograms(
   const isRecurring = listFindingIds(run.report.checks).some((rule) => before.includes(rule));
   const was = recorded.history.header.native;
   const is = history?.header.native;
-  const hasSameConfig = isDeepStrictEqual(recorded.history.header.config, history?.header.config);
-  const isSame = isSameProgram(was, is) || (hasSameConfig && mayDifferOnlyInGroups(planned.scenario, was?.sources));
+  const isSame = isSameProgram(was, is);
   const hasDiverged = comparison?.difference !== undefined;
-  // In real time, or with another schedule of the same program, a bug that does not show may just have been lucky.
-  const mayBeLuck = !areBothSimulated || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
+  // Trials try the same races and faults in every release. Any other scenario of another release has lost its schedule.
+  const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && scenario.trials === undefined);
+  // With another schedule, or one that the same program has left, a bug that does not show may just have been lucky.
+  const mayBeLuck = hasOtherSchedule || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
   const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
   // A changed program diverges too, so only another replay shows whether this one is deterministic.
   const divergence =
@@ -126,7 +121,7 @@ export async function replayWithPrograms(
   const report = isInconclusive && own.asExpected ? withObligations(own, [doubt, ...own.obligations!]) : own;
   const changes = comparison && history ? describeNativeChanges(recorded.history.header, history.header, isSame) : [];
   const conclusion = comparesVerdicts
-    ? [OLD_TRIALS_NOTE, ...describeVerdicts(recorded.checks, own, isSame)]
+    ? [OTHER_RELEASE_NOTE, ...describeWithheld(withheld), ...describeVerdicts(before, own, mayBeLuck)]
     : [
         ...describeSchedule(comparison),
         ...changes,
@@ -279,9 +274,8 @@ function describeChangedVariables(before: string[] | undefined, after: string[] 
   ];
 }
 
-/** Compares the report of trials that were run anew with the checks of the recorded history. */
-function describeVerdicts(recordedChecks: readonly Verdict[], report: Report, isProgramSame: boolean): string[] {
-  const before = listFindingIds(recordedChecks);
+/** Compares the report of a new run with the findings in a history of another release. */
+function describeVerdicts(before: readonly string[], report: Report, mayBeLuck: boolean): string[] {
   const after = listFindingIds(report.checks);
   const newViolations = describeNewViolations(before, after);
   const hasPassed = report.verdict === 'pass' && report.asExpected;
@@ -290,8 +284,8 @@ function describeVerdicts(recordedChecks: readonly Verdict[], report: Report, is
   const remaining = before.filter((rule) => after.includes(rule));
   if (remaining.length > 0) return [`The violation is still there: ${remaining.join(', ')}.`, ...newViolations];
   const rules = before.join(', ');
-  if (hasPassed && !isProgramSame) return [`The violation is gone: the trials no longer violate ${rules}.`];
-  const doubt = after.length === 0 && isProgramSame ? 'no change of the program was found' : 'the replay did not pass';
+  if (hasPassed && !mayBeLuck) return [`The violation is gone: the trials no longer violate ${rules}.`];
+  const doubt = hasPassed ? 'the schedule differs from the recorded one' : 'the replay did not pass';
   return [`It is unknown whether the violation is gone: ${rules} did not occur, but ${doubt}.`, ...newViolations];
 }
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { KnownRun } from '../../engine/explore/hosted-work.js';
+import { countNearbySchedules } from '../../engine/explore/kept/nearby-schedule.js';
 import { hasHostablePrograms, userCommandsOf } from '../../engine/explore/user-programs.js';
 import { runWorkerPool } from '../../engine/explore/worker-pool.js';
 import { toPortableScenario } from '../../engine/run/open-system.js';
@@ -105,7 +106,9 @@ export async function runInWorkers(sink: RunSink, jobs: number, context: AppCont
 /** Returns, by the index of each run that may be hosted, the state that it shares with the runs of the same programs. */
 function findHostedPrograms(tasks: readonly RunTask[], jobs: number): Map<number, HostedPrograms> {
   // A kept failure hosts its nearby schedules in workers of its own.
-  const hostable = tasks.filter(({ scenario }) => scenario.kept === undefined && hasHostablePrograms(scenario));
+  const hostable = tasks.filter(
+    ({ scenario }) => countNearbySchedules(scenario) === undefined && hasHostablePrograms(scenario),
+  );
   const groups = groupByKey(hostable, ({ scenario }) => [...new Set(userCommandsOf(scenario).map(String))].join('\n'));
   const programsByIndex = new Map<number, HostedPrograms>();
   for (const group of groups.values()) {

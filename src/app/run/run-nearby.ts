@@ -12,6 +12,7 @@ import {
 import { decide, isBlocking, type Obligation, obligate } from '../../../checkers/core/obligations/obligation.js';
 import { listPassedPlaces, planStallSchedules } from '../../engine/explore/kept/moved-stalls.js';
 import {
+  countNearbySchedules,
   type KeptSchedule,
   listNearbySchedules,
   listStretchedSchedules,
@@ -29,15 +30,50 @@ import { pluralize } from '../../support/pluralize.js';
 
 const INTERRUPTED = 'the nearby schedules were interrupted';
 
-/**
- * Tries the nearby schedules of a kept failure whose exact schedule shows no violation. Returns the first that fails or breaks.
- * Otherwise all are decided together, and it returns one that has that result by itself, so that `check` agrees on its history.
- */
+const OLD_FILE_REMARK =
+  'an earlier release wrote this file, and its schedule may differ today. If its bug is not fixed, search for it again';
+
+/** Continues the simulated run of a failure that gets nearby schedules. Returns the run to report. */
 export async function runNearbySchedules(
   exact: RunResult,
   options: ScenarioRunOptions,
   jobs: number,
 ): Promise<RunResult> {
+  const { expect, isMigrated } = exact.scenario;
+  if ('fail' in expect) return isMigrated ? findExpectedViolation(exact, options, jobs) : exact;
+  const result = await findViolation(exact, options, jobs);
+  return isMigrated && result.verdict.verdict !== 'fail' ? withOldFileRemark(result) : result;
+}
+
+/** An old file may expect a violation that its exact schedule no longer shows. Returns the first schedule that does. */
+async function findExpectedViolation(exact: RunResult, options: ScenarioRunOptions, jobs: number): Promise<RunResult> {
+  if (exact.asExpected || exact.broken !== undefined) return exact;
+  const { scenario } = exact;
+  const { signal, checkOverrides: overrides = {} } = options;
+  const plan = await planSchedules(exact, signal);
+  const schedules = 'problem' in plan ? [] : plan.schedules;
+  for await (const { index, asExpected } of tryNearbySchedules(scenario, schedules, { jobs, signal, overrides }))
+    if (asExpected) return replaceRun(exact, schedules[index - 1], 'misses its expectation', options);
+  return withOldFileRemark(exact);
+}
+
+/** `outcome` says how the exact schedule has ended. */
+async function replaceRun(
+  exact: RunResult,
+  schedule: KeptSchedule,
+  outcome: string,
+  options: ScenarioRunOptions,
+): Promise<RunResult> {
+  rmSync(dirname(exact.history!), { recursive: true });
+  const result = await runScenario(openNearbySchedule(exact.scenario, schedule)!, { ...options, recorded: undefined });
+  return withRemark(result, `this is ${schedule.label}. Its exact schedule ${outcome}`);
+}
+
+/**
+ * Tries the nearby schedules of a failure whose exact schedule shows no violation. Returns the first that fails or breaks.
+ * Otherwise all are decided together, and it returns one that has that result by itself, so that `check` agrees on its history.
+ */
+async function findViolation(exact: RunResult, options: ScenarioRunOptions, jobs: number): Promise<RunResult> {
   if (!needsNearbySchedules(exact)) return exact;
   const { scenario } = exact;
   const { signal, checkOverrides: overrides = {}, onProgress } = options;
@@ -51,11 +87,7 @@ export async function runNearbySchedules(
 
   async function runInstead(index: number): Promise<RunResult> {
     if (index === 0) return exact;
-    rmSync(dirname(exact.history!), { recursive: true });
-    const schedule = planned[index - 1];
-    const result = await runScenario(openNearbySchedule(scenario, schedule)!, { ...options, recorded: undefined });
-    const outcome = exact.asExpected ? 'passes' : 'is undecided';
-    return withRemark(result, `this is ${schedule.label}. Its exact schedule ${outcome}`);
+    return replaceRun(exact, planned[index - 1], exact.asExpected ? 'passes' : 'is undecided', options);
   }
 
   async function confirm(index: number): Promise<RunResult> {
@@ -115,7 +147,7 @@ function chooseScheduleToShow<One extends WeighedSchedule & { asExpected: boolea
 function planControlSchedule({ scenario, verdict, log }: RunResult): KeptSchedule[] {
   const open = verdict.obligations.filter(isBlocking);
   const isStarved = open.some(({ kind }) => kind === 'answers') && open.every(({ cause }) => cause === 'starvation');
-  if (!isStarved || !isDeath(scenario.kept!.rule) || scenario.steps === undefined || scenario.faults.length === 0)
+  if (!isStarved || !isDeath(scenario.kept?.rule ?? '') || scenario.steps === undefined || scenario.faults.length === 0)
     return [];
   const { invoke, end, isHarness } = clientOperationsOf(log!);
   const isDisturbed = directFaultLookupOf(log!);
@@ -132,7 +164,7 @@ async function planSchedules(
   signal: AbortSignal | undefined,
 ): Promise<{ schedules: KeptSchedule[]; description: string } | { problem: string }> {
   const source = scenario.source as ScenarioFields;
-  const { nearby } = scenario.kept!;
+  const nearby = countNearbySchedules(scenario)!;
   const varyTimes = (document: ScenarioFields) => [
     ...listNearbySchedules(document, nearby),
     // A user who lowers `nearby` wants few runs.
@@ -156,15 +188,19 @@ async function planSchedules(
 }
 
 function needsNearbySchedules({ scenario, log, host, verdict, unmet, broken }: RunResult): boolean {
-  const { kept, expect } = scenario;
+  const { expect } = scenario;
   const expectsPass = 'verdict' in expect && expect.verdict === 'pass';
   const hasFailed = verdict.verdict === 'fail' || unmet.length > 0 || broken !== undefined;
-  if (kept === undefined || host !== 'sim' || !expectsPass || hasFailed) return false;
-  return kept.nearby > 0 || listUnreachedStalls(scenario, log!).length > 0;
+  if (host !== 'sim' || !expectsPass || hasFailed) return false;
+  return countNearbySchedules(scenario)! > 0 || listUnreachedStalls(scenario, log!).length > 0;
 }
 
 function withRemark(result: RunResult, remark: string): RunResult {
   return { ...result, verdict: { ...result.verdict, remarks: [remark, ...result.verdict.remarks] } };
+}
+
+function withOldFileRemark(result: RunResult): RunResult {
+  return { ...result, verdict: { ...result.verdict, remarks: [...result.verdict.remarks, OLD_FILE_REMARK] } };
 }
 
 function leaveOpen(result: RunResult, why: string): RunResult {

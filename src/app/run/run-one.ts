@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { countNearbySchedules } from '../../engine/explore/kept/nearby-schedule.js';
 import { allowSnapshots, isDueToSnapshots, reviewSnapshots } from '../../engine/explore/snapshot-runs.js';
 import { hasUserPrograms } from '../../engine/explore/user-programs.js';
 import { hasNativeNodes } from '../../engine/run/native-nodes.js';
@@ -108,7 +109,7 @@ export async function runAndReport(
         ? { result: alone, isConfirmed: true }
         : await confirm(first.result, first.options, hooks);
       if (alone) again = rerunArguments({ scenario: alone.scenario, hostChoice }, request);
-      if (scenario.kept !== undefined && hostChoice.kind === 'sim' && !hasFailedRun(result)) {
+      if (countNearbySchedules(scenario) !== undefined && hostChoice.kind === 'sim' && !hasFailedRun(result)) {
         const { runNearbySchedules } = await import('./run-nearby.js');
         // The runs of a command share the cores.
         const jobs = Math.ceil(availableParallelism() / (request.jobs ?? 1));

@@ -3,7 +3,6 @@ import { workloadStartTime } from '../../engine/explore/shrink/timeline.js';
 import type { RunResult } from '../../engine/run/result.js';
 import { listWirePatterns } from '../../engine/run/traffic.js';
 import { ADAPTER_NAME } from '../../history/event.js';
-import { revisionOf } from '../../history/revisions.js';
 import type { TrafficExchange } from '../../history/traffic/exchange.js';
 import { matchesExchange } from '../../history/traffic/protocols.js';
 import type { MessagePattern } from '../../runtime/faults/fault.js';
@@ -18,8 +17,7 @@ const MAX_NEAREST = 3;
 export function addUnmatchedPatterns(remarks: string[], result: RunResult): string[] {
   const { scenario, log } = result;
   const patterns = listWirePatterns(scenario);
-  // Captured traffic has today's names, which an older revision does not match.
-  if (patterns.length === 0 || log === undefined || !revisionOf(scenario).requestNames) return remarks;
+  if (patterns.length === 0 || log === undefined) return remarks;
   const traffic = trafficOfRun(result, log);
   if (traffic === undefined || traffic.omitted > 0) return remarks;
   const start = workloadStartTime(log);

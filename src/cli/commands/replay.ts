@@ -20,6 +20,7 @@ import { openScenario, parseRecordedScenario } from '../../engine/run/open-scena
 import { tryDetectLogFormat } from '../../history/import/formats.js';
 import { openLogSource } from '../../history/import/source.js';
 import { parseHistory } from '../../history/io/read.js';
+import { isFromOtherRelease } from '../../history/revision.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
@@ -84,13 +85,15 @@ Examples:
   touchstone replay failures/oversold.yaml --at 1530ms --exec 'curl -s {first:{address.http}}/stock'
 
 A history from the simulator is simulated again and must match byte for byte. For a history from a broker, each node gets
-its recorded inputs in the recorded order and must produce the recorded outputs. Trials that an earlier release recorded
-are run anew, and only the verdicts are compared.
+its recorded inputs in the recorded order and must produce the recorded outputs. A history of another release is run
+again, and only the verdicts are compared.
 
 A command in a history is never run, so name your programs with --node and --client. They run in the recorded scenario
 with the recorded seed, and the output says whether the violation is still there. A history from a broker cannot be
 repeated exactly, so a violation that does not occur again gives exit code 3 (undecided).
 `;
+
+const NOTHING_REPLAYED = 'nothing was replayed; the report below checks the recorded history\n\n';
 
 function isScenario(file: string): boolean {
   return /\.ya?ml$/i.test(file);
@@ -129,8 +132,9 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
   };
 
   const missing = describeMissingPrograms(recorded, request);
+  const comparesEvents = !isFromOtherRelease(history.header);
   // Without the user's programs, only a history from a broker can be replayed, and only in part.
-  if (hasPrograms || (missing !== undefined && history.header.host === 'sim')) {
+  if (hasPrograms || (missing === undefined ? !comparesEvents : history.header.host === 'sim')) {
     const replay = await replayWithPrograms(recorded, request, contextOf(console));
     if (replay.comparison !== undefined) printReplayResult(replay.comparison, print);
     printSentences(replay.conclusion);
@@ -139,8 +143,11 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
     return reports.finish();
   }
   if (request.pcap !== undefined) throw noSocketsError(history.header.system);
-  const result = withActivity('replaying', file, () => replayRecordedRun(history, bytes, file, system));
-  printReplayResult(result, print);
+  const result = comparesEvents
+    ? withActivity('replaying', file, () => replayRecordedRun(history, bytes, file, system))
+    : undefined;
+  if (result === undefined) print(NOTHING_REPLAYED);
+  else printReplayResult(result, print);
   printSentences(missing === undefined ? [] : [missing]);
   const systemFlags = formatOptions(options, ['system']);
   const report = {
@@ -151,7 +158,7 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
   print(renderTerminalReport(report, history, layout));
   const difference = { where: 'replay', summary: 'the replay differs from the recorded run', events: [] };
   reports.add(
-    result.difference === undefined ? report : { ...report, asExpected: false, unmet: [...report.unmet, difference] },
+    result?.difference === undefined ? report : { ...report, asExpected: false, unmet: [...report.unmet, difference] },
     history,
   );
   return reports.finish();
@@ -201,7 +208,7 @@ function printReplayResult(
     print(`partial replay: external programs are not run again (${externalNodes.join(', ')})\n`);
   const matched = `replayed (${method}): ${compared} ${unit} matched`;
   if (difference !== undefined) print(`${matched}, then the replay diverged\n${formatReplayDifference(difference)}\n`);
-  else if (compared === 0) print('nothing was replayed; the report below checks the recorded history\n\n');
+  else if (compared === 0) print(NOTHING_REPLAYED);
   else print(`${matched}\n\n`);
 }
 

@@ -1,6 +1,6 @@
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../../history/header.js';
-import { WORKLOAD_REVISION } from '../../history/revisions.js';
+import { REVISION } from '../../history/revision.js';
 import { traitsOf } from '../../history/traits.js';
 import { usesStdio } from '../../runtime/node-api/transport.js';
 import type { WholeProgram } from '../../runtime/node-api/whole-program.js';
@@ -50,7 +50,7 @@ export function createRunHeader(
     checks: scenario.checks,
     conditions: conditionsOf(scenario),
     scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
-    workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
+    workloadRevision: REVISION,
     ...(scenario.limits.patience !== undefined && { patience: scenario.limits.patience }),
     ...(where.native && { native: where.native }),
     ...(where.adapterSimulator && { adapterSimulator: where.adapterSimulator }),

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
 import type { Header } from '../../history/header.js';
-import { revisionOf } from '../../history/revisions.js';
 import { digestExecutable, holdsCode, identifyNativeRun } from '../../runtime/hosts/sim/native/identity.js';
 import { findNativeProgram, type NativeProgram } from '../../runtime/hosts/sim/native/program.js';
 import { selectPassedVariables } from '../../runtime/hosts/sim/native/settings.js';
@@ -56,7 +55,7 @@ export function describeNativeInputs(
     : scenario.nodes.flatMap(({ run }) => ('command' in run && run.inheritEnv) || []);
   const inherited = (plan ? inheritForMember : inheritForNode)(listed);
   const passed = {
-    ...selectPassedVariables(inherited, revisionOf(scenario)),
+    ...selectPassedVariables(inherited),
     ...pickVariables(inherited, listed),
   };
   return {
@@ -66,19 +65,6 @@ export function describeNativeInputs(
       .map(([name, value]) => `${encodeURIComponent(name)} ${digestToByte(`${name}=${value}`)}`)
       .sort(),
   };
-}
-
-/**
- * The ready-made groups of earlier revisions had other templates, which share their byte with the user's. Returns whether `sources`
- * is from such a run with the same files, so that nothing shows a change by the user.
- */
-export function mayDifferOnlyInGroups(scenario: Scenario, sources: string | undefined): boolean {
-  const plan = scenario.members;
-  if (plan === undefined || revisionOf(scenario).usualAddresses) return false;
-  if (!listMemberGroups(plan.members).some(({ group }) => group.usualPorts)) return false;
-  const files = digestFiles(listPrograms(plan), [findMemberInputs(plan, scenario.config)]);
-  const bytes = Array.from({ length: 256 }, (_, byte) => Buffer.of(byte).toString('hex'));
-  return bytes.some((byte) => digestParts([...files, byte]) === sources);
 }
 
 /** Returns the user's own files among those that the scenario's programs consist of. It builds nothing. */

@@ -1,5 +1,4 @@
 import type { AdapterSimulator } from '../../history/header.js';
-import { revisionOf } from '../../history/revisions.js';
 import { keyedRandom } from '../../runtime/node-api/random.js';
 import { isWasmFile } from '../../support/executable-check.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
@@ -35,7 +34,7 @@ export function hasSimulatedNetwork(scenario: Pick<Scenario, 'members'>): boolea
 export function chooseAdapterSimulator(scenario: Scenario): AdapterSimulator | undefined {
   if (scenario.members === undefined) return undefined;
   const isAutomatic = isAutomaticSimulator(scenario) && scenario.members.members.adapterSimulator !== 'native';
-  return isAutomatic && scenario.live === undefined && revisionOf(scenario).portableAdapter ? 'portable' : 'native';
+  return isAutomatic && scenario.live === undefined ? 'portable' : 'native';
 }
 
 /** Slack hides what depends on fine timing, so some seeds have only as much as Linux has by default. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { History } from '../../history/history.js';
-import { hasOldRevision } from '../../history/revisions.js';
+import { toStoredScenario } from '../../history/revision.js';
 import { resolveMemberDate } from '../../support/member-date.js';
 import type { System } from '../../systems/api/system.js';
 import { loadScenario } from '../scenario/load.js';
@@ -58,10 +58,9 @@ function withCommandsFrom(folder: string, scenario: Scenario): Scenario {
  * pass that system. Throws ScenarioError if this version does not accept the scenario.
  */
 export function parseRecordedScenario(history: Pick<History, 'header'>, file: string, system?: System): Scenario {
-  const { scenario: source, workloadRevision = 1, adapterSimulator, date } = history.header;
-  const isOld = source !== null && hasOldRevision({ workloadRevision });
+  const { adapterSimulator, date } = history.header;
   const scenario = parseScenario(
-    JSON.stringify(isOld ? { ...(source as object), revision: workloadRevision } : source),
+    JSON.stringify(toStoredScenario(history.header)),
     `the scenario in ${file}`,
     RECORDED_SCENARIO_CONTEXT,
     system,
@@ -80,10 +79,8 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
         },
       },
     }),
-    workloadRevision,
     // A history records one schedule, and a replay must not try others.
     ...(scenario.kept && { kept: undefined }),
-    ...(isOld && { source }),
     isRecorded: true,
   };
 }

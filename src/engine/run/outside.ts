@@ -1,7 +1,6 @@
 import { basename, isAbsolute } from 'node:path';
 import { errorTableOf, isNumericKey } from '../../history/error-table.js';
 import { WHOLE_RESULT } from '../../history/event.js';
-import { revisionOf } from '../../history/revisions.js';
 import { isUpdate } from '../../history/updates.js';
 import { createEmptyOutsidePlan, type OutsidePlan } from '../../runtime/faults/outside-plan.js';
 import { ADAPTER_SHARE_OF_TIMEOUT } from '../../runtime/members/api/adapter-protocol.js';
@@ -85,10 +84,7 @@ function findMemberNeeds(scenario: Scenario, proxyUse: MemberNeeds['proxyUse']):
 
 export function findAdapterNeeds(
   scenario: Scenario,
-): Pick<
-  MemberNeeds,
-  'ownCodes' | 'readOnly' | 'recordsReplyFacts' | 'requestTimeoutMs' | 'replyFields' | 'requestConventions'
-> {
+): Pick<MemberNeeds, 'ownCodes' | 'readOnly' | 'requestTimeoutMs' | 'replyFields' | 'requestConventions'> {
   const { limits, definition } = scenario;
   // Rules get a result as it was returned, but other checkers need named fields.
   const whole = hasRules(definition) ? [WHOLE_RESULT] : [];
@@ -96,7 +92,6 @@ export function findAdapterNeeds(
     ownCodes: Object.keys(definition.operations).flatMap((name) =>
       Object.keys(errorTableOf(definition.spec, name)).filter(isNumericKey).map(Number),
     ),
-    recordsReplyFacts: revisionOf(scenario).classifiedReplies,
     readOnly: declareReadOnlyRequests(definition),
     requestConventions: findRequestConventions(scenario),
     requestTimeoutMs: (ADAPTER_SHARE_OF_TIMEOUT * limits.timeout) / 1e6,

@@ -1,7 +1,6 @@
 import { isUnconditional } from '../../../checkers/analysis/recovery.js';
 import { LONG_SILENCE } from '../../../checkers/analysis/thresholds.js';
 import { isFinalAnswerCode } from '../../history/error-codes.js';
-import { revisionOf } from '../../history/revisions.js';
 import { traitsOf } from '../../history/traits.js';
 import type { Scenario } from '../scenario/scenario.js';
 
@@ -49,8 +48,7 @@ export function patienceOf({
   limits,
   checks,
   definition,
-  workloadRevision,
-}: Pick<Scenario, 'limits' | 'checks' | 'definition' | 'workloadRevision'>): Patience | undefined {
+}: Pick<Scenario, 'limits' | 'checks' | 'definition'>): Patience | undefined {
   const { patience: total, timeout, quiet } = limits;
   if (total === undefined) return undefined;
   const firstAttempt = Math.ceil(total * FIRST_ATTEMPT_SHARE);
@@ -59,7 +57,7 @@ export function patienceOf({
   const isSlow = definition.cluster?.members.terminal === true || (hasAdapterErrors && timeout > USUAL_TIMEOUT);
   return {
     total,
-    firstTimeout: isSlow && revisionOf({ workloadRevision }).wholeTimeouts ? timeout : Math.min(timeout, firstAttempt),
+    firstTimeout: isSlow ? timeout : Math.min(timeout, firstAttempt),
     firstPause: Math.min(quiet, firstAttempt),
     needsEveryNode: checks.find(({ name }) => name === 'progress')?.options.everyNode !== false,
     acceptsError: (operation, code) => isFinalAnswerCode(code) && !isUnconditional(definition.spec, operation),

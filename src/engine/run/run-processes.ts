@@ -1,5 +1,4 @@
 import { fileSink } from '../../history/io/recorder/sinks.js';
-import { revisionOf } from '../../history/revisions.js';
 import { createProcessHost } from '../../runtime/hosts/process/process-host.js';
 import type { Broker } from '../../runtime/nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../../runtime/nats/open-broker.js';
@@ -138,7 +137,6 @@ export async function runProcesses(
     const observer = {
       now: processes.now,
       schedule,
-      revision: revisionOf(scenario),
       tap: tapRun,
       onMessage,
       mayLoseRequests: mayLoseRequests(scenario),

@@ -19,7 +19,7 @@ export function digestShippedScenario(document: Record<string, unknown>): string
 }
 
 /** Recognizes a scenario by its content, so that its file, a copy, a worker's job and its history all have the same author. */
-export function authorOf(header: Pick<Header, 'scenario' | 'workloadRevision'>): ScenarioAuthor {
+export function authorOf(header: Pick<Header, 'scenario'>): ScenarioAuthor {
   const generating = findGeneratingAuthor(header);
   if (generating !== undefined || header.scenario === null) return generating ?? 'user';
   // The shell records what was tried at its prompt, which is no plan.

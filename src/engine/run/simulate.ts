@@ -4,7 +4,6 @@ import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../../history/io/recorder/memory-recorder.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
-import { revisionOf } from '../../history/revisions.js';
 import type { SnapshotUse } from '../../runtime/hosts/sim/native/snapshots.js';
 import { LinkLimitError, NotSimulableError } from '../../runtime/hosts/sim/not-simulable-error.js';
 import { createSimulator, type Simulator, type SimulatorOptions } from '../../runtime/hosts/sim/simulator.js';
@@ -299,8 +298,7 @@ export function startSimulation(
   const nativeCommands = Object.values(programs).flatMap((program) => ('native' in program ? [program.command] : []));
   const plan = scenario.members;
   const adapterSimulator = chooseAdapterSimulator(scenario);
-  const revision = revisionOf(scenario);
-  const timerSlack = revision.timerSlack ? chooseTimerSlack(scenario) : undefined;
+  const timerSlack = chooseTimerSlack(scenario);
   const date = plan?.members.date;
   const header = createRunHeader(scenario, system, {
     run: `sim-${scenario.seed}`,
@@ -309,7 +307,7 @@ export function startSimulation(
     ...((plan || nativeCommands.length > 0) && {
       native: describeNativeInputs(scenario, nativeCommands),
     }),
-    ...(revision.portableAdapter && { adapterSimulator }),
+    adapterSimulator,
     timerSlack,
     ...(date && { date }),
   });
@@ -320,14 +318,13 @@ export function startSimulation(
     programs,
     inbox: scenario.network.inbox,
     stalls: planStalls(scenario),
-    ...(plan && { memberMachine: { timerSlack, sharesStartup: revision.sharedStartups, snapshots } }),
+    ...(plan && { memberMachine: { timerSlack, snapshots } }),
     ...observers,
     onStep: watch.onStep,
     decodesTraffic: needsDecodedTraffic(scenario),
     mayLoseRequests: mayLoseRequests(scenario),
-    udp: revision.reliableDatagrams ? udpGuaranteesOf(scenario) : undefined,
+    udp: udpGuaranteesOf(scenario),
     powerLoss: faultModelOf(scenario).powerLoss ?? true,
-    revision,
     epoch: epochOfDate(date),
   };
   const program = wholeProgramOf(scenario);

@@ -1,5 +1,4 @@
 import type { History } from '../../history/history.js';
-import { revisionOf } from '../../history/revisions.js';
 import { readStallEvents } from '../../history/stall-events.js';
 import { traitsOf } from '../../history/traits.js';
 import type { LinkStalls } from '../../runtime/node-api/stalls.js';
@@ -19,7 +18,6 @@ export function planStalls(scenario: Scenario): LinkStalls {
   return {
     longest: Math.min(LONGEST_STALL, shortestTimeout * SHARE_OF_TIMEOUT),
     ...(stalls ? { listed: stalls } : scenario.longStalls && { long: scenario.longStalls }),
-    ...(!revisionOf(scenario).taperedStallBudget && hasNativeNodes(scenario) && { hasFlatBudget: true }),
   };
 }
 

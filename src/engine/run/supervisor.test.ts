@@ -16,6 +16,7 @@ function setup(kind: 'nats' | 'sim' = 'nats') {
     config: {},
     seed: 1,
     startTimeout: 1e9,
+    shortenPaths: (text) => text,
     host: {
       kind,
       now: queue.now,

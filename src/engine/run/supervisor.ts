@@ -46,10 +46,8 @@ export interface Supervisor {
 export interface SupervisorPorts extends InitSettings {
   /** The client processes, which are notified when their incarnations become ready and end. */
   clients: ReadonlyMap<string, Pick<ClientProcess, 'up' | 'down'>>;
-  /** Whether a node that restarts during a pause runs at once. */
-  restartEndsPause?: boolean;
   /** Removes the project's location from what a node has printed. */
-  shortenPaths?(text: string): string;
+  shortenPaths(text: string): string;
   record(event: EventLine): void;
   /** Called whenever the last starting node becomes ready, including after restarts. */
   onAllReady(): void;
@@ -111,7 +109,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
 
   function keepPaused(id: string, incarnation: number): void {
     const node = nodes.get(id)!;
-    if (node.pauses > 0 && !isLeaving(node) && !ports.restartEndsPause) host.pause(id, incarnation, true);
+    if (node.pauses > 0 && !isLeaving(node)) host.pause(id, incarnation, true);
   }
 
   function failStart(id: string, incarnation: number, why: string, hint = '', explained = why): void {
@@ -201,7 +199,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       // In real time, an exit at the end may be the answer to a signal or a closed connection.
       const isStop = status.planned || status.neverStarted || (stopping && host.kind !== 'sim');
       const k = node.killed ? 'crash' : isStop ? 'stop' : 'exit';
-      record({ v: 'run', k, node: id, life: incarnation, why: ports.shortenPaths?.(why) ?? why });
+      record({ v: 'run', k, node: id, life: incarnation, why: ports.shortenPaths(why) });
       if (status.neverStarted && !stopping)
         ports.onLaunchFailure(`${id} could not be started: ${status.stderrTail ?? how}`);
       else if (k === 'exit' && neverReady)

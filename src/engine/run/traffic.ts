@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { ADAPTER_NAME } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { maskDocument, rememberHistorySecrets } from '../../history/output-masking.js';
-import { revisionOf } from '../../history/revisions.js';
 import type { CapturedTraffic } from '../../history/traffic/exchange.js';
 import { serializeTraffic, TRAFFIC_FILE } from '../../history/traffic/traffic-file.js';
 import { isWirePattern, listFaultPatterns, type MessagePattern } from '../../runtime/faults/fault.js';
@@ -28,12 +27,12 @@ export function needsDecodedTraffic(scenario: Scenario): boolean {
 /** Trials and live runs add their faults later. */
 export function mayLoseRequests(scenario: Scenario): boolean {
   if (scenario.faults.some(({ fault }) => fault === 'lose-request')) return true;
-  return (scenario.live ?? scenario.trials) !== undefined && revisionOf(scenario).wholeRequests;
+  return (scenario.live ?? scenario.trials) !== undefined;
 }
 
 /** A cluster without further groups has neither workers nor a broker, so it is spared the decoding. */
 export function tracksBackgroundWork(scenario: Scenario): boolean {
-  return Object.keys(scenario.members?.members.groups ?? {}).length > 0 && revisionOf(scenario).awaitedWork;
+  return Object.keys(scenario.members?.members.groups ?? {}).length > 0;
 }
 
 /** Returns the patterns of a scenario's faults and steps that name decoded requests. */

@@ -7,6 +7,7 @@ import { assumeSystem, reportMissingNode } from './advice/assume-system.js';
 import { createScenarioDocument, type ScenarioDocument } from './document.js';
 import { fillPlaceholders } from './fill-placeholders.js';
 import { reportSchemaErrors } from './find-errors.js';
+import { migrateScenario } from './migrate.js';
 import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';
 import type { Scenario } from './scenario.js';
@@ -68,8 +69,10 @@ export function parseScenario(
     : named;
   const expanded = withConfig(expandShortForms(filled, complete, complete.systems[name]), config);
   reportSchemaErrors(document, expanded, complete, validatorOf(registries, complete, name));
+  const isMigrated = migrateScenario(document, complete.systems[name]);
   const scenario = resolveScenario(document, complete);
   if (document.problems(1).length > 0) return reject(document);
+  if (isMigrated) scenario.isMigrated = true;
   if (config !== undefined) scenario.hasConfigOverride = true;
   return isFile ? { ...scenario, lines: listSourceLines(document) } : scenario;
 }

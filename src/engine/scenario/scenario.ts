@@ -79,8 +79,8 @@ export interface Scenario {
   expect: ScenarioExpectation;
   targets?: ScenarioTarget[];
   limits: ScenarioLimits;
-  /** Set for a shrunk scenario and for that of a history, which must run as they did then. See `revisionOf`. */
-  workloadRevision?: number;
+  /** Set if an earlier release wrote the scenario, whose seed may give another schedule today. See migrate.ts. */
+  isMigrated?: true;
   /** Set for a kept failure: the rule that it violated, the number of nearby schedules, and the faults that hit nothing. */
   kept?: { rule: string; nearby: number; idle?: number[] } | undefined;
   /** The document as parsed, for the history's header. */

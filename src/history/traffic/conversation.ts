@@ -1,4 +1,3 @@
-import type { RevisionSettings } from '../revisions.js';
 import { createByteStream, type Parsing, UndecodableError } from './byte-stream.js';
 import {
   type ConnectionSide,
@@ -28,8 +27,6 @@ export interface ConversationOptions {
   client: string;
   server: string;
   clip: TextClipper;
-  /** Set if faults act on the exchanges. */
-  revision?: RevisionSettings;
   /** Receives an exchange when its request is known. The object changes until both sides have ended and all has arrived. */
   onExchange?(exchange: TrafficExchange, request: DecodedMessage): void;
   /** Receives a decoded message during the `send` that completes it. */
@@ -104,8 +101,7 @@ interface Direction {
 
 function decodeConversation(start: string, beginsAtClient: boolean, options: ConversationOptions): Conversation {
   const { connection, clip } = options;
-  const { name, decode, legacy } = recognizeProtocol(start, beginsAtClient);
-  const decoder = legacy?.decodedWith && options.revision?.[legacy.decodedWith] === false ? undefined : decode;
+  const { name, decode: decoder } = recognizeProtocol(start, beginsAtClient);
   let protocol: TrafficProtocol = decoder !== undefined || name === 'tls' ? name : 'tcp';
   const [client, server] = [options.client, options.server].map(
     (machine): Direction => ({

@@ -3,7 +3,6 @@ import { type ByteStream, type Parsing, UndecodableError } from './byte-stream.j
 import type { TrafficExchange, TrafficProtocol } from './exchange.js';
 import type { NatsWireMessage } from './nats/message.js';
 import type { RedisWireCall } from './redis/call.js';
-import type { SqlToken } from './sql/tokens.js';
 
 /**
  * Returns for each side the parser of one message, which is called whenever another one begins. It sees the bytes when they are
@@ -48,8 +47,6 @@ export interface DecodedMessage {
   changedRows?: number | undefined;
   nats?: NatsWireMessage;
   redis?: RedisWireCall;
-  /** The statement, without its parameters. */
-  sql?: readonly SqlToken[];
 }
 
 /** A later call replaces what an earlier one has set. */

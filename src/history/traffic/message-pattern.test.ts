@@ -1,6 +1,5 @@
 import { decodeSegments } from '../../../test/support/decode-segments.js';
 import { createLiveDecoders } from '../../runtime/network/streams/live-decoding.js';
-import { revisionOf } from '../revisions.js';
 import type { TrafficProtocol } from './exchange.js';
 import { generalizeIds } from './message-pattern.js';
 import { matchesExchange } from './protocols.js';
@@ -81,36 +80,30 @@ test.each<[string, string | undefined, string[]]>([
   expect(matchesExchange(exchange.message!, { ...exchange, message: '', label: '' })).toBe(true);
 });
 
-test.each<[text: string, revisions: number[], segments: string[]]>([
-  ['INSERT INTO log', [6], sql('INSERT INTO "public"."log" VALUES (1)')],
-  ['INSERT INTO audit.log', [], sql('INSERT INTO "public"."log" VALUES (1)')],
-  ['SELECT * FROM stock', [6], sql('SELECT "public"."stock"."n" FROM "public"."stock"')],
-  ['UPDATE stock', [5, 6], sql('UPDATE "public"."stock" SET n = 1')],
-  ['update stock', [6], sql('UPDATE "public"."stock" SET n = 1')],
-  ['UPDATE stock SET', [6], sql('UPDATE "public"."stock" SET n = 1')],
-  ['COMMIT', [6], sql('delete from t; end')],
-  ['COMMIT', [], sql('DO $$ BEGIN NULL; END; $$')],
-  ['SELECT now', [5], sql('select extract(epoch from now()), n from stock')],
-  ['SELECT stock', [6], sql('select extract(epoch from now()), n from stock')],
-  ['notification orders', [6], NOTIFICATION],
-  ['message news', [6], pushed('message news hello')],
-  ['LMPOP l', [6], redis('LMPOP 1 l LEFT')],
-  ['LMPOP *', [5, 6], redis('LMPOP 1 l LEFT')],
-  ['EVALSHA *:state', [5, 6], redis('EVALSHA abc 1 oauth2:state')],
-  ['EVALSHA oauth2:state', [6], redis('EVALSHA abc 1 oauth2:state')],
-  ['KV put b', [5], nats('$KV.b.oauth2')],
-])('"%s" matches in the revisions %j', (text, revisions, segments) => {
-  const matchesIn = (workloadRevision: number) => {
-    const [client, server] = createLiveDecoders(1, 'a', 'b', {
-      now: () => 0,
-      revision: revisionOf({ workloadRevision }),
-    });
-    const written = segments.flatMap((one) =>
-      (one[0] === '>' ? client : server).write(Buffer.from(one.slice(1), 'latin1')),
-    );
-    return matchesExchange(text, written.at(-1)!.message.exchange);
-  };
-  expect([5, 6].filter(matchesIn)).toEqual(revisions);
+test.each<[text: string, matches: boolean, segments: string[]]>([
+  ['INSERT INTO log', true, sql('INSERT INTO "public"."log" VALUES (1)')],
+  ['INSERT INTO audit.log', false, sql('INSERT INTO "public"."log" VALUES (1)')],
+  ['SELECT * FROM stock', true, sql('SELECT "public"."stock"."n" FROM "public"."stock"')],
+  ['UPDATE stock', true, sql('UPDATE "public"."stock" SET n = 1')],
+  ['update stock', true, sql('UPDATE "public"."stock" SET n = 1')],
+  ['UPDATE stock SET', true, sql('UPDATE "public"."stock" SET n = 1')],
+  ['COMMIT', true, sql('delete from t; end')],
+  ['COMMIT', false, sql('DO $$ BEGIN NULL; END; $$')],
+  ['SELECT now', false, sql('select extract(epoch from now()), n from stock')],
+  ['SELECT stock', true, sql('select extract(epoch from now()), n from stock')],
+  ['notification orders', true, NOTIFICATION],
+  ['message news', true, pushed('message news hello')],
+  ['LMPOP l', true, redis('LMPOP 1 l LEFT')],
+  ['LMPOP *', true, redis('LMPOP 1 l LEFT')],
+  ['EVALSHA *:state', true, redis('EVALSHA abc 1 oauth2:state')],
+  ['EVALSHA oauth2:state', true, redis('EVALSHA abc 1 oauth2:state')],
+  ['KV put b', false, nats('$KV.b.oauth2')],
+])('whether "%s" matches is %s', (text, matches, segments) => {
+  const [client, server] = createLiveDecoders(1, 'a', 'b', { now: () => 0 });
+  const written = segments.flatMap((one) =>
+    (one[0] === '>' ? client : server).write(Buffer.from(one.slice(1), 'latin1')),
+  );
+  expect(matchesExchange(text, written.at(-1)!.message.exchange)).toBe(matches);
 });
 
 test('the details of a very long statement keep its condition, and lose only columns', () => {

@@ -2,10 +2,7 @@
 
 import type { TrafficExchange } from './exchange.js';
 
-export type NamedExchange = Pick<TrafficExchange, 'protocol' | 'request' | 'message' | 'label' | 'topic'> & {
-  /** Set in a run without the setting `requestNames`, where SQL matches only as it is spelled. */
-  hasOldNames?: boolean;
-};
+export type NamedExchange = Pick<TrafficExchange, 'protocol' | 'request' | 'message' | 'label' | 'topic'>;
 
 /** `text` is the start of a request, whose first word may be in any case. */
 export function matchesCommand(text: string, { request, topic = request }: NamedExchange): boolean {
@@ -62,9 +59,4 @@ export function generalizeSubject(subject: string): string {
   if (tokens.length > 1 && /^_(?:INBOX|R_)/.test(subject)) return `${tokens[0]}.>`;
   // A pattern without any name would match unrelated subjects.
   return tokens.map((token, i) => (i > 0 && generalizeIds(token).includes('*') ? '*' : token)).join('.');
-}
-
-/** Applies without the setting `requestNames`. */
-export function generalizeOldIds(name: string): string {
-  return generalizeIds(name, (part) => !/^v\d$/.test(part) && /[\d*@%…]|^[A-Za-z]{22}$/.test(part));
 }

@@ -1,6 +1,5 @@
-import type { RevisionSettings } from '../revisions.js';
-import type { DecodedMessage, ProtocolDecoder, RequestFields } from './decoder.js';
-import type { TrafficExchange, TrafficProtocol } from './exchange.js';
+import type { ProtocolDecoder, RequestFields } from './decoder.js';
+import type { TrafficProtocol } from './exchange.js';
 import type { NamedExchange } from './message-pattern.js';
 
 /** All that Touchstone knows about a protocol. Other code asks for these facts, and never for the name of a decoded protocol. */
@@ -25,13 +24,6 @@ export interface WireProtocol {
   subscription?: RegExp;
   /** The requests that wait at the server until there is something to do. */
   blockingRead?: RegExp;
-  /** What keeps the files of earlier releases working. */
-  legacy?: {
-    /** In a run without this setting, faults see only bytes. */
-    decodedWith?: keyof RevisionSettings;
-    /** Returns the label in a run without the setting `requestNames`, if it may differ. */
-    label?(exchange: TrafficExchange, request: DecodedMessage): string | undefined;
-    /** Version 1 of the traffic file has only the text of a request. */
-    recoverFields?(request: string): RequestFields;
-  };
+  /** Version 1 of the traffic file has only the text of a request. */
+  recoverFields?(request: string): RequestFields;
 }

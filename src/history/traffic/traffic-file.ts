@@ -65,7 +65,7 @@ export function recoverRequestFields({
   protocol,
   request,
 }: Pick<TrafficExchange, 'protocol' | 'request'>): RequestFields {
-  return protocolNamed(protocol).legacy?.recoverFields?.(request) ?? {};
+  return protocolNamed(protocol).recoverFields?.(request) ?? {};
 }
 
 function parseLine(line: string): Record<string, unknown> {

@@ -125,8 +125,6 @@ export interface GenerationContext {
   indefinite?: number;
   /** The system's configuration, with defaults filled in. */
   config?: Readonly<Record<string, unknown>> | undefined;
-  /** See `revisionOf`. The default is the latest. */
-  workloadRevision?: number | undefined;
   /** State that the generators of all clients share during one run. It starts empty. */
   state?: Record<string, unknown>;
   nodes: readonly string[];

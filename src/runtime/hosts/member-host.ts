@@ -1,7 +1,6 @@
 import type { LostReply } from '../../history/lost-replies.js';
 import type { MemberDiskError, MemberLoss } from '../../history/member-losses.js';
 import type { MemberOutputGaps } from '../../history/member-output.js';
-import type { RevisionSettings } from '../../history/revisions.js';
 import type { MachineChange, MemberChannel, MemberFault, StopRequest } from '../members/api/members.js';
 import type { Migration } from '../members/api/migration.js';
 import type { PacketExchanges } from '../network/streams/exchanges.js';
@@ -38,8 +37,8 @@ export interface MemberHost {
   changeMachine?(change: MachineChange): void;
   /** Cuts exactly these channels, and restores all others. */
   cut(channels: readonly MemberChannel[]): void;
-  /** Called once the members serve requests. Runs `outside.setup`. Without `volatileStartup`, it makes their writes durable. */
-  finishStartup(revision: RevisionSettings): void;
+  /** Called once the members serve requests. Runs `outside.setup`. */
+  finishStartup(): void;
   /** Calls `then` when all changes so far have taken effect. */
   whenApplied(then: () => void): void;
   /** Called before the changes that begin a fault. The returned function is called before those that end it. */

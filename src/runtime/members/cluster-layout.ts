@@ -95,12 +95,11 @@ export function assembleCluster(
 }
 
 /** The name and the `hosts` of a group lead to its first member, until a failover. Returns the address for each name. */
-export function listGroupHosts({ groups, primaryHosts }: Cluster, needsUrl = false): Record<string, string> {
+export function listGroupHosts({ groups, primaryHosts }: Cluster): Record<string, string> {
   return Object.fromEntries(
     Object.entries(groups).flatMap(([name, [first]]) => {
-      const { url, host, hosts = [] } = first!;
-      const names = needsUrl && url === undefined ? hosts : [name, ...hosts];
-      return names.map((one) => [one, primaryHosts?.[name] ?? host]);
+      const { host, hosts = [] } = first!;
+      return [name, ...hosts].map((one) => [one, primaryHosts?.[name] ?? host]);
     }),
   );
 }

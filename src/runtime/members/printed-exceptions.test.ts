@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LATEST_SETTINGS } from '../../history/revisions.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findPrintedException } from './printed-exceptions.js';
 
@@ -71,8 +70,7 @@ test.each([
   expect(found && `${found.location} ${found.message}`).toEqual(expected);
 });
 
-test('places an exception in the frame of the application that only its wrapper has, unless the revision is older', () => {
+test('places an exception in the frame of the application that only its wrapper has', () => {
   const log = readFileSync(join(PACKAGE_ROOT, 'src/support/testdata/exception-chains/python-cause.txt'), 'utf8');
   expect(findPrintedException('n1', log)?.location).toBe('app.py:6');
-  expect(findPrintedException('n1', log, { ...LATEST_SETTINGS, ownFrames: false })?.location).toBe('tinystore.py:16');
 });

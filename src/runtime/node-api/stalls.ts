@@ -30,8 +30,6 @@ export interface LinkStalls {
   listed?: readonly ListedStall[];
   /** Unless stalls are listed, these replace the usual random ones. */
   long?: LongStalls;
-  /** If set, the native link keeps asking for stalls at a place that is passed once per millisecond. */
-  hasFlatBudget?: boolean;
 }
 
 export function selectIncarnationStalls({ listed, ...limits }: LinkStalls, node: string, life: number): LinkStalls {

@@ -179,7 +179,7 @@ export interface FinalRead {
   /** Returns true if a result may lack the effect of an operation. Only a run with `limits.patience` then waits. */
   mayLag?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
   /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
-  createCatchUpReader?(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader;
+  createCatchUpReader?(ended: readonly EndedOperation[]): CatchUpReader;
   /** For a state of independent keys: returns requests that read every key that was used. Nodes need not agree on them. */
   requestsFor?(ended: readonly EndedOperation[]): SetupRequest[];
   /** Returns true if a result of those requests lacks the effect of an operation on its key. They are then repeated. */

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../history/revisions.js';
 import type { CatchUpReader, EndedOperation } from '../api/system.js';
 
 export type Offsets = Readonly<Record<string, number>>;
@@ -18,15 +17,14 @@ export function highestOffsetsOf(msgs: unknown): Map<string, number> {
  * Polls one node from offset 0 until it has returned the last message that any client knows of, for every key. The first
  * round also lists the committed offsets, which the clients of a short run may never do after a commit.
  */
-export function createFinalPoller(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader {
-  const { finalOffsetReads } = revisionOf({ workloadRevision });
+export function createFinalPoller(ended: readonly EndedOperation[]): CatchUpReader {
   const unlisted = new Set<string>();
   const targets = new Map<string, number>();
   const positions = new Map<string, number>();
   for (const { name, arguments: args, kind, result } of ended) {
     if (kind !== 'ok') continue;
     const committed = name === 'commit_offsets' ? args.offsets : result.committed;
-    if (finalOffsetReads) for (const key of Object.keys(committed ?? {})) unlisted.add(key);
+    for (const key of Object.keys(committed ?? {})) unlisted.add(key);
     if (name === 'send') raiseOffset(targets, String(args.key), result.offset);
     if (name === 'poll') for (const [key, offset] of highestOffsetsOf(result.msgs)) raiseOffset(targets, key, offset);
   }

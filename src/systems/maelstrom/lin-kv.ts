@@ -1,4 +1,3 @@
-import { revisionOf } from '../../history/revisions.js';
 import type {
   ClientProgram,
   GenerationContext,
@@ -108,9 +107,7 @@ function keyOf(context: GenerationContext): number {
   const session = `${client} ${indefinite}`;
   const isFull = group.sessions.size >= Math.max(MAX_SESSIONS_PER_KEY, groupSize);
   const served = group.operations - knowledgeOf(context, group.key).unserved;
-  const isUsedUp =
-    revisionOf(context).keyRotation &&
-    served >= Math.max(MAX_OPERATIONS_PER_KEY, MIN_OPERATIONS_PER_CLIENT * groupSize);
+  const isUsedUp = served >= Math.max(MAX_OPERATIONS_PER_KEY, MIN_OPERATIONS_PER_CLIENT * groupSize);
   if (isUsedUp || (isFull && !group.sessions.has(session))) Object.assign(group, freshKey());
   group.operations++;
   group.sessions.add(session);

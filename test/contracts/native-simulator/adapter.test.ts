@@ -80,13 +80,6 @@ testNatively('a replay keeps the native machine that the system file chose', asy
   expect(await touchstone('replay', history, '--system', writeProject('').system)).toMatch(/lines matched PASS/);
 });
 
-testNatively('a scenario of revision 3 keeps the native machine', async () => {
-  // Only the Node.js link hides the flags of its process.
-  const run = simulate(writeProject('process.execArgv.length || process.exit(1)', { fields: { revision: 3 } }));
-  expect(run.verdict.verdict).toBe('pass');
-  expect(run.log!.header.adapterSimulator).toBeUndefined();
-});
-
 testNatively('an adapter may throw an uncaught error, but must not exit or hang', async () => {
   expect(simulate(writeProject(`setTimeout(() => { throw new Error('stray'); })`))).toMatchObject({
     verdict: { verdict: 'pass' },

@@ -105,12 +105,6 @@ const CASES: [name: string, style: string, scenario: object, expected: RegExp][]
   ],
   ['a correct server then starts again', 'append', duringFirstStart('sync'), /^PASS.* 1 of 1 fault hit/],
   [
-    'before revision 4, the first start is durable',
-    'unsynced-identity',
-    { revision: 3, steps: [add(1), ...POWER_LOSS, add(2)] },
-    /^PASS/,
-  ],
-  [
     'an assertion in the buffer of stdio is read',
     'buffered-assertion',
     { steps: [add(1)] },

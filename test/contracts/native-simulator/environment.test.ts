@@ -70,11 +70,10 @@ for (const [members, variables] of [[{}, { LANG: 'de_DE.UTF-8', UNRELATED: '1' }
     expect(await replay(history, writeProject(members, CRASH))).toMatch(/^1 .*The violation is reproduced/);
   });
 
-testNatively('a failure of revision 4 repeats in another checkout of its executable', async () => {
+testNatively('a failure repeats in another checkout of its executable', async () => {
   const [first, second] = [1, 2].map(() => {
     const folder = writeProject({ command: `{folder}/env ${SERVE}` }, CRASH);
     cpSync('/usr/bin/env', join(folder, 'env'), { dereference: true });
-    writeFileSync(join(folder, 'load.yaml'), 'revision: 4\n', { flag: 'a' });
     return folder;
   });
   const { history } = await simulate(first!);

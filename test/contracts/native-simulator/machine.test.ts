@@ -69,13 +69,6 @@ const CASES: [name: string, members: object, expected: RegExp, scenario?: object
   ['a hidden file does not excuse a later failure', withHabit('optional_file'), /^FAIL.*FileExistsError/],
   ['nor does a file that no machine has', { command: 'cat /proc/missing /sys/missing' }, /^BROKEN/],
   [
-    'a scenario of revision 3 keeps its files, and none excuses a failure',
-    { command: `test -e up && exec cat /proc/mounts; touch up; ${SERVE}` },
-    /^FAIL.*\/proc\/mounts: No such file/,
-    { revision: 3 },
-  ],
-  ['it also keeps its address on loopback', withHabit('alias'), /^PASS/, { revision: 3 }],
-  [
     'a refusal names the program that made the call',
     { install: 'mkdir logs && touch /usr/a' },
     /"mkdir \(member n0\)" cannot be simulated: touch writes to \/usr\/a/,

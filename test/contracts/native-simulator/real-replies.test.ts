@@ -47,8 +47,4 @@ describe.each(['simulated', 'real time'] as const)('%s', (host) => {
   testService('a violation after an undeclared error shows the row to add', async () => {
     expect(await run(['buy'])).toEqual([1, expect.stringContaining(`add "errors: {'SOLD_OUT': refused}"`)]);
   });
-
-  testService('a scenario of revision 6 keeps its undecoded replies', async () => {
-    expect(await run(['gzip'], { revision: 6 })).toEqual([1, expect.stringMatching(/^FAIL/)]);
-  });
 });

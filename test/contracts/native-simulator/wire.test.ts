@@ -202,17 +202,3 @@ for (const file of ['both-hosts', 'simulated'])
   testUnlessMissing(missingLink)(`sockets and files answer as in Linux: ${file}`, async () => {
     expect(await touchstone('run', `linux/${file}.yaml`, '--sim')).toMatch(/^PASS/);
   });
-
-testUnlessMissing(missingLink)('revision 4 keeps its answers that differ from Linux', async () => {
-  const text = readFileSync(join(folder, 'linux/both-hosts.yaml'), 'utf8');
-  writeFileSync(join(folder, 'linux/old.yaml'), `revision: 4\n${text}`);
-  const { out } = await runCli([
-    'run',
-    join(folder, 'linux/old.yaml'),
-    '--out',
-    join(folder, 'out'),
-    '--sim',
-    '--json',
-  ]);
-  expect(JSON.parse(out).runs[0].unmet).toHaveLength(5);
-});

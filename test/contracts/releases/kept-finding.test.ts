@@ -3,6 +3,8 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readHistoryFile } from '../../../src/history/io/read.js';
+import { replaceHistoryHeader } from '../../../src/history/io/replace-header.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
@@ -20,15 +22,22 @@ testService('an old finding fails until it is fixed, and replay compares its ver
   const run = await runCli(['run', join(folder, 'kept-finding/failures'), '--json', ...out]);
   expect(run).toMatchObject({ code: 1, out: expect.stringContaining('no-serial-order') });
 
+  // The digests of the service in a stored history would depend on the machine that recorded it.
+  const { history } = JSON.parse(run.out).runs[0];
+  replaceHistoryHeader(history, { ...readHistoryFile(history).header, workloadRevision: 6 });
+
+  const system = ['--system', join(folder, 'http-service/system.yaml'), '--config', 'booking=racy'];
   async function replay() {
-    const system = ['--system', join(folder, 'http-service/system.yaml'), '--config', 'booking=racy'];
-    const { code, out: text, err } = await runCli(['replay', JSON.parse(run.out).runs[0].history, ...system, ...out]);
+    const { code, out: text, err } = await runCli(['replay', history, ...system, ...out]);
     return { code, text: `${text}${err}`.replace(/\s+/g, ' ') };
   }
-  const anew = 'The trials were run anew, and the verdicts were compared instead of the events.';
+  const anew = 'The scenario was run again, and the verdicts were compared instead of the events.';
   const failing = await replay();
   expect(failing).toEqual({ code: 1, text: expect.stringContaining(`${anew} The violation is still there: compare/`) });
   expect(failing.text).not.toContain('lines matched');
+
+  const inspection = await runCli(['replay', history, ...system, '--at', '1', '--exec', 'true']);
+  expect(inspection).toMatchObject({ code: 2, err: expect.stringContaining('another release recorded this history') });
 
   const server = join(folder, 'http-service/server.cjs');
   writeFileSync(server, readFileSync(server, 'utf8').replace("process.env.BOOKING === 'atomic'", 'true'));

@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { compareEvents } from '../../../src/engine/explore/replay/replay.js';
+import { runSelectedChecks } from '../../../src/app/history-report.js';
 import { shrink } from '../../../src/engine/explore/shrink/shrink.js';
 import { openScenario, parseRecordedScenario } from '../../../src/engine/run/open-scenario.js';
 import { runInSimulation } from '../../../src/engine/run/simulate.js';
-import { parseHistory } from '../../../src/history/io/read.js';
+import { readHistoryFile } from '../../../src/history/io/read.js';
 import { discardPooledProcesses } from '../../../src/runtime/hosts/sim/lockstep/pool.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { probeProgram, testUnlessMissing } from '../../support/external-programs.js';
@@ -64,39 +63,16 @@ function testClocks(program: string, file: string): void {
     expect(new Set(uptimes).size).toBe(8);
   });
 
-  testLink('a history and a shrunk scenario of revision 2 run as they did', async () => {
-    const bytes = gunzipSync(readFileSync(join(TESTDATA, `revision-2-${program}.jsonl.gz`)));
-    const history = parseHistory(bytes, file);
-    const source = { ...(history.header.scenario as object), nodes };
-    const header = { ...history.header, scenario: { ...source, scenario: 'any title' } };
-    for (const scenario of [open(source), parseRecordedScenario({ header }, file)])
-      expect(compareEvents(history, bytes, runInSimulation(scenario).bytes!).difference).toBeUndefined();
+  testLink('the scenario of a history of revision 2 still gets its verdicts', async () => {
+    const history = readHistoryFile(join(TESTDATA, `revision-2-${program}.jsonl.gz`));
+    const header = { ...history.header, scenario: { ...(history.header.scenario as object), nodes } };
+    const { checks } = runInSimulation(parseRecordedScenario({ header }, file));
+    expect(checks.map(({ verdict }) => verdict)).toEqual(runSelectedChecks(history).map(({ verdict }) => verdict));
   });
 }
 
 describe('Node.js', () => testClocks('node', 'probe.mjs'));
 describe('Python', () => testClocks('python3', 'probe.py'));
-
-test.each([
-  ['invariants/assert from a search', 2],
-  ['protocol/died from a search', 2],
-  ['read/write from a follower', undefined],
-])('the title %j implies the revision %s', (scenario, revision) => {
-  expect(open({ scenario, host: 'sim' }).workloadRevision).toBe(revision);
-});
-
-test('a scenario in the form that revision 2 generated keeps that revision', () => {
-  const generated = {
-    ...{ scenario: 'echo with pauses', system: 'echo', seed: 1, host: 'sim', nodes: nodesOf('node', 'probe.mjs') },
-    ...{
-      workload: { think: '1ms', route: 'own', duration: '1s' },
-      network: { delay: '1ms' },
-      limits: { timeout: '1s' },
-    },
-  };
-  const revisionOf = (document: object) => openScenario(write(document)).workloadRevision;
-  expect([generated, { ...generated, scenario: 'my test' }].map(revisionOf)).toEqual([2, undefined]);
-});
 
 test.each(['50ms', '150ms'])('a pause from %s outlasts a restart', (at) => {
   const faults = [

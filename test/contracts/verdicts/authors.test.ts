@@ -7,7 +7,6 @@ import { openScenario } from '../../../src/engine/run/open-scenario.js';
 import { authorOf } from '../../../src/engine/run/scenario-author.js';
 import { withNodeCommand, withSeed } from '../../../src/engine/scenario/overrides.js';
 import type { Scenario } from '../../../src/engine/scenario/scenario.js';
-import { WORKLOAD_REVISION } from '../../../src/history/revisions.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { GENERATED_FILES } from '../../../tools/build/update-dist.js';
 import { inProject, withScenario } from '../../support/verdicts/project.js';
@@ -17,8 +16,8 @@ const readDocument = (file: string) => Object(load(readFileSync(file, 'utf8')));
 const findFiles = (pattern: string, cwd = PACKAGE_ROOT) =>
   globSync(pattern, { cwd, absolute: true, ignore: GENERATED_FILES });
 
-function authorOfScenario({ source, workloadRevision = WORKLOAD_REVISION }: Scenario) {
-  return authorOf({ scenario: source, workloadRevision });
+function authorOfScenario({ source }: Scenario) {
+  return authorOf({ scenario: source });
 }
 
 test('every shipped scenario of a built-in system is recognized, also with --node, --mix and --seed', () => {
@@ -45,7 +44,7 @@ test('every other shipped scenario is recognized', () => {
 test("a shipped scenario with another fault is the user's", () => {
   const shipped = readDocument(join(PACKAGE_ROOT, 'scenarios/bank/reference-crashes.yaml'));
   const scenario = { ...shipped, faults: [...shipped.faults, { at: '60s', pause: 'n1' }] };
-  expect(authorOf({ scenario, workloadRevision: WORKLOAD_REVISION })).toBe('user');
+  expect(authorOf({ scenario })).toBe('user');
 });
 
 test("a scenario with a seed, a revision, a host and limits is the user's", () =>
@@ -58,9 +57,7 @@ test('the failures that earlier releases kept are recognized', () => {
     .map(readDocument)
     .filter((one) => 'kept' in one);
   expect(documents.length).toBeGreaterThan(0);
-  expect(documents.map((scenario) => authorOf({ scenario, workloadRevision: scenario.revision }))).not.toContain(
-    'user',
-  );
+  expect(documents.map((scenario) => authorOf({ scenario }))).not.toContain('user');
 });
 
 function authorsIn(folder: string) {

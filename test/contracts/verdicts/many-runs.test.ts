@@ -55,6 +55,18 @@ describe('a suite', () => {
 
 describe('a kept failure', () => {
   test.each([
+    ['kept-failures', 'buggy', 'shrunk', 'rules/no-seat-is-booked-twice'],
+    ['kept-failures', 'buggy', 'whole', 'rules/no-seat-is-booked-twice'],
+    ['kept-failures', 'buggy', 'lost', 'rules/no-seat-is-booked-twice'],
+    ['kept-failures', 'buggy', 'lost-nearby-0', 'rules/no-seat-is-booked-twice'],
+    ['crash-names', 'one-bug', 'failures', 'protocol/died'],
+    ['crash-names', 'one-bug', 'failures-from-ci', 'protocol/died'],
+  ])('of revision 5 still shows its bug: %s, %s, %s', async (project, stage, file, rule) => {
+    const { touchstone } = openProject(project, stage);
+    expect(await touchstone(`run ./${file}`)).toMatchObject({ code: 1, out: expect.stringContaining(rule) });
+  });
+
+  test.each([
     ['frozen', 'shrunk', 3, 'no node answered'],
     ['fixed', 'whole', 0, 'passed'],
     ['renamed', 'lost', 3, 'fault 1 (loss) hit nothing'],

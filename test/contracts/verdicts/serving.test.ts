@@ -48,10 +48,12 @@ test('a search waits for a dead node, and does not take its run for a starved on
     expect(output).toContain('undecided on 2 of 2 seeds');
   }));
 
-test('a history of revision 4 replays with the calm phase that did not wait', () =>
+test('a history of revision 4, whose calm phase did not wait, has no violation in its replay either', () =>
   inProject(IDS, async ({ paths: { system, out } }) => {
     const history = join(PACKAGE_ROOT, 'test/support/verdicts/testdata/revision-4-dead-node.jsonl.gz');
-    expect((await runCli(['replay', history, '--system', system, '--out', out])).out).toMatch(/lines matched/);
+    expect((await runCli(['replay', history, '--system', system, '--out', out])).out).toMatch(
+      /Neither run has a\s+violation/,
+    );
   }));
 
 test('a correct lock is not stuck while a fault has delayed its grants', async () => {

@@ -1,13 +1,12 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { LATEST_SETTINGS } from '../../../src/history/revisions.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/runtime/node-api/random.js';
 import { createTestDisk } from './test-disk.js';
 
 /**
  * A model of the simulated disk that keeps whole copies instead of a journal: every state of the names since the last
  * sync, and every state of each file. A crash may leave any one state of the names, and of each
- * file the length of one state, with each sector from any state. Without `scatteredWrites`, it leaves one state of the whole file.
+ * file the length of one state, with each sector from any state.
  */
 interface ModelEntry {
   /** The possible contents after a crash, with the current contents last. A folder has only null. */
@@ -21,10 +20,10 @@ const HANDLES = 3;
 const SECTOR = 512;
 
 /** Makes random calls, valid or not, and crashes. Returns the first difference from the model, or undefined. */
-export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): string | undefined {
+export function findModelMismatch(seed: number): string | undefined {
   const random = randomSequence(keyedRandom(seed, 'disk model', 'test'));
   const below = (limit: number) => integerIn(random(), 0, limit - 1);
-  const { mount, crash, syncNow, read } = createTestDisk(seed, { revision });
+  const { mount, crash, syncNow, read } = createTestDisk(seed);
   const root: ModelEntry = { states: [null] };
   let files = mount();
   let namings: Names[] = [new Map([['.', root]])];
@@ -71,7 +70,7 @@ export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): str
       const data = String.fromCharCode(97 + below(26)).repeat(1 + below(6));
       const write = () => {
         for (let end = at + 1; end <= at + data.length; end++)
-          if (end === at + data.length || (!revision.scatteredWrites && end >= text!.length) || end % SECTOR === 0)
+          if (end === at + data.length || end % SECTOR === 0)
             handles[handle]!.states.push(
               text!.slice(0, at).padEnd(at, '\0') + data.slice(0, end - at) + text!.slice(end),
             );
@@ -100,7 +99,7 @@ export function findModelMismatch(seed: number, revision = LATEST_SETTINGS): str
   }
 
   function mayRemain(states: readonly (string | null)[], text: string | null): boolean {
-    if (!revision.scatteredWrites || text === null) return states.includes(text);
+    if (text === null) return states.includes(text);
     const hasSector = (at: number) =>
       states.some((state) => state?.padEnd(text.length, '\0').startsWith(text.slice(at, at + SECTOR), at));
     const hasLength = text.length === SECTOR || states.some((state) => state?.length === text.length);

@@ -25,7 +25,7 @@ const FIELD_ORIGINS = {
   network: 'job',
   faults: 'job',
   tolerates: 'job',
-  workloadRevision: 'job',
+  isMigrated: 'job',
   kept: 'job',
   stalls: 'job',
   longStalls: 'job',

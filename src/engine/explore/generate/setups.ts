@@ -1,4 +1,4 @@
-import { WORKLOAD_REVISION } from '../../../history/revisions.js';
+import { REVISION } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { SearchSetup, System } from '../../../systems/api/system.js';
 import { searchHostOf } from '../../run/host-traits.js';
@@ -62,7 +62,7 @@ export function deriveScenario(pilot: Scenario, count: number, { scenario, seed,
     scenario,
     system,
     seed,
-    revision: WORKLOAD_REVISION,
+    revision: REVISION,
     generated: true,
     ...(pilot.host === 'sim' && { host: 'sim' }),
     nodes: { ...nodes, count },

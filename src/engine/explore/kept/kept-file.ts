@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ruleOfFinding } from '../../../../checkers/core/finding-id.js';
 import { maskReportText } from '../../../history/output-masking.js';
-import { WORKLOAD_REVISION } from '../../../history/revisions.js';
+import { REVISION } from '../../../history/revision.js';
 import { writeNewFile } from '../../../support/write-new-file.js';
 import { relativizeCommandPaths } from '../../run/command-paths.js';
 import { openScenario } from '../../run/open-scenario.js';
@@ -26,7 +26,7 @@ export function writeKeptFailure(
     ...(failing.source as ScenarioFields),
     system: systemReference(failing.definition, folder),
     host: 'sim',
-    revision: failing.workloadRevision ?? WORKLOAD_REVISION,
+    revision: REVISION,
     nodes: nodesToDocument(portableNodesOf(failing, folder), failing.definition),
     expect: 'pass',
     kept: { ...kept, rule: maskReportText(kept.rule) },

@@ -1,6 +1,6 @@
 import { formatScenarioDuration, parseDuration } from '../../../runtime/node-api/duration.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../runtime/node-api/random.js';
-import type { ScenarioLimits } from '../../scenario/scenario.js';
+import type { Scenario, ScenarioLimits } from '../../scenario/scenario.js';
 import { LONG_OUTAGE_MS } from '../generate/time-scales.js';
 import type { ScenarioFields } from '../shrink/candidate.js';
 
@@ -15,6 +15,21 @@ const TIME_KEYS = /^(steps|faults?|together|when|wait|after|since|at|for|delay|c
 export interface KeptSchedule {
   label: string;
   document: ScenarioFields;
+}
+
+/** The stored failures of real bugs have needed up to 8 after a change of the simulator. */
+const MIN_SCHEDULES_OF_OLD_FAILURE = 20;
+
+/**
+ * Returns how many nearby schedules `run` tries, or undefined unless the scenario is a failure that gets any. That of an earlier
+ * release may have lost its exact schedule. A history records one schedule, so its replay tries no other.
+ */
+export function countNearbySchedules({ kept, isMigrated, isRecorded, source }: Scenario): number | undefined {
+  if (isRecorded) return undefined;
+  const isOldFailure = isMigrated && (kept !== undefined || (source as ScenarioFields).generated === true);
+  // With 0, the user states that the times are bounds.
+  if (!isOldFailure || kept?.nearby === 0) return kept?.nearby;
+  return Math.max(kept?.nearby ?? 0, MIN_SCHEDULES_OF_OLD_FAILURE);
 }
 
 export function listNearbySchedules(document: ScenarioFields, count: number): KeptSchedule[] {

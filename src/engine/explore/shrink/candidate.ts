@@ -1,5 +1,5 @@
 import { RAW_BODY_FIELD } from '../../../history/raw-requests.js';
-import { WORKLOAD_REVISION } from '../../../history/revisions.js';
+import { REVISION } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
 import { formatScenarioDuration } from '../../../runtime/node-api/duration.js';
 import { redactUrls } from '../../../support/redact.js';
@@ -60,7 +60,6 @@ export interface CandidateBase {
   checks?: unknown;
   tolerates?: unknown;
   simulator?: Scenario['simulator'];
-  revision?: number | undefined;
   /** The user's client, which a scenario file cannot name. */
   client?: Scenario['client'];
   /** The key `program`, which replaces the steps. */
@@ -90,7 +89,7 @@ export function candidateToDocument(
     seed,
     host: 'sim',
     ...(base.simulator && { simulator: base.simulator }),
-    revision: base.revision ?? WORKLOAD_REVISION,
+    revision: REVISION,
     generated: true,
     nodes: nodesToDocument(nodes, base.system),
     ...(isNonEmpty(rest.config) && { config: rest.config }),

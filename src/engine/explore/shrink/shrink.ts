@@ -155,7 +155,6 @@ export async function shrink(
     checks,
     tolerates,
     simulator: scenario.simulator,
-    revision: scenario.workloadRevision,
     client: scenario.client,
     program: program as ScenarioFields | undefined,
   };

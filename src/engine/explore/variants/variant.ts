@@ -18,6 +18,7 @@ export interface Variant {
   skipsSettling?: boolean;
   /** The real time for which the checkers may search. */
   checkMs?: number;
+  /** Set for a nearby schedule. */
   overrides?: CheckOverrides;
   /** Asks for the evidence, if this rule is violated. */
   rule?: string;
@@ -33,7 +34,7 @@ export interface VariantResult {
   events: number;
   restarts: number;
   asExpected: boolean;
-  /** Set for a schedule of a kept failure. */
+  /** Set for a nearby schedule. */
   weighed?: WeighedSchedule;
   /** Finding IDs. */
   violated: string[];
@@ -77,7 +78,7 @@ export function simulateVariant(variant: Variant): VariantResult {
       events: run.log!.length,
       restarts: Math.max(0, incarnations - scenario.nodes.length),
       asExpected: run.asExpected,
-      ...('kept' in Object(scenario.source) && { weighed: weighSchedule(run) }),
+      ...(overrides && { weighed: weighSchedule(run) }),
       violated: listFindingIds(run.checks),
       hasCheckTimedOut,
       ...(variant.needsDigest && { digest: digestRun(run.serialize()) }),

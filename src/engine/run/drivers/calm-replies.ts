@@ -1,10 +1,8 @@
 import { classifyReply, interpretClass, type ReplyMeaning } from '../../../../checkers/analysis/classify-reply.js';
 import { isFinalAnswerCode } from '../../../history/error-codes.js';
 import type { Header } from '../../../history/header.js';
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { isUpdateIn } from '../../../history/updates.js';
 import type { OperationCompletion, OperationRequest } from '../../../runtime/clients/session.js';
-import { interpretErrorInRevision5 } from './old-calm-errors.js';
 
 export interface ProbeResult {
   meaning: ReplyMeaning;
@@ -17,12 +15,10 @@ export interface ProbeResult {
 export type ProbeInterpreter = (request: OperationRequest, completion: OperationCompletion) => ProbeResult;
 
 /** A calm phase reads a reply as the obligations will, so that it waits for exactly what they require. */
-export function createProbeInterpreter(header: Header, revision: RevisionSettings): ProbeInterpreter {
-  return ({ at, name }, { errorCode, why = '', reply }) => {
-    if (!revision.calmAwaitsErrors || isFinalAnswerCode(errorCode)) return { meaning: 'answer' };
-    if (!revision.classifiedReplies)
-      return { meaning: errorCode === undefined ? 'answer' : interpretErrorInRevision5(header, at, errorCode, why) };
-    const found = classifyReply(header.spec, name, reply ?? {}, revision);
+export function createProbeInterpreter(header: Header): ProbeInterpreter {
+  return ({ name }, { errorCode, reply }) => {
+    if (isFinalAnswerCode(errorCode)) return { meaning: 'answer' };
+    const found = classifyReply(header.spec, name, reply ?? {});
     const meaning = interpretClass(header, found, reply);
     const isWithheld = found.cause === 'denied' || (found.cause === 'own' && !isUpdateIn(header.spec, { do: name }));
     return {

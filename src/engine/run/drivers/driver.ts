@@ -45,8 +45,6 @@ export interface MemberRunPorts {
 /** What a driver needs in order to generate and time operations. */
 export interface WorkloadContext {
   seed: number;
-  /** See `revisionOf`. The default is the latest. */
-  workloadRevision?: number | undefined;
   nodes: readonly string[];
   accounts: readonly string[];
   placement: RunPlacement;

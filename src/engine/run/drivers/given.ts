@@ -2,7 +2,6 @@ import { isUnavailableCode } from '../../../history/error-codes.js';
 import { GIVEN_CLIENT, HTTP_STATUS, userOfArguments } from '../../../history/event.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { clipWireText } from '../../../history/traffic/masking.js';
 import { traitsOf } from '../../../history/traits.js';
 import { nodesServing } from '../../../runtime/clients/operation.js';
@@ -41,7 +40,7 @@ export function runGiven(
   const { nodes, accounts, config, operations, placement, now, schedule } = context;
   const results = context.results!;
   const shared = { nodes, accounts, config, at: nodes[0]!, client: GIVEN_CLIENT, amount: [1, 1] as const, state: {} };
-  const awaitsAnswer = traitsOf(definition.spec).mayListenEarly && revisionOf(context).awaitedAnswers;
+  const awaitsAnswer = traitsOf(definition.spec).mayListenEarly;
   /** The attempts that were unserved, and until when another may follow. See first-answer.ts. */
   let unserved: { count: number; deadline: number } | undefined;
 
@@ -73,7 +72,7 @@ export function runGiven(
     const serving = nodesServing(request.operation, request.arguments, placement.latest) ?? nodes;
     session.perform({ ...request, at: serving[attempt % serving.length]! }, (completion) => {
       const { kind, errorCode } = completion!;
-      const found = classifyCompletion(definition.spec, request.name, completion!, revisionOf(context));
+      const found = classifyCompletion(definition.spec, request.name, completion!);
       const isFinal = found.class === 'refused' && found.cause !== 'unavailable';
       const isUnavailable = kind === 'fail' && isUnavailableCode(errorCode) && !isFinal;
       const isRedirected = found.class === 'redirected' && kind !== 'info';

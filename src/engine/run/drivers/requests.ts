@@ -53,7 +53,7 @@ const SHARED_DRAWS = 0.8;
 
 export function createRequestGenerator(workload: ScenarioWorkload, context: WorkloadContext): RequestGenerator {
   const { mix, amount, route, keys, crossShard } = workload;
-  const { seed, nodes, accounts, placement, operations, config, workloadRevision } = context;
+  const { seed, nodes, accounts, placement, operations, config } = context;
   const hasNodeAccounts = areNodeAccounts(accounts, nodes);
   const sampler =
     keys &&
@@ -99,7 +99,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
     const generation = {
       ...{ at, client, clientIndex, indefinite: indefinite.get(client) ?? 0, ordinal: generated++ },
       ...{ draw: drawArgument, drawDistinct: draw },
-      ...{ nodes, accounts, sampler, placement: placement.latest, amount, config, workloadRevision, state },
+      ...{ nodes, accounts, sampler, placement: placement.latest, amount, config, state },
     };
     let args = operation.draw(generation);
     const isAllowed = () => mayOverwrite(clientIndex, operation.meaning?.means ?? name, args);

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import type { OperationRequest } from '../../../runtime/clients/session.js';
 import type { Timer } from '../../../runtime/node-api/program.js';
 import { keyedRandom } from '../../../runtime/node-api/random.js';
@@ -60,8 +59,7 @@ export function runWorkload(
   /** The number of operations after the warm-up. It is infinite for a closed loop with a duration. */
   const total = rate === undefined ? operations : Math.min(operations, Math.ceil((duration * rate) / 1e9));
   const first = rate === undefined ? 0 : -Math.floor((warmup * rate) / 1e9);
-  const isEven = workload.pace === 'even' || !revisionOf(ports).randomPace;
-  const pace = isEven ? evenPace : createRandomPace(ports.seed, first, total - 1);
+  const pace = workload.pace === 'even' ? evenPace : createRandomPace(ports.seed, first, total - 1);
   const dueTime = (operation: number): number => Math.floor(warmupEnd + (pace(operation) * 1e9) / rate!);
 
   let period: 'warm-up' | 'measured' | 'over' = warmup > 0 ? 'warm-up' : 'measured';

@@ -17,7 +17,6 @@ function setup(nodeCount = 3, options: Partial<FloodLimitOptions> = {}) {
     countInFlight: () => network.inFlight,
     countUnread: (node) => network.unread[node] ?? 0,
     isLive: false,
-    isLegacy: false,
     cutOff: (node, incarnation, why) => reports.push(`${node}.${incarnation} ${why}`),
     factor: 1,
     onFlood: (why) => reports.push(why),
@@ -197,12 +196,6 @@ describe('an incarnation', () => {
     expect(countAdmitted(1000, () => limit.admitBrokerError('n1', 1))).toBe(INCARNATION_LIMITS.brokerErrors);
     expect(send(1)).toBe(0);
     expect(reports).toEqual(['n1.1 was killed after the broker reported 100 forbidden actions']);
-  });
-
-  test('of an earlier revision also counts its messages to nodes', () => {
-    const { reports, send, during } = setup(3, { isLegacy: true });
-    during(30_000, () => send(5));
-    expect(reports).toEqual([expect.stringMatching(/n1 published more than 100000 messages/)]);
   });
 });
 

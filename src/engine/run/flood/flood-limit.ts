@@ -62,7 +62,7 @@ export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
     admitPublication(from, incarnation, bytes, to) {
       const isShared = nodes.has(from) && (to === undefined || servers.has(to));
       if (hasFlooded || incarnations.isCutOff(from, incarnation)) return false;
-      if ((!isShared || options.isLegacy) && !incarnations.admit(from, incarnation, bytes)) return false;
+      if (!isShared && !incarnations.admit(from, incarnation, bytes)) return false;
       totalBytes += bytes;
       if (totalBytes > MAX_RUN_BYTES)
         stop(
@@ -75,7 +75,6 @@ export function createFloodLimit(options: FloodLimitOptions): FloodLimit {
       if (!nodes.has(from) || !servers.has(to)) return;
       const bytes = payloadSize(payload);
       shared.charge(nodes.has(to) ? 'messages' : 'services', from, type, bytes);
-      if (options.isLegacy) return;
       if (!isBackground) shared.charge('foreground', from, type, bytes);
       shared.charge('backlog', from, type, bytes);
     },

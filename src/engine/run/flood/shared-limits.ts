@@ -6,8 +6,6 @@ export interface SharedLimitOptions {
   accountCount: number;
   /** `limits.traffic`. */
   factor: number;
-  /** True before the revision `sharedAllowances`: all traffic also counts against its incarnation, and all messages count alike. */
-  isLegacy: boolean;
   now(): number;
   /** Returns whether a fault, a long delay or a node that is down may cause retransmissions. */
   isDisturbed(): boolean;
@@ -35,7 +33,7 @@ interface TrafficLimit {
   perRequest: number;
 }
 
-function listLimits(nodeCount: number, accountCount: number, isLegacy: boolean): Record<TrafficKind, TrafficLimit> {
+function listLimits(nodeCount: number, accountCount: number): Record<TrafficKind, TrafficLimit> {
   const channels = nodeCount * (nodeCount - 1);
   const perSecond = Math.max(10_000, 2500 * channels);
   const perRequest = 100 + 4 * nodeCount ** 2;
@@ -62,7 +60,7 @@ function listLimits(nodeCount: number, accountCount: number, isLegacy: boolean):
     events: {
       noun: 'local event',
       capacity: 150_000 + 2 * state,
-      perSecond: isLegacy ? 2 * perSecond : 5000 * nodeCount,
+      perSecond: 5000 * nodeCount,
       perRequest: 1000 + perRequest,
     },
   };
@@ -94,8 +92,8 @@ interface Meter extends TrafficLimit {
 }
 
 /** The allowances that the nodes of a run share. See flood-limit.ts. */
-export function createSharedLimits({ nodes, accountCount, factor, isLegacy, now, ...run }: SharedLimitOptions) {
-  const limits = Object.entries(listLimits(nodes.length, accountCount, isLegacy));
+export function createSharedLimits({ nodes, accountCount, factor, now, ...run }: SharedLimitOptions) {
+  const limits = Object.entries(listLimits(nodes.length, accountCount));
   const meters = Object.fromEntries(
     limits.map(([kind, limit]): [string, Meter] => [
       kind,
@@ -161,7 +159,7 @@ export function createSharedLimits({ nodes, accountCount, factor, isLegacy, now,
       const meter = meters[kind];
       const amount = kind === 'backlog' ? takeBacklogGrowth() : Math.max(1, bytes / unitBytes);
       if (isDisturbed && kind === 'messages') deferred += amount;
-      if (kind === 'messages' && !isLegacy) meters.events.allowance.refill(EVENTS_PER_MESSAGE);
+      if (kind === 'messages') meters.events.allowance.refill(EVENTS_PER_MESSAGE);
       hasFlooded = !meter.allowance.spend(amount);
       meter.tally = meter.allowance.isLow() ? (meter.tally ?? createTrafficTally(now)) : undefined;
       meter.tally?.add(node, type, bytes);

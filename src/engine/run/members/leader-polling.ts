@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import type { RunClients } from '../runner/clients.js';
 import type { RunContext } from '../runner/run-context.js';
 import { createLeaderWatch, isLeaderQueryDue, type LeaderWatch, type LeaderWatchPorts } from './leader-watch.js';
@@ -18,7 +17,7 @@ const QUERY_INTERVAL = 200e6;
 export function createLeaderPolling(run: RunContext, ports: LeaderPollingPorts) {
   const { after } = ports;
   const { shards } = run.header.spec.members!;
-  const alwaysAsks = run.host.kind !== 'sim' || !revisionOf(run.scenario).sparseLeaderQueries;
+  const alwaysAsks = run.host.kind !== 'sim';
   const leaders = shards
     ? Object.entries(shards).map(([name, members]) => createLeaderWatch(name, members, ports))
     : [createLeaderWatch(undefined, run.scenario.members!.nodes, ports)];

@@ -1,6 +1,5 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { readExitStatus } from '../../../history/recorded-why.js';
-import { revisionOf } from '../../../history/revisions.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import { planMembers } from '../../../runtime/members/cluster-layout.js';
 import { withRelativePaths } from '../../../runtime/members/project-paths.js';
@@ -37,7 +36,7 @@ export function createMemberExitHandler(run: RunContext, host: MemberHost, ports
         `the upgrade of ${member} exited with ${summarizeExit(why)}. Check the settings under members.upgrade`,
       );
     if (operator.excuseExit(member, why)) return;
-    const text = revisionOf(run.scenario).relativeExitPaths ? withRelativePaths(why, plan.folder) : why;
+    const text = withRelativePaths(why, plan.folder);
     if (isSupervised && ports.restart(member, why))
       return void run.record({ v: 'run', k: 'member-restart', why: text, body: JSON.stringify({ member }) });
     if (ports.isEarly()) return abortEarly('is in a crash loop. It last exited');

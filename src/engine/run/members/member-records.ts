@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterFeatures } from '../../../runtime/members/api/adapter-protocol.js';
 import { withRelativePaths } from '../../../runtime/members/project-paths.js';
@@ -20,11 +19,8 @@ export function createExecutableRecorder(run: RunContext, host: MemberHost, isUp
 
 /** Records what the members' output and the adapter's exports lack or get wrong. */
 export function recordOutputGaps(run: RunContext, host: MemberHost, hooks: AdapterFeatures): void {
-  const revision = revisionOf(run.scenario);
   const gaps = host.findOutputGaps();
-  if (!revision.printedAssertions) delete gaps?.falseAssertions;
-  if (!revision.outputHints || revision.errorsOnlyInLogs) delete gaps?.repeatedErrors;
-  if (revision.outputHints && gaps && hooks.misspellings) gaps.misspelledExports = hooks.misspellings;
+  if (gaps && hooks.misspellings) gaps.misspelledExports = hooks.misspellings;
   if (gaps !== undefined && Object.values(gaps).some((list) => list.length > 0))
     run.record({ v: 'run', k: 'member-output', body: JSON.stringify(gaps) });
 }

@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
@@ -172,7 +171,6 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
   const lock = run.header.spec.mutualExclusion;
   const timing = createEventTiming(now, host.exchanges, lock);
   const reportsLocalEvents = Object.keys(run.header.spec.events).some((kind) => kind !== 'lead' && kind !== 'resign');
-  const revision = revisionOf(run.scenario);
   const readEvents = createMemberEventReader({
     earliestOf: timing.earliestOf,
     ...(isRealTime && { order: createEventOrder(run.header) }),
@@ -244,7 +242,7 @@ export function createMemberSupervisor(run: RunContext, host: MemberHost, ports:
       if (problem !== undefined && faults.isDisturbed()) return awaitService(needsLeader, then);
       if (problem !== undefined)
         return run.abort(`the cluster did not become ready ${problem}\n${host.explainNoService(member)}`);
-      host.finishStartup(revision);
+      host.finishStartup();
       whenApplied(() => {
         hasStarted = true;
         firstAnswer.expect();

@@ -1,6 +1,5 @@
 import { FAULT_KINDS, type FaultKindOn } from '../../../history/fault-kinds.js';
 import type { OperatorStep } from '../../../history/operator-steps.js';
-import { revisionOf } from '../../../history/revisions.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterFeatures, OperatorCall } from '../../../runtime/members/api/adapter-protocol.js';
 import { type MemberFault, memberTimeoutOf } from '../../../runtime/members/api/members.js';
@@ -106,8 +105,7 @@ export function createOperator(run: RunContext, host: MemberHost, ports: Operato
       group;
     states.stop(member, { signal, timeout: parseDuration(stopTimeout)! }, (isOverdue) => {
       if (ports.isOver()) return;
-      if (isOverdue && revisionOf(run.scenario).gracefulStops)
-        record({ member, step: 'stop' }, `did not exit within ${stopTimeout} of ${signal} (stopTimeout)`);
+      if (isOverdue) record({ member, step: 'stop' }, `did not exit within ${stopTimeout} of ${signal} (stopTimeout)`);
       then();
     });
   }

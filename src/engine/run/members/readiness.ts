@@ -1,4 +1,3 @@
-import { revisionOf } from '../../../history/revisions.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { AdapterCall, AdapterReply } from '../../../runtime/members/api/adapter-protocol.js';
 import { memberTimeoutOf, readyPatternOf } from '../../../runtime/members/api/members.js';
@@ -163,7 +162,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
 
   // This follows `prepare`, which may create what a worker waits for. It never fails, because a port may stay unused.
   const haveFinishedStarting: Condition = (remaining, then) => {
-    if (remaining <= 0 || !revisionOf(run.scenario).awaitedStarts) return then({});
+    if (remaining <= 0) return then({});
     if (ports.listRestarting().length > 0) return then({ observed: 'It is restarting' });
     const areNodesServing = hooks().recovered || (probeRequest !== undefined && !host.hasProxies);
     then(ports.haveAllStarted(timeout - remaining, areNodesServing) ? {} : { observed: 'It is starting' });
@@ -192,7 +191,7 @@ export function createMemberReadiness(run: RunContext, host: MemberHost, ports: 
   /** The last error may have a passing cause, such as a stall. */
   function formatUsualError(errors: readonly string[]): string {
     const [usual] = [...groupByKey(errors, String)].find(([, { length }]) => 2 * length > errors.length) ?? [];
-    const isNew = usual !== undefined && usual !== errors.at(-1) && revisionOf(run.scenario).usualReadinessError;
+    const isNew = usual !== undefined && usual !== errors.at(-1);
     return isNew ? `. Most attempts failed ${usual}` : '';
   }
 

@@ -1,6 +1,5 @@
 import { listUntolerated } from '../../../../checkers/core/preconditions.js';
 import { FAULT_KINDS, isOperatorKind } from '../../../history/fault-kinds.js';
-import { revisionOf } from '../../../history/revisions.js';
 import type { MemberFaults } from '../../../runtime/faults/outside-plan.js';
 import type { MemberHost } from '../../../runtime/hosts/member-host.js';
 import type { MemberFault } from '../../../runtime/members/api/members.js';
@@ -128,7 +127,7 @@ export function createRecoveryTracker(run: RunContext, host: MemberHost, ports: 
   function deactivate(fault: MemberFault): void {
     const { isOutage, detectionTime = 0 } = FAULT_KINDS[fault.kind];
     const length = run.host.now() - startTimes.get(fault)!;
-    const mayBackOff = isOutage && length >= LONG_OUTAGE && revisionOf(run.scenario).backoffAfterOutages;
+    const mayBackOff = isOutage && length >= LONG_OUTAGE;
     extraTime = Math.max(extraTime, detectionTime, mayBackOff ? 2e9 * Math.round(length / 1e9) : 0);
     active.delete(fault);
     recovering++;

@@ -1,16 +1,13 @@
 import { errorFieldsOf } from '../../../history/error-table.js';
 import { GIVEN_CLIENT } from '../../../history/event.js';
 import { listReferences, sourceOfReference } from '../../../history/references.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { isSecretField } from '../../../history/traffic/masking.js';
 import { headerOfReference, type RequestConventions } from '../../../runtime/members/api/requests.js';
 import { listTrialRequests, type Scenario } from '../../scenario/scenario.js';
 import { listStepOperations } from '../expectations.js';
 
 export function findRequestConventions(scenario: Scenario): RequestConventions {
-  const { decodedReplies, defaultCookiePaths, filledKeys, spreadRetries, retriedBodyErrors, replyHeaders } =
-    revisionOf(scenario);
-  const references = replyHeaders ? listReferencesWithOperations(scenario) : [];
+  const references = listReferencesWithOperations(scenario);
   // Other headers, such as Date, would make equal results differ. A secret one must not reach a history.
   function listRecordedHeaders(name: string): string[] {
     const own = references.filter(({ operation }) => operation === name);
@@ -20,15 +17,7 @@ export function findRequestConventions(scenario: Scenario): RequestConventions {
   const names = Object.keys(scenario.members?.requests ?? {});
   const recordedHeaders = Object.fromEntries(names.map((name) => [name, listRecordedHeaders(name)]));
   const errorFields = Object.fromEntries(names.map((name) => [name, errorFieldsOf(scenario.definition.spec, name)]));
-  return {
-    decodedReplies,
-    defaultCookiePaths,
-    filledKeys,
-    spreadRetries,
-    retriedBodyErrors,
-    recordedHeaders,
-    errorFields,
-  };
+  return { recordedHeaders, errorFields };
 }
 
 /** Lists the references of the system and the scenario, each with the operation whose result it reads. */

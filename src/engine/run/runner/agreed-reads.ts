@@ -4,7 +4,6 @@ import { ERROR_CODES } from '../../../history/error-codes.js';
 import { canonicalJson } from '../../../history/json/exact-json.js';
 import { hasBothNames, invocationRenameOf } from '../../../history/meaning-results.js';
 import { toOwnFields } from '../../../history/rename.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { groupByKey } from '../../../support/collections.js';
 import type { EndedOperation, FinalRead } from '../../../systems/api/system.js';
@@ -60,7 +59,7 @@ export function createRoundReader(
     run.system.spec.meanings === undefined ? accepts : (round, all) => accepts(inOwnWords(round), inOwnWords(all)),
   );
   const { isKeyBehind } = finalRead;
-  if (isKeyBehind !== undefined && revisionOf(run.scenario).keyReadsAwaitReplicas) {
+  if (isKeyBehind !== undefined) {
     const keyOf = (operation: EndedOperation) => canonicalJson(operation.arguments.key);
     const byKey = groupByKey(ended, keyOf);
     tests.push(
@@ -93,18 +92,12 @@ function createSystemReader(
   maxStandstill: number,
 ): RoundReader {
   const { createCatchUpReader, requestsFor } = finalRead;
-  const { nodes, workloadRevision } = run.header;
-  const { finalKeyReads } = revisionOf(run.scenario);
+  const { nodes } = run.header;
   const { limits } = run.scenario;
   const { ended } = components.clients;
-  if (requestsFor !== undefined)
-    return readEveryKey(finalKeyReads ? requestsFor(ended) : [], nodes, limits, maxStandstill);
+  if (requestsFor !== undefined) return readEveryKey(requestsFor(ended), nodes, limits, maxStandstill);
   if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, maxStandstill);
-  return readUntilCaughtUp(
-    new Map(nodes.map((node) => [node, createCatchUpReader(ended, workloadRevision)])),
-    limits,
-    maxStandstill,
-  );
+  return readUntilCaughtUp(new Map(nodes.map((node) => [node, createCatchUpReader(ended)])), limits, maxStandstill);
 }
 
 /** Reads every node until they agree. Checkers use the last round as the final state. */

@@ -3,7 +3,6 @@ import { messageContractOf } from '../../../../checkers/protocol/body-schema.js'
 import { harnessOf } from '../../../history/event.js';
 import { rolesOf } from '../../../history/groups.js';
 import { createLazyJson } from '../../../history/json/lazy-json.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { createMsgIdCounter } from '../../../runtime/clients/session.js';
 import { outsideTargetsOf } from '../../../runtime/faults/outside-plan.js';
@@ -105,10 +104,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     config: scenario.config,
     seed,
     startTimeout: limits.start,
-    restartEndsPause: !revisionOf(scenario).pauseOutlastsRestart,
-    ...(revisionOf(scenario).relativeExitPaths && {
-      shortenPaths: (text: string) => withRelativePaths(text, resolve(dirname(scenario.definition.file ?? '.'))),
-    }),
+    shortenPaths: (text) => withRelativePaths(text, resolve(dirname(scenario.definition.file ?? '.'))),
     host,
     relay,
     record,
@@ -177,7 +173,6 @@ function createRunFloodLimit(run: RunContext, components: () => RunComponents): 
     countInFlight: () => components().relay.allInFlight(),
     countUnread: (node) => host.countUnread?.(node, components().supervisor.incarnationOf(node)) ?? 0,
     isLive: scenario.live !== undefined,
-    isLegacy: !revisionOf(scenario).sharedAllowances,
     cutOff(node, incarnation, why) {
       record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
       components().supervisor.cutOff(node, incarnation);

@@ -1,5 +1,4 @@
 import { ADMIN_CLIENT, GIVEN_CLIENT } from '../../../history/event.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import type { Resharder } from '../../../systems/api/resharding.js';
 import { runTrials } from '../../service/perform/rounds/run-trials.js';
@@ -90,7 +89,7 @@ function endTrials(active: ActiveRun): void {
 function awaitPlannedFaults({ run, components }: ActiveRun, then: () => void): void {
   const { scenario, host } = run;
   const end = Math.min(components.relay.lastPlannedEnd(), host.now() + scenario.limits.settle);
-  if (scenario.workload !== undefined || end <= host.now() || !revisionOf(scenario).faultOutlastsSteps) then();
+  if (scenario.workload !== undefined || end <= host.now()) then();
   else host.schedule(end, () => run.phase() === 'working' && then());
 }
 
@@ -148,7 +147,7 @@ function endFaults({ run, components: { relay } }: ActiveRun, event: 'calm' | 'h
 
 /** Background messages do not keep a system from settling, but those that a fault has delayed must arrive first. */
 function findLastArrival({ run: { scenario, host }, components }: ActiveRun): number {
-  if (!revisionOf(scenario).settlingAwaitsDelays || scenario.faults.length === 0) return 0;
+  if (scenario.faults.length === 0) return 0;
   return Math.min(components.relay.latestDue(), host.kind === 'sim' ? Infinity : host.now() + scenario.limits.settle);
 }
 
@@ -226,7 +225,6 @@ function createDriverContext(active: ActiveRun): DriverContext {
   const hasAdmin = hasAdminClient(run.scenario);
   return {
     seed: run.header.seed,
-    workloadRevision: run.header.workloadRevision,
     nodes: run.header.nodes,
     accounts: Object.keys(run.header.accounts),
     placement: run.placement,
@@ -264,7 +262,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
     },
     recordStuck: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     patience: patienceOf(run.scenario),
-    interpretProbe: createProbeInterpreter(run.header, revisionOf(run.scenario)),
+    interpretProbe: createProbeInterpreter(run.header),
     beginEpisode(episode) {
       run.record({ v: 'run', k: 'episode', body: JSON.stringify(episode) });
       components.relay.startFaults(episode);

@@ -2,7 +2,6 @@
  * Session guarantees are at risk only if a client reaches another node before its writes do. It must then wait for them. So the
  * clients move by default only if nothing in the scenario can make them time out, and it does not measure their speed.
  */
-import { revisionOf } from '../../../history/revisions.js';
 import type { PlannedFault } from '../../../runtime/faults/fault.js';
 import type { DurationDistribution } from '../../../runtime/node-api/duration.js';
 import { sum } from '../../../support/numbers.js';
@@ -19,7 +18,7 @@ const DEFAULT_DELAY: DurationDistribution = { constant: 10e6 };
 /** In a system with `movesClients`, gives a workload without a `route` the route `any`, and the network a default delay. */
 export function withMovingClients(scenario: Scenario): Scenario {
   const { workload, definition, network, faults, limits, targets } = scenario;
-  if (!workload || !definition?.movesClients || !revisionOf(scenario).movingCustomers) return scenario;
+  if (!workload || !definition?.movesClients) return scenario;
   const written = Object(scenario.source);
   const isSet = (key: string) => written.workload[key] !== undefined;
   if (isSet('route') || MEASURING_KEYS.some(isSet) || targets !== undefined) return scenario;

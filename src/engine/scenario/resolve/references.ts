@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { USER_ARGUMENT, userOfArguments } from '../../../history/event.js';
 import { listReferences, readReference, sourceOfReference, withReferenceSource } from '../../../history/references.js';
-import { revisionOf } from '../../../history/revisions.js';
 import type { ClientOperation } from '../../../runtime/clients/operation.js';
 import { didYouMean } from '../../../support/did-you-mean.js';
 import type { GivenList, RequestList, SetupRequest } from '../../../systems/api/system.js';
@@ -52,7 +51,6 @@ export interface ReferenceScope {
 /** Returns the references in the arguments of a step. Data such as `{from: ann}` has the same form, and is left alone. */
 export function resolveReferences(scope: ReferenceScope, name: string, args: Fields, path: FieldPath): string[] {
   const { document, operations, earlier, allowUnknownNames } = scope;
-  if (!revisionOf({ workloadRevision: document.value.revision as number | undefined }).references) return [];
   const operation = operations[name];
   if (operation === undefined) return [];
   const sources = [...new Set([...Object.keys(operations), ...earlier])];

@@ -1,7 +1,6 @@
 import { ADMIN_CLIENT, GIVEN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../../history/event.js';
 import { isOperatorKind } from '../../../history/fault-kinds.js';
 import { holdersOf, rolesOf } from '../../../history/groups.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { traitsOf } from '../../../history/traits.js';
 import { accountsByCluster } from '../../../runtime/clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../../runtime/clients/migration.js';
@@ -122,13 +121,9 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const checks = document.isValid(['checks'])
     ? resolveChecks(document, system, isRelevant, checkOptions, current === undefined)
     : [];
-  const workloadRevision =
-    (value.revision as number | undefined) ??
-    (traits.predatesRevisionKey ? guessRevision(document, checks) : undefined);
   const tolerates = value.tolerates as Scenario['tolerates'];
   const mayReorder = tolerates?.reordering ?? system?.spec.tolerates.reordering;
-  const delaysReorder =
-    traits.delaysReorder && (mayReorder === true || !revisionOf({ workloadRevision }).orderedDelays);
+  const delaysReorder = traits.delaysReorder && mayReorder === true;
   const network = document.isValid(['network']) ? resolveNetwork(document, delaysReorder) : undefined;
   const targets = resolveTargets(document, checks);
   const plannedNodes = resolveNodes(document, nodes, system);
@@ -170,7 +165,6 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     limits: document.isValid(['limits'])
       ? resolveLimits(document, system?.limits, config && system?.maxIdleMs?.(config), traits.hasShortTimeout)
       : DEFAULT_LIMITS,
-    ...(workloadRevision !== undefined && { workloadRevision }),
     ...(value.kept !== undefined && { kept: value.kept as Scenario['kept'] }),
     source: withoutMatchingDigest(value.scenario === undefined ? { scenario: name, ...value } : value),
   });
@@ -181,22 +175,6 @@ const DEFAULT_INBOX = 2e6;
 /** The clients of an isolated member must get to send several requests during one partition. */
 const SHORT_TIMEOUT = 2e9;
 const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
-
-/** Scenarios that were shrunk before the key `revision` existed can be recognized only by their title, `CHECKER/RULE from ...`. */
-function guessRevision({ value }: ScenarioDocument, checks: Scenario['checks']): number | undefined {
-  const checker = /^([^/]+)\/\S+ from /.exec(String(value.scenario))?.[1];
-  const namesCheck = checker === 'invariants' || checks.some(({ name }) => name === checker);
-  const isShrunk = value.host === 'sim' && 'steps' in value && namesCheck;
-  return isShrunk || looksGenerated(value) ? 2 : undefined;
-}
-
-/** The generator of that time always wrote a title such as `bank with restarts`, and these keys in this order. */
-function looksGenerated(value: ScenarioDocument['value']): boolean {
-  const keys = Object.keys(value).filter((key) => key !== 'config' && key !== 'faults');
-  const { think, route } = (value.workload ?? {}) as Record<string, unknown>;
-  const hasKeys = keys.join(' ') === 'scenario system seed host nodes workload network limits';
-  return hasKeys && think !== undefined && route !== undefined && /^\S+ with /.test(String(value.scenario));
-}
 
 function resolveConfig(
   document: ScenarioDocument,

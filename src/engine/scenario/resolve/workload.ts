@@ -1,6 +1,5 @@
 import { SESSION_CHECKS } from '../../../history/meaning.js';
 import { hasOverwrites } from '../../../history/overwrites.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { areNodeAccounts, type KeyDistribution } from '../../../runtime/clients/account-sampler.js';
 import { findMigrationOperation } from '../../../runtime/clients/migration.js';
 import { transferShareOf } from '../../../runtime/clients/operation.js';
@@ -147,11 +146,12 @@ function resolveSingleWriterKeys(
       });
     return { singleWriterKeys: resolveShare(document, ['singleWriterKeys'], raw.singleWriterKeys) };
   }
-  const isDefault =
-    revisionOf({ workloadRevision: document.value.revision as number | undefined }).singleWriterKeys &&
-    MEASURING_KEYS.every((key) => raw[key] === undefined) &&
-    system.spec.checks.some((name) => SESSION_CHECKS.includes(name));
-  return isDefault && hasOverwrites(system) ? { singleWriterKeys: SINGLE_WRITER_SHARE } : {};
+  const isDefault = hasSingleWritersByDefault(system) && MEASURING_KEYS.every((key) => raw[key] === undefined);
+  return isDefault ? { singleWriterKeys: SINGLE_WRITER_SHARE } : {};
+}
+
+export function hasSingleWritersByDefault(system: AnySystem): boolean {
+  return system.spec.checks.some((name) => SESSION_CHECKS.includes(name)) && hasOverwrites(system);
 }
 
 function resolvePeriods(document: ScenarioDocument, periods: NonNullable<WorkloadFields['periods']>): WorkloadPeriod[] {

@@ -1,5 +1,5 @@
 import { BANK_LEVEL_NAMES } from '../../../history/bank-consistency.js';
-import { WORKLOAD_REVISION } from '../../../history/revisions.js';
+import { REVISION } from '../../../history/revision.js';
 import { traitsOf } from '../../../history/traits.js';
 import type { CompleteRegistries } from '../registries.js';
 import { SIMULATOR_CHOICES } from '../simulator-choice.js';
@@ -99,10 +99,10 @@ function topLevelSchema(
     },
     revision: {
       description:
-        'The revision of workloads, faults and clocks to run with. A shrunk scenario has it, so that later releases repeat its failure. The default is the latest, except in a file that revision 2 wrote.',
+        'Identifies the release that wrote the file. With an older number, keys whose default has changed keep their former one, and a generated or kept failure gets at least 20 nearby schedules.',
       type: 'integer',
       minimum: 1,
-      maximum: WORKLOAD_REVISION,
+      maximum: REVISION,
     },
     generated: {
       description:

@@ -6,6 +6,7 @@ import { createAjv, isCertainlyValid } from '../../../support/schema-fast-path.j
 import { validateGroups } from '../../groups.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../../header.js';
 import { sliceText } from '../../json/field-scanner.js';
+import { migrateHeader } from '../../revision.js';
 import { LineError } from '../errors.js';
 import { describeSchemaError } from '../schema-error.js';
 import { validateJsonValue } from './validate-json.js';
@@ -40,7 +41,7 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
   }
   const problem = validateGroups(header);
   if (problem !== undefined) throw new LineError(...problem);
-  return header;
+  return migrateHeader(header);
 }
 
 function notAHistoryError(): LineError {

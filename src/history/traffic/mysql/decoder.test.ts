@@ -4,7 +4,6 @@ import * as fc from 'fast-check';
 import { decodeSegments, summarizeExchange } from '../../../../test/support/decode-segments.js';
 import { expectGolden } from '../../../../test/support/golden.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
-import { revisionOf } from '../../revisions.js';
 import { createConversation } from '../conversation.js';
 import { clipWireText } from '../masking.js';
 import { matchesExchange } from '../protocols.js';
@@ -78,19 +77,15 @@ test('shows sizes after a request for TLS', () => {
   ]);
 });
 
-test.each([
-  [5, false],
-  [6, true],
-])('whether the faults of revision %d see statements is %s', (workloadRevision, isDecoded) => {
+test('faults see the statements', () => {
   const labels: unknown[] = [];
   const conversation = createConversation({
     connection: 1,
     client: 'n1',
     server: 'db1',
     clip: clipWireText,
-    revision: revisionOf({ workloadRevision }),
     onMessage: ({ exchange }) => labels.push(exchange.label),
   });
   for (const segment of PYMYSQL) conversation.send(segment[0] === '>', Buffer.from(segment.slice(1), 'latin1'), 0);
-  expect(labels.includes('COMMIT')).toBe(isDecoded);
+  expect(labels).toContain('COMMIT');
 });

@@ -10,5 +10,4 @@ export const MYSQL_PROTOCOL: WireProtocol = {
   decode: decodeMysql,
   server: 'database',
   matches: (text, exchange) => matchesStatement(text.replaceAll('?', '*'), exchange),
-  legacy: { decodedWith: 'decodedMysql' },
 };

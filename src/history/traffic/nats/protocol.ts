@@ -1,6 +1,5 @@
 import type { RequestFields } from '../decoder.js';
-import type { TrafficExchange } from '../exchange.js';
-import { generalizeOldIds, matchesStart, matchesSubject } from '../message-pattern.js';
+import { matchesStart, matchesSubject } from '../message-pattern.js';
 import type { WireProtocol } from '../protocol.js';
 import { decodeNats } from './decoder.js';
 
@@ -16,15 +15,8 @@ export const NATS_PROTOCOL: WireProtocol = {
     text.includes(' ') ? matchesStart(text, request) : matchesSubject(text, topic),
   // A client subscribes to an inbox for the replies to its own requests.
   subscription: /^(?:SUB (?!_INBOX)|PULL )/i,
-  legacy: { label: formatOldLabel, recoverFields },
+  recoverFields,
 };
-
-function formatOldLabel({ label = '', resources: [resource] = [] }: TrafficExchange): string | undefined {
-  if (resource === undefined) return undefined;
-  const [bucket, ...parts] = resource.split('.');
-  const keys = generalizeOldIds(parts.join('.'));
-  return `KV ${label.split(' ')[1]} ${/\w/.test(keys) ? keys : bucket}`;
-}
 
 const STREAM_POSITION = / \(\S+ #\d+ for [^\s,]+(?:, delivery (\d+))?\)/;
 /** A longer message was cut at different places when it was published and when it was delivered. */

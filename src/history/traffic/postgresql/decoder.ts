@@ -99,14 +99,13 @@ function createFrontendParser(client: ConnectionSide, steps: Step[], clip: TextC
     const { line, full, secrets } = formatSql(portal.statement.sql, portal.parameters, clip);
     executed = Object.assign(call, { portal, secrets });
     addStep(type, portal.statement);
-    const { role, fields, tokens } = portal.statement.sql;
+    const { role, fields } = portal.statement.sql;
     const topic = line !== full && { topic: full };
     finishCall({
       text: line || '(empty query)',
       details: full,
       role,
       fields: { ...fields, ...topic },
-      sql: tokens,
       isPartial: type === 'E',
     });
   }

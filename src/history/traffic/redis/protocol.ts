@@ -1,4 +1,3 @@
-import { generalizeOldIds } from '../message-pattern.js';
 import type { WireProtocol } from '../protocol.js';
 import { decodeRedis, describeRedisCommand, REDIS_ROLES } from './decoder.js';
 
@@ -12,17 +11,10 @@ export const REDIS_PROTOCOL: WireProtocol = {
   server: 'key-value',
   subscription: /^[PS]?SUBSCRIBE /,
   blockingRead: /^(?:B[LRZ]|XREAD)/,
-  legacy: {
-    label({ label = '', resources: [resource] = [] }) {
-      if (resource === undefined) return undefined;
-      const verb = label.split(' ')[0]!;
-      return /^(?:EVAL|FCALL|XREAD)/.test(verb) ? `${verb} ${generalizeOldIds(resource)}` : verb;
-    },
-    recoverFields(request) {
-      const words = request.split(' ');
-      const fields = describeRedisCommand(words[0]!, words);
-      // A value may contain spaces, so only the first key is certain.
-      return { ...fields, ...(fields.resources && { resources: fields.resources.slice(0, 1) }) };
-    },
+  recoverFields(request) {
+    const words = request.split(' ');
+    const fields = describeRedisCommand(words[0]!, words);
+    // A value may contain spaces, so only the first key is certain.
+    return { ...fields, ...(fields.resources && { resources: fields.resources.slice(0, 1) }) };
   },
 };

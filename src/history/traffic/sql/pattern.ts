@@ -9,7 +9,6 @@ export function matchesStatement(text: string, exchange: NamedExchange): boolean
   const query = normalizeSql(topic);
   const statements = query.match(/(?:'[^']*'?|[^;'])+/g) ?? [];
   if ([query, ...statements.slice(1)].some((statement) => matchesStart(pattern, statement))) return true;
-  if (exchange.hasOldNames) return false;
   return pattern === normalizeSql(label ?? '') || listPlainStatements(query).some((one) => matchesStart(pattern, one));
 }
 

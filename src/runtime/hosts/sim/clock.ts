@@ -1,4 +1,3 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { type ClockSkew, skewedTime } from '../../node-api/machine-faults.js';
 import { integerIn } from '../../node-api/random.js';
 import type { EventQueue } from './event-queue.js';
@@ -30,18 +29,15 @@ const MAX_UPTIME_MS = 86_400_000;
 export function createSimulatedClock(
   queue: Pick<EventQueue, 'now'>,
   random: number,
-  revision: RevisionSettings,
   epoch = EPOCH_SECONDS,
 ): SimulatedClock {
   let skew: ClockSkew | undefined;
   let skewedAt = 0;
-  let uptimeWhenSkewed =
-    1e6 * (revision.randomUptime ? integerIn(random, MIN_UPTIME_MS, MAX_UPTIME_MS) : MIN_UPTIME_MS);
-  const earliest = revision.clocksBeforeStart ? -Infinity : 0;
+  let uptimeWhenSkewed = 1e6 * integerIn(random, MIN_UPTIME_MS, MAX_UPTIME_MS);
   const rate = () => 1 + (skew?.drift ?? 0);
   const monotonic = (time = queue.now()) => uptimeWhenSkewed + Math.round((time - skewedAt) * rate());
   return {
-    wall: (time = queue.now()) => (skew === undefined ? time : Math.max(earliest, skewedTime(time, skewedAt, skew))),
+    wall: (time = queue.now()) => (skew === undefined ? time : skewedTime(time, skewedAt, skew)),
     epoch,
     monotonic,
     rate,

@@ -1,10 +1,8 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { DEFAULT_TEAR_PROBABILITY, type DiskFaults } from '../../node-api/machine-faults.js';
 import { integerIn, type KeyedRandom, randomSequence } from '../../node-api/random.js';
 import type { DiskContents } from './disk-contents.js';
 import { keepPrefix, scatterWrites, type WriteLoss } from './disk-tearing.js';
 import type { DiskTree, Inode } from './disk-tree.js';
-import { tearInOrder } from './old-revisions/ordered-tearing.js';
 
 /** Applies the models of DiskLoss to a disk. `crash` keys the random choices. */
 export interface DiskDamage {
@@ -19,7 +17,6 @@ export type FileInode = Inode & { contents: DiskContents };
 interface DamagedDisk {
   tree: DiskTree;
   faults: Readonly<DiskFaults>;
-  revision: RevisionSettings;
   keepsCache: boolean;
   allFiles(): FileInode[];
   randomFor(purpose: string, file?: FileInode): KeyedRandom;
@@ -27,7 +24,7 @@ interface DamagedDisk {
 }
 
 export function createDiskDamage(disk: DamagedDisk): DiskDamage {
-  const { tree, faults, revision, keepsCache, allFiles, randomFor, record } = disk;
+  const { tree, faults, keepsCache, allFiles, randomFor, record } = disk;
 
   function loseDirectoryChanges(crash: number): void {
     const unsynced = tree.countUnsynced();
@@ -41,14 +38,13 @@ export function createDiskDamage(disk: DamagedDisk): DiskDamage {
     const sample = (purpose: string) => randomFor(purpose, file)(crash);
     const tears = unsynced.length > 0 && sample('torn') < (faults.tear ?? DEFAULT_TEAR_PROBABILITY);
     if (!tears) return keepPrefix(unsynced, integerIn(sample('kept'), 0, unsynced.length));
-    if (!revision.scatteredWrites) return tearInOrder(unsynced, sample);
     return scatterWrites(unsynced, length(), randomSequence(randomFor(`pages ${crash}`, file)));
   }
 
   function applyLoss(file: FileInode, { survivors, lost, torn }: WriteLoss): void {
     const strandedBytes = file.contents.rollBack(survivors);
     // A node's history counts these bytes as lost at the failed sync.
-    const bytes = lost.bytes + (keepsCache && revision.diskDamageReports ? strandedBytes : 0);
+    const bytes = lost.bytes + (keepsCache ? strandedBytes : 0);
     if (lost.writes + bytes > 0) record('lost', { ...lost, bytes }, file);
     if (torn !== undefined) record('torn', torn, file);
   }
@@ -75,7 +71,7 @@ export function createDiskDamage(disk: DamagedDisk): DiskDamage {
       tree.markSynced(Number.POSITIVE_INFINITY);
       for (const file of allFiles()) {
         const { unsynced, isEverSynced } = file.contents;
-        applyLoss(file, isEverSynced() && revision.partialPowerLoss ? drawLoss(file, crash) : keepPrefix(unsynced, 0));
+        applyLoss(file, isEverSynced() ? drawLoss(file, crash) : keepPrefix(unsynced, 0));
       }
     },
     flipBits,

@@ -1,7 +1,6 @@
 import { findModelMismatch } from '../../../../test/support/disk/disk-model.js';
 import { findLostSave, type SaveStyle } from '../../../../test/support/disk/save-by-rename.js';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
-import { revisionOf, WORKLOAD_REVISION } from '../../../history/revisions.js';
 import type { DiskLoss, DiskOptions } from './disk.js';
 import type { FileSystem } from './disk-mount.js';
 
@@ -29,22 +28,13 @@ function put(files: FileSystem, path: string, text: string, at = 0): void {
   files.write(1, at, Buffer.from(text));
 }
 
-test.each([3, WORKLOAD_REVISION])(
-  'random calls and crashes agree with a model that keeps every state (revision %i)',
-  (workloadRevision) => {
-    expect(seeds(150).flatMap((seed) => findModelMismatch(seed, revisionOf({ workloadRevision })) ?? [])).toEqual([]);
-  },
-);
+test('random calls and crashes agree with a model that keeps every state', () => {
+  expect(seeds(150).flatMap((seed) => findModelMismatch(seed) ?? [])).toEqual([]);
+});
 
-test('a crash may lose a new file or its data, or leave zeros. Before revision 4, it cut the data anywhere', () => {
+test('a crash may lose a new file or its data, or leave zeros', () => {
   const script: Script = (files) => put(files, 'log', 'ab');
   expect(crashStatesAfter(script)).toEqual(['', 'log=', 'log=\0\0', 'log=ab']);
-  expect(crashStatesAfter(script, { revision: revisionOf({ workloadRevision: 3 }) })).toEqual([
-    '',
-    'log=',
-    'log=a',
-    'log=ab',
-  ]);
 });
 
 test("a member's power loss keeps any subset of the pages of a file that it syncs, and nothing of another", () => {
@@ -54,10 +44,8 @@ test("a member's power loss keeps any subset of the pages of a file that it sync
     for (const page of [0, 1, 2]) put(files, 'a', `${page}`, page * 4096);
     put(files, 'b', 'x');
   };
-  const statesWith = (options: DiskOptions) =>
-    crashStatesAfter(script, options, 'data').map((state) => state.replaceAll('.', ''));
-  expect(statesWith({}).sort()).toEqual(['', '0', '01', '012', '02', '1', '12', '2'].map((pages) => `a=${pages} b=`));
-  expect(statesWith({ revision: revisionOf({ workloadRevision: 3 }) })).toEqual(['a= b=']);
+  const states = crashStatesAfter(script, {}, 'data').map((state) => state.replaceAll('.', ''));
+  expect(states.sort()).toEqual(['', '0', '01', '012', '02', '1', '12', '2'].map((pages) => `a=${pages} b=`));
 });
 
 test('a sync of the whole disk covers an earlier incarnation, and only syncfs can fail', () => {

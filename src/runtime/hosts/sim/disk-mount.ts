@@ -1,4 +1,3 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import type { DiskCall } from '../../node-api/machine-faults.js';
 import type { FrozenContents } from './disk-contents.js';
 import type { FileInode } from './disk-damage.js';
@@ -35,7 +34,6 @@ export interface FileSystem {
 
 interface MountPorts extends Pick<FileSystem, 'reportNoSpace'> {
   tree: DiskTree;
-  revision: RevisionSettings;
   /** How many syncs of each target have failed. */
   failures: ReadonlyMap<SyncTarget, number>;
   record(kind: string, inode: Inode, fields?: Record<string, unknown>): void;
@@ -51,7 +49,7 @@ const MAX_LENGTH_TIB = 1;
 
 /** Keeps one incarnation's handles, and turns its calls into changes of the disk. See SimulatedDisk.mount. */
 export function mountFileSystem(
-  { tree, revision, failures, record, write, truncate, sync, afterCall, reportNoSpace }: MountPorts,
+  { tree, failures, record, write, truncate, sync, afterCall, reportNoSpace }: MountPorts,
   allowCall: () => boolean,
   runCallback: (action: () => void) => void,
 ): FileSystem {
@@ -70,7 +68,7 @@ export function mountFileSystem(
   };
   /** Returns whether a sync of the file has failed since the last call for this handle. */
   const takeFailure = (handle: number, inode: Inode): boolean => {
-    if (!revision.sharedSyncErrors || handles.get(handle) !== inode) return false;
+    if (handles.get(handle) !== inode) return false;
     const known = knownFailures.get(handle) ?? 0;
     const count = failures.get(inode) ?? 0;
     knownFailures.set(handle, count);

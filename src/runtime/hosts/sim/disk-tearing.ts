@@ -13,7 +13,7 @@ import { DISK_PAGE_BYTES } from './disk-image.js';
 /** Chooses what a power loss leaves of one file's unsynced writes. disk.ts states the model. */
 
 /** A disk writes a sector of this many bytes atomically. */
-export const SECTOR_SIZE = 512;
+const SECTOR_SIZE = 512;
 
 export interface WriteLoss {
   survivors: UnsyncedWrite[];
@@ -26,14 +26,10 @@ export interface WriteLoss {
   torn?: { at: number; bytes: number; zeros?: number };
 }
 
-/** Keeps the first `whole` writes, and `part` bytes of the next. */
-export function keepPrefix(writes: readonly UnsyncedWrite[], whole: number, part = 0): WriteLoss {
-  const survivors = writes.slice(0, whole);
-  const rest = writes.slice(whole);
-  const lost = { writes: countWriteCalls(rest), bytes: countWrittenBytes(rest) - part };
-  const [next] = rest;
-  if (part === 0 || next?.kind !== 'write') return { survivors, lost };
-  return { survivors: [...survivors, cutWrite(next, next.at + part)], lost, torn: { at: next.at, bytes: part } };
+/** Keeps the first `count` writes. */
+export function keepPrefix(writes: readonly UnsyncedWrite[], count: number): WriteLoss {
+  const rest = writes.slice(count);
+  return { survivors: writes.slice(0, count), lost: { writes: countWriteCalls(rest), bytes: countWrittenBytes(rest) } };
 }
 
 /** Few writes often survive in order by chance, and some cannot be torn at all. */

@@ -1,5 +1,4 @@
 import type { LazyJson } from '../../../history/json/lazy-json.js';
-import type { RevisionSettings } from '../../../history/revisions.js';
 import type { RecordedStall } from '../../../history/stall-events.js';
 import type { OrderClaims } from '../../network/publication.js';
 import type { StreamNetwork } from '../../network/streams/stream-network.js';
@@ -49,7 +48,6 @@ export interface IncarnationContext {
   disk: SimulatedDisk;
   network: StreamNetwork;
   stalls: LinkStalls;
-  revision: RevisionSettings;
   /** Returns whether the run's faults have ended. */
   isHealed(): boolean;
   /** Reports that a goroutine has begun to stall. */

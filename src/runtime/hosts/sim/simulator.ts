@@ -1,5 +1,4 @@
 import { constants } from 'node:os';
-import { LATEST_SETTINGS, type RevisionSettings } from '../../../history/revisions.js';
 import type { Inspection, InspectionRequest } from '../../members/api/inspection.js';
 import type { NetworkLayout } from '../../network/streams/layout.js';
 import type { UdpGuarantees } from '../../network/streams/routes.js';
@@ -29,7 +28,7 @@ export interface SimulatorOptions {
   layout?: NetworkLayout;
   /** Where goroutines stall. By default they do not. */
   stalls?: LinkStalls;
-  memberMachine?: Pick<NativeServer, 'timerSlack' | 'sharesStartup' | 'snapshots'>;
+  memberMachine?: Pick<NativeServer, 'timerSlack' | 'snapshots'>;
   /** Called whenever a node asks to be woken after `delay` ns. A link reports only the earliest timer of its program. */
   onTimer?: ((delay: number) => void) | undefined;
   /** Called before the simulator waits for a user's program. `isStartup` marks the first step of a native one, which may be long. */
@@ -47,8 +46,6 @@ export interface SimulatorOptions {
    * incarnation may then write to the same pages, so the cache is modelled in whole pages.
    */
   keepsCache?: boolean;
-  /** The default is the latest. */
-  revision?: RevisionSettings | undefined;
   /** See SimulatedClock. */
   epoch?: number | undefined;
 }
@@ -91,7 +88,7 @@ const REBOOT_TIME = 100e6;
  * does not consume a message on delivery: each waits in a FIFO inbox for a random time.
  */
 export function createSimulator(options: SimulatorOptions, listener: HostListener): Simulator {
-  const { seed, revision = LATEST_SETTINGS, stalls = { longest: 0, listed: [] } } = options;
+  const { seed, stalls = { longest: 0, listed: [] } } = options;
   const queue = createEventQueue();
   const running = new Map<string, SimulatedNode>();
   const machines = new Map<string, Machine>();
@@ -110,7 +107,6 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     layout: options.layout ?? { addresses: {} },
     decide: (packet) => (isClosed ? undefined : listener.packetSent?.(packet)),
     hasTotalLoss: (from, to) => !isClosed && listener.hasTotalLoss?.(from, to) === true,
-    revision,
     onTraffic: (routes) => isClosed || listener.traffic?.(routes),
     mayLoseRequests: options.mayLoseRequests,
     onMessage: options.decodesTraffic
@@ -136,9 +132,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
           // The last stores to a memory map arrive after the incarnation's end, too late to trigger a fault.
           if (instance !== undefined) listener.diskCalled?.(node, call, instance.incarnation, instance.code.handling());
         },
-        { keepsCache: options.keepsCache, revision },
+        { keepsCache: options.keepsCache },
       );
-      const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), revision, options.epoch);
+      const clock = createSimulatedClock(queue, keyedRandom(seed, 'uptime', node)(0), options.epoch);
       machine = { disk, clock, bootedAt: 0 };
       machines.set(node, machine);
     }
@@ -166,7 +162,6 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       disk,
       network,
       stalls,
-      revision,
       onStep: options.onStep,
       isHealed: () => isHealed,
       stalled: (stall) => listener.stalled?.(node, incarnation, stall),
@@ -216,9 +211,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   function exit(node: string, instance: SimulatedNode, status: ExitStatus): void {
     if (!remove(node, instance)) return;
     // The cause may be a split that has not been recorded yet.
-    if (revision.splitsNeedFault) network.flushTraffic();
+    network.flushTraffic();
     const machine = machineOf(node);
-    if (!instance.hasDiskError || (isSegmentationFault(status) && revision.unexcusedSegfaults)) {
+    if (!instance.hasDiskError || isSegmentationFault(status)) {
       machine.disk.end('none', 'exit');
       return listener.exited(node, instance.incarnation, status);
     }
@@ -258,7 +253,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       if (how === 'kill') return crash(node, instance);
       if (how === 'kill soon') return instance.scheduler.crashSoon();
       // Its own reply has ended the run, and its exit comes next.
-      if (revision.exitWithLastReply && instance.code.isFailing?.()) return;
+      if (instance.code.isFailing?.()) return;
       remove(node, instance);
       machineOf(node).disk.end('none', 'exit');
       const status = { code: null, signal: 'SIGTERM', planned: true };

@@ -41,7 +41,6 @@ export interface AdapterSettings extends Pick<MembersDefinition, 'adapter' | 're
   replyFields: Record<string, string[]>;
   readOnly: Record<string, boolean>;
   ownCodes: number[];
-  recordsReplyFacts: boolean;
   requestConventions: RequestConventions;
   /** Gets the notices of the processes that are nodes. */
   noticesFile?: string;
@@ -82,7 +81,7 @@ process.on('uncaughtException', (error) => {
 const settings: AdapterSettings = JSON.parse(readFileSync(process.env.TOUCHSTONE_CLUSTER!, 'utf8'));
 const isNode = process.argv[2] !== 'cluster';
 Object.assign(process.env, settings.eventFiles);
-if (settings.recordsReplyFacts) watchFetch();
+watchFetch();
 const portNames = createPortNameWatch();
 // Most adapters need no console, and loading one more module takes time in each simulated run.
 const consoles =

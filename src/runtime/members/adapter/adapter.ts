@@ -147,8 +147,6 @@ export interface RequestHandlerOptions {
   readOnly: Record<string, boolean>;
   /** The error codes to which the system file gives a meaning. */
   ownCodes: readonly number[];
-  /** See reply-facts.ts. */
-  recordsReplyFacts?: boolean;
   notify(notice: AdapterNotice): void;
   /** Gets each error that `invoke` throws, even after its deadline. */
   onError?(error: unknown, client: string): void;
@@ -160,17 +158,7 @@ export interface RequestHandlerOptions {
  */
 export function createRequestHandler(
   adapter: Adapter,
-  {
-    member,
-    cluster,
-    timeoutMs,
-    replyFields,
-    readOnly,
-    ownCodes,
-    recordsReplyFacts,
-    notify,
-    onError,
-  }: RequestHandlerOptions,
+  { member, cluster, timeoutMs, replyFields, readOnly, ownCodes, notify, onError }: RequestHandlerOptions,
 ) {
   let connections = new Map<string, Promise<unknown>>();
   /** The member that each client last said it uses. */
@@ -219,7 +207,7 @@ export function createRequestHandler(
       const connection = await withDeadline(opening, deadline, 'open');
       isSent = true;
       const invoke = () => adapter.invoke(connection, request, cluster, route);
-      const result = attempt(recordsReplyFacts ? () => collectFetches(fetches, invoke) : invoke);
+      const result = attempt(() => collectFetches(fetches, invoke));
       result.catch((error) => onError?.(error, client));
       const reply = toReply(type, await withDeadline(result, deadline, 'invoke'), replyFields, ownCodes);
       const isUnknown = reply.type === 'error' && reply.code === ERROR_CODES.crash.code;
@@ -232,7 +220,7 @@ export function createRequestHandler(
         reply.type === 'error'
           ? { ...(isRead && isUnknown && { [THROWN]: 'error' }), ...listErrorFacts(fetches) }
           : listResultFacts(fetches);
-      return withRoute({ ...reply, ...(recordsReplyFacts && facts) });
+      return withRoute({ ...reply, ...facts });
     } catch (error) {
       close(opening);
       const text = describeAdapterError(error);
@@ -251,7 +239,7 @@ export function createRequestHandler(
           [TIMED_OUT]: true,
           ...(error instanceof ConsoleError && { [UNMATCHED]: true }),
         }),
-        ...(recordsReplyFacts && listErrorFacts(fetches, error ?? text)),
+        ...listErrorFacts(fetches, error ?? text),
       });
     }
   }

@@ -1,5 +1,4 @@
 import { unwrapLargeIntegers } from '../../../history/json/exact-json.js';
-import type { RevisionSettings } from '../../../history/revisions.js';
 
 /** An operation with `http` or `nats`, as the loader hands it to the adapter. Its texts may have placeholders. */
 export interface DeclaredRequest {
@@ -27,11 +26,7 @@ export interface DeclaredRequest {
 }
 
 /** What the declared requests take from the scenario. */
-export interface RequestConventions
-  extends Pick<
-    RevisionSettings,
-    'decodedReplies' | 'defaultCookiePaths' | 'filledKeys' | 'spreadRetries' | 'retriedBodyErrors'
-  > {
+export interface RequestConventions {
   /** The headers that the results of each operation have, spelled as its references do. */
   recordedHeaders: Record<string, string[]>;
   /** The fields of `errorsIn`, by operation. */

@@ -2,7 +2,6 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { UTILITY_TIMEOUT_MS, utilityOptions, watchChild } from '../../../support/child-processes.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { guardGroup, releaseGroup } from '../../../support/process-groups.js';
@@ -14,7 +13,7 @@ export interface LossyDisk {
   wrapper: string[];
   /** Undoes some of those writes. The member must be down. Returns the bytes written since `finishStartup`, synced or not. */
   discardUnsynced(): Promise<number>;
-  finishStartup(revision: RevisionSettings): Promise<void>;
+  finishStartup(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -70,9 +69,7 @@ export async function mountLossyDisk(buildFolder: string, dir: string, prefix: r
   return {
     wrapper: [join(buildFolder, 'forward-syncs'), dir],
     discardUnsynced: () => send('d'),
-    async finishStartup({ volatileStartup, partialPowerLoss }) {
-      if (!volatileStartup) await send('k');
-      if (!partialPowerLoss) await send('a');
+    async finishStartup() {
       await send('s');
     },
     close,

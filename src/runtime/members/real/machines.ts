@@ -68,7 +68,6 @@ export interface MachineOptions {
   replyFields: Record<string, string[]>;
   readOnly: Record<string, boolean>;
   ownCodes: number[];
-  recordsReplyFacts: boolean;
   requestConventions: AdapterSettings['requestConventions'];
   config: Record<string, unknown>;
   /** The run's folder. */
@@ -153,7 +152,6 @@ export async function createMemberMachines(plan: MembersPlan, options: MachineOp
     requestTimeoutMs,
     replyFields,
     readOnly: options.readOnly,
-    recordsReplyFacts: options.recordsReplyFacts,
     requestConventions: options.requestConventions,
     ownCodes: options.ownCodes,
     callsFile: join(folder, 'state-calls'),

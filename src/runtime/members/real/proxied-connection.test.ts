@@ -1,4 +1,3 @@
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import type { MessageOutcome } from '../../network/message-outcome.js';
 import type { WireListener } from '../../network/streams/live-decoding.js';
 import type { ReplyRule } from '../../network/streams/reply-loss.js';
@@ -25,7 +24,7 @@ function connect(onSend: (text: string, release: () => void) => Partial<MessageO
       reset: () => passed.push('reset'),
       onClosed() {},
     },
-    { now: () => 0, schedule: () => ({ cancel() {} }), revision: LATEST_SETTINGS, tap() {}, onMessage },
+    { now: () => 0, schedule: () => ({ cancel() {} }), tap() {}, onMessage },
   );
   const send = (isClient: boolean, text: string) =>
     filter.onData(

@@ -1,4 +1,3 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import type { WireMessage } from '../../../history/traffic/conversation.js';
 import type { Host } from '../../hosts/host.js';
 import {
@@ -29,7 +28,6 @@ export interface ProxiedMachine extends ReplyingMachine {
 
 /** Who sees the proxied traffic of a run. */
 export interface WireObserver extends Pick<Host, 'now' | 'schedule'>, Pick<PartialRequestPorts, 'mayLoseRequests'> {
-  revision: RevisionSettings;
   tap: NetworkTap;
   onMessage: WireListener;
 }

@@ -228,9 +228,9 @@ export function createRunningMembers(plan: MembersPlan, options: RunningMembersO
       changeMachine: ({ node, kind, phase, options }) => isMessageLoss(kind) && replyLosses?.[phase](node, options),
       cut: (channels) =>
         change([NETWORK], () => machines.network.cut(channels.map(([from, to]) => [hostOf(from), hostOf(to)]))),
-      finishStartup: (revision) =>
+      finishStartup: () =>
         changeAll(async () => {
-          for (const disk of disks.values()) await disk.finishStartup(revision);
+          for (const disk of disks.values()) await disk.finishStartup();
           await Promise.all(machines.servers.map(({ name }) => noteExecutables(name)));
           await connections?.sample();
           await machines.storeGuard.reviewAssumed();

@@ -46,8 +46,6 @@ export interface PlaceholderScope {
   cookies: readonly SessionCookie[];
   /** The results of the requests of `given`, by operation. */
   results: ReadonlyMap<string, unknown>;
-  /** Whether placeholders in the keys of a body are filled in too. */
-  filledKeys: boolean;
 }
 
 const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'DELETE', 'OPTIONS'];
@@ -87,10 +85,10 @@ export function buildDeclaredRequest(
       .map(([name, template]) => [name, encodeUnprintable(fillRequestText(template, lookUp))]),
   );
   const { body: template = {}, keyPlaceholders = [] } = declared;
-  const consumed = [...declared.consumed, ...(scope.filledKeys ? keyPlaceholders : [])];
+  const consumed = [...declared.consumed, ...keyPlaceholders];
   const remainingArgs = Object.fromEntries(Object.entries(args).filter(([name]) => !consumed.includes(name)));
   const lookUpInKey = (name: string) => (keyPlaceholders.includes(name) ? lookUp(name) : `{${name}}`);
-  const fillKey = (key: string) => (scope.filledKeys ? fillRequestText(key, lookUpInKey) : key);
+  const fillKey = (key: string) => fillRequestText(key, lookUpInKey);
   const filled = fillRequestBody(template, lookUp, fillKey);
   const body = template?.constructor === Object ? { ...remainingArgs, ...(filled as Fields) } : filled;
   const build = declared.method === undefined ? buildNats : buildHttp;

@@ -1,15 +1,16 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type OutgoingHttpHeaders } from 'node:http';
+import { syncBuiltinESMExports } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
+import timers from 'node:timers/promises';
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { findErrorRow } from '../../../history/error-table.js';
 import { HTTP_STATUS, THROWN, WHOLE_RESULT } from '../../../history/event.js';
 import type { SystemSpec } from '../../../history/header.js';
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import { type AdapterMember, createRequestHandler } from '../adapter/adapter.js';
 import type { AdapterNotice } from '../api/adapter-protocol.js';
 import type { DeclaredRequest, RequestConventions } from '../api/requests.js';
@@ -30,7 +31,6 @@ describe('a request', () => {
     client: 'c1',
     config: {},
     cookies: [],
-    filledKeys: true,
     results: new Map([['login', { body: { jwt: 1 } }]]),
   };
   const build = (fields: Partial<DeclaredRequest>, args = {}) =>
@@ -104,7 +104,7 @@ test('a user has only the own cookies, at every client, and falls back to the re
   sessions.record({ operation: 'shop', result: { id: 7 } });
   sessions.record({ operation: 'login', user: 'ann', result: { token: 'of-ann' } });
   function build(user: string, fields: Partial<DeclaredRequest>) {
-    const scope = { client: 'c1', config: {}, cookies: [], filledKeys: true, listUsers: sessions.listUsers };
+    const scope = { client: 'c1', config: {}, cookies: [], listUsers: sessions.listUsers };
     const request = { type: 'op', $user: user };
     return buildDeclaredRequest(declare(fields), request, { ...scope, user, results: sessions.givenResults(user) });
   }
@@ -148,6 +148,14 @@ describe('over HTTP', () => {
   const folder = mkdtempSync(join(tmpdir(), 'sessions-'));
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
   afterAll(() => once(server.close(), 'close'));
+  // Retries are spread over the timeout, which is long so that no attempt misses it.
+  const { setTimeout: sleep } = timers;
+  function replaceSleep(replacement: typeof sleep): void {
+    timers.setTimeout = replacement;
+    syncBuiltinESMExports();
+  }
+  beforeAll(() => replaceSleep((_delay, value) => sleep(1, value)));
+  afterAll(() => replaceSleep(sleep));
   afterAll(() => rmSync(folder, { recursive: true }));
 
   function open(fields: Partial<DeclaredRequest>, journal?: string, changes?: Partial<RequestConventions>) {
@@ -157,13 +165,13 @@ describe('over HTTP', () => {
       requests: { op: declare(fields) },
       sessions: createRequestSessions(journal),
       timeoutMs: 60_000,
-      conventions: { ...LATEST_SETTINGS, spreadRetries: false, recordedHeaders: { op: [] }, ...changes },
+      conventions: { recordedHeaders: { op: [] }, ...changes },
       notify: (notice: AdapterNotice) => void (notice.adapter === 'served' || notices.push(notice)),
     };
     const own = { open: () => 'own', invoke: (token: unknown) => ({ token }) };
     const handle = createRequestHandler(createDeclaredAdapter(options, own), {
       ...options,
-      ...{ replyFields: {}, readOnly: {}, ownCodes: [], recordsReplyFacts: true },
+      ...{ replyFields: {}, readOnly: {}, ownCodes: [] },
       member,
       cluster: { members: [member], groups: {}, config: {}, password: '' },
     });
@@ -195,14 +203,13 @@ describe('over HTTP', () => {
   test.each(['{"errors":[{"message":"already booked"}]}', '{"error":{"code":-32000}}', '{"ok":false}'])(
     'a retry that gets %s under the status 200 leaves the outcome unknown',
     async (body) => {
-      const send = (scripted: typeof replies, conventions?: Partial<RequestConventions>) => {
+      const send = (scripted: typeof replies) => {
         replies = scripted;
-        return open({ retries: 1 }, undefined, conventions)();
+        return open({ retries: 1 })();
       };
       const answer = { status: 200, body: JSON.parse(body) };
       expect(await send([[500], [200, {}, body]])).toMatchObject({ code: 13, [HTTP_STATUS]: 500 });
       expect(await send([[200, {}, body]])).toMatchObject(answer);
-      expect(await send([[500], [200, {}, body]], { retriedBodyErrors: false })).toMatchObject(answer);
     },
   );
 
@@ -272,18 +279,13 @@ describe('over HTTP', () => {
   });
 
   test('a cookie without a path stays in its folder, and a denial says so', async () => {
-    async function sendAfterLogin(defaultCookiePaths: boolean) {
-      const journal = join(folder, `paths-${defaultCookiePaths}`);
-      const send = (target: string) => open({ target }, journal, { defaultCookiePaths })();
-      replies = [[200, { 'set-cookie': 'id=1' }]];
-      await send('/auth/login?next=/a/b');
-      const cookies = [await send('/auth/me'), await send('/authors')].map((reply) => Object(reply!.body).cookie);
-      replies = [[401]];
-      await send('/orders');
-      return cookies;
-    }
-    expect([await sendAfterLogin(false), notices]).toEqual([['id=1', 'id=1'], []]);
-    expect(await sendAfterLogin(true)).toEqual(['id=1', undefined]);
+    const send = (target: string) => open({ target }, join(folder, 'paths'))();
+    replies = [[200, { 'set-cookie': 'id=1' }]];
+    await send('/auth/login?next=/a/b');
+    const cookies = [await send('/auth/me'), await send('/authors')].map((reply) => Object(reply!.body).cookie);
+    expect(cookies).toEqual(['id=1', undefined]);
+    replies = [[401]];
+    await send('/orders');
     expect(notices).toEqual([{ adapter: 'note', text: expect.stringMatching(/only to \/auth .*"id=\{cookie.id\}"/) }]);
   });
 

@@ -65,7 +65,6 @@ export function createDeclaredAdapter(
     const port = declared.port ? server.ports[declared.port] : 0;
     const user = userOfArguments(request);
     const listCookies = () => sessions.cookiesOf(client, user);
-    const { filledKeys, spreadRetries, recordedHeaders } = conventions;
     const scope = {
       client,
       user,
@@ -73,7 +72,6 @@ export function createDeclaredAdapter(
       config: cluster.config,
       cookies: listCookies(),
       results: sessions.givenResults(user),
-      filledKeys,
     };
     const built = buildDeclaredRequest(declared, request, scope);
     connection.isDiverted = server !== connection.member;
@@ -94,7 +92,7 @@ export function createDeclaredAdapter(
     async function sendOnHttp(signal: AbortSignal) {
       const reply = await sendHttpRequest({
         ...built,
-        ...{ method: method!, host, port, signal, conventions, listCookies, isGiven: client === GIVEN_CLIENT },
+        ...{ method: method!, host, port, signal, listCookies, isGiven: client === GIVEN_CLIENT },
         onCookie: (cookie) => client && sessions.record({ client, user, cookie }),
       });
       const { status, headers, body } = reply;
@@ -105,12 +103,12 @@ export function createDeclaredAdapter(
         if (advice)
           notify({ adapter: 'note', text: `"${request.type}" was denied with the status ${status}. ${advice}` });
       }
-      const recorded = pickReplyHeaders(reply, recordedHeaders[request.type]);
+      const recorded = pickReplyHeaders(reply, conventions.recordedHeaders[request.type]);
       return { ...toStatusResult(status, body), ...(recorded && { headers: recorded }) };
     }
 
     // A probe is repeated anyway, and long pauses would delay the start.
-    const spread = spreadRetries && client !== undefined;
+    const spread = client !== undefined;
     const settings = { totalMs: timeoutMs, spread, isRefusal: createRefusalTest(request.type, conventions) };
     return sendWithRetries(declared, settings, method === undefined ? sendOnNats : sendOnHttp);
   }
@@ -153,10 +151,10 @@ export function createDeclaredAdapter(
 }
 
 /** An error in the body of a reply, as in GraphQL, is no success either. */
-function createRefusalTest(operation: string, { retriedBodyErrors, errorFields }: RequestConventions) {
+function createRefusalTest(operation: string, { errorFields }: RequestConventions) {
   return (result: Record<string, unknown>) =>
     isRefusedResult(result) ||
-    (retriedBodyErrors && findReportedError(result) !== undefined) ||
+    findReportedError(result) !== undefined ||
     listErrorsIn(result, errorFields?.[operation] ?? []).length > 0;
 }
 

@@ -8,7 +8,6 @@
  */
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { UnsentRequestError } from '../adapter/adapter.js';
-import type { RequestConventions } from '../api/requests.js';
 import { ANY_ORIGIN, type BuiltRequest } from './build-request.js';
 import { listCookiePairs, parseSetCookie, type SessionCookie } from './cookies.js';
 import { createBodyLimitError, decodeHttpBody, MAX_HTTP_BODY_BYTES } from './http-body.js';
@@ -21,7 +20,6 @@ export interface HttpCall extends BuiltRequest {
   /** Whether the request is part of `given`, which prepares the state. */
   isGiven: boolean;
   signal: AbortSignal;
-  conventions: RequestConventions;
   listCookies(): SessionCookie[];
   onCookie(cookie: SessionCookie): void;
 }
@@ -44,8 +42,7 @@ export async function sendHttpRequest(call: HttpCall, redirects = 0): Promise<Ht
   const reply = await fetchReply({ ...call, headers: { ...call.headers, host, ...(cookie && { cookie }) } });
   const { status } = reply;
   const { location, date = '', 'set-cookie': cookies = [] } = reply.headers;
-  const cookieTarget = call.conventions.defaultCookiePaths ? call.target : '/';
-  for (const header of cookies) call.onCookie(parseSetCookie(header, cookieTarget, Date.parse(date) || Date.now()));
+  for (const header of cookies) call.onCookie(parseSetCookie(header, call.target, Date.parse(date) || Date.now()));
   if (status < 300 || status >= 400 || location === undefined) return reply;
   const base = new URL(`http://${host}${call.target}`);
   const next = URL.canParse(location, base.href) ? new URL(location, base) : undefined;
@@ -106,7 +103,7 @@ export function pickReplyHeaders(
 
 async function fetchReply(call: HttpCall): Promise<HttpReply> {
   const { status, headers, bytes } = await transfer(call);
-  const text = call.conventions.decodedReplies ? decodeHttpBody(bytes, headers) : bytes.toString();
+  const text = decodeHttpBody(bytes, headers);
   const isErrorPage = status >= 400 && /^\s*<(!doctype )?html/i.test(text);
   const body = parseReplyBody(isErrorPage ? readErrorPage(text) : text, headers['content-type']);
   return { target: call.target, status, headers, body };

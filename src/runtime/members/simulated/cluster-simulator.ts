@@ -1,7 +1,6 @@
 import { summarizeExit } from '../../../../checkers/protocol/exit-summary.js';
 import { ADAPTER_NAME } from '../../../history/event.js';
 import type { AdapterSimulator } from '../../../history/header.js';
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import type { HostListener } from '../../hosts/host.js';
 import type { MemberHost, MemberLine, MemberListener } from '../../hosts/member-host.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
@@ -71,7 +70,7 @@ export function createClusterSimulator(
     if (events.push(line) === 1) soon(() => memberListener.wroteEvents?.());
   }
   const terminals = createMemberTerminals(plan, {
-    ...((options.revision ?? LATEST_SETTINGS).wholeTimeouts && { requestTimeoutMs: settings.requestTimeoutMs }),
+    requestTimeoutMs: settings.requestTimeoutMs,
     now: () => simulator.now(),
     schedule,
     onEvent,
@@ -81,13 +80,13 @@ export function createClusterSimulator(
     if (call === undefined) memberListener.adapterWrote(line);
     else terminals.serve(call, (reply) => members.sendToAdapter(JSON.stringify(reply)));
   }
-  const findPrintedErrors = createPrintedErrorSearch(options.revision);
+  const findPrintedErrors = createPrintedErrorSearch();
   const withTerminal = listTerminalMembers(plan);
   const canStall = options.stalls !== undefined && options.stalls.listed?.length !== 0;
   const all = setups.map((setup) =>
     createSimulatedMember(setup, {
       simulator: () => simulator,
-      machine: { ...options.memberMachine, canStall },
+      machine: { ...options.memberMachine, sharesStartup: true, canStall },
       terminals,
       onEvent,
       onLoss: (loss) => memberListener.wentDown(loss),
@@ -149,7 +148,7 @@ export function createClusterSimulator(
   );
   const effectContext = { simulator, members: [...byName.keys()], replyLosses };
 
-  const listDeadEnds = () => (layout.hasNameServer ? explainDeadEnds(simulator.network.listDeadEnds(), setups) : []);
+  const listDeadEnds = () => explainDeadEnds(simulator.network.listDeadEnds(), setups);
 
   const members: MemberHost = {
     open(given) {
@@ -247,7 +246,7 @@ export function createClusterSimulator(
 function placeMembers(
   plan: MembersPlan,
   config: Cluster['config'],
-  { epoch, revision = LATEST_SETTINGS }: SimulatorOptions,
+  { epoch }: SimulatorOptions,
 ): { cluster: Cluster; setups: MemberSetup[]; layout: NetworkLayout } {
   const sharesLocalhost = plan.members.network === 'shared';
   const planned = planMembers(plan);
@@ -279,14 +278,14 @@ function placeMembers(
     plan,
     group,
     scope: { member: members[i]!, cluster, folder: plan.folder, hasHostNames: true },
-    machine: { epoch, revision },
+    epoch,
   }));
-  const aliases = listGroupHosts(cluster, !revision.usualAddresses);
-  const forwards = revision.usualAddresses ? listUsualPorts(setups) : [];
+  const aliases = listGroupHosts(cluster);
+  const forwards = listUsualPorts(setups);
   return {
     cluster,
     setups,
-    layout: { addresses, floating, aliases, forwards, hasNameServer: revision.usualAddresses, sharesLocalhost },
+    layout: { addresses, floating, aliases, forwards, hasNameServer: true, sharesLocalhost },
   };
 }
 

@@ -1,4 +1,3 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import type { SimulatedDisk } from '../../hosts/sim/disk.js';
 import { type FileData, type FrozenContents, freezeContents } from '../../hosts/sim/disk-contents.js';
 import type { FileSystem } from '../../hosts/sim/disk-mount.js';
@@ -38,10 +37,8 @@ export function readDisk(disk: SimulatedDisk): DiskCopy {
 }
 
 /** Any number of disks can share the pages of the result. */
-export function freezeDisk(copy: DiskCopy, { mergedWrites }: RevisionSettings): DiskCopy<FrozenContents> {
-  const entries = copy.entries.map(({ file, ...entry }) =>
-    file ? { ...entry, file: freezeContents(file, mergedWrites) } : entry,
-  );
+export function freezeDisk(copy: DiskCopy): DiskCopy<FrozenContents> {
+  const entries = copy.entries.map(({ file, ...entry }) => (file ? { ...entry, file: freezeContents(file) } : entry));
   return { ...copy, entries };
 }
 

@@ -18,12 +18,10 @@ const ERROR_INTERVAL = 1e9;
 
 interface DiskTracePorts {
   now(): number;
-  /** Whether errors and tears are recorded. */
-  reportsDamage: boolean;
   onError(error: Omit<MemberDiskError, 'member'>): void;
 }
 
-export function createDiskTrace({ now, reportsDamage, onError }: DiskTracePorts): DiskTrace {
+export function createDiskTrace({ now, onError }: DiskTracePorts): DiskTrace {
   const reportedAt = new Map<string, number>();
   const counts = new Map<string, number>();
   const calls: MemberDiskCall[] = [];
@@ -39,7 +37,7 @@ export function createDiskTrace({ now, reportsDamage, onError }: DiskTracePorts)
 
   function addError(error: Omit<MemberDiskError, 'member'>): void {
     const key = `${error.fault} ${Boolean(error.bytes)}`;
-    if (!reportsDamage || now() < (reportedAt.get(key) ?? -Infinity) + ERROR_INTERVAL) return;
+    if (now() < (reportedAt.get(key) ?? -Infinity) + ERROR_INTERVAL) return;
     reportedAt.set(key, now());
     onError(error);
   }
@@ -53,7 +51,7 @@ export function createDiskTrace({ now, reportsDamage, onError }: DiskTracePorts)
       if (kind === 'nospace') addError({ fault: 'disk-full' });
       if (kind === 'append' || kind === 'overwrite') addWrite(file, bytes);
       else if (kind === 'lost') dropped.push({ file, bytes });
-      else if (kind === 'torn' && reportsDamage) Object.assign(dropped.at(-1)!, { kept: bytes, zeros });
+      else if (kind === 'torn') Object.assign(dropped.at(-1)!, { kept: bytes, zeros });
       else if (CALL_KINDS.includes(kind)) calls.push({ call: kind, file, from });
       if (calls.length > MAX_CALLS) calls.shift();
     },

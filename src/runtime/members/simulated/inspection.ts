@@ -1,5 +1,4 @@
 import { ADAPTER_NAME } from '../../../history/event.js';
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import type { ExitStatus } from '../../hosts/host.js';
 import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
 import type { Simulator } from '../../hosts/sim/simulator.js';
@@ -54,7 +53,7 @@ export function inspectCluster(
   if (on !== undefined) {
     const { disk, clock, latestCode } = simulator.machineOf(on);
     latestCode?.flushMappings?.();
-    const copy = freezeDisk(readDisk(disk), LATEST_SETTINGS);
+    const copy = freezeDisk(readDisk(disk));
     fillDisk(simulator.machineOf(MACHINE).disk, copy, clock.epoch + Math.floor(simulator.now() / 1e9));
   }
 

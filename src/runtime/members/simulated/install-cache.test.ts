@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { testUnlessMissing } from '../../../../test/support/external-programs.js';
 import { probeNativeLink } from '../../../../test/support/native-link.js';
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import { whyNativeLinkUnavailable } from '../../hosts/sim/native/build.js';
 import type { FileUse } from '../../hosts/sim/native/program.js';
 import type { MemberGroupSection } from '../api/members.js';
@@ -56,7 +55,6 @@ function installs(
     plan: { folder, nodes: ['db1'], members: group },
     group,
     scope,
-    machine: { revision: LATEST_SETTINGS },
   } as unknown as MemberSetup;
   let hasRun = false;
   const returned = keepResult(

@@ -117,11 +117,14 @@ function locateEntry(describe: () => Recipe | undefined) {
   return { root, folder: locateCacheFolder(root, KIND, key), listHostPaths };
 }
 
-function describeProgram({ group, scope, machine }: MemberSetup, { native, server, environment }: LinkCommand) {
+function describeProgram(
+  { group, scope, epoch = EPOCH_SECONDS }: MemberSetup,
+  { native, server, environment }: LinkCommand,
+) {
   const { name: node, host } = scope.member;
-  const run = { epoch: EPOCH_SECONDS, ...machine, lostFiles: [], pipes: new Map(), addresses: { [node]: host } };
+  const run = { epoch, lostFiles: [], pipes: new Map(), addresses: { [node]: host } };
   return [
-    machine,
+    epoch,
     listMachineSettings({ ...run, node, program: native!.program, server, environment }),
     listInitialFiles(group, scope).map(([path, content]) => [path, hash('sha256', content)]),
   ];

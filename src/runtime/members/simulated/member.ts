@@ -69,14 +69,12 @@ const LIBRARY_PATH = /\.so(\.|$)|\.dll$/;
 export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMemberPorts): SimulatedMember {
   const { simulator } = ports;
   const { name } = setup.scope.member;
-  const { revision } = setup.machine;
   let migrationOutput = '';
   const machine = () => simulator().machineOf(name);
   const listSockets = () => simulator().network.listListeners(name, 'tcp');
   const tail = () => machine().latestCode?.outputTail?.() || quoteSimulatedLogFile(machine().disk);
   const diskTrace = createDiskTrace({
     now: () => simulator().now(),
-    reportsDamage: revision.diskDamageReports,
     onError: (error) => ports.onDiskError({ member: name, ...error }),
   });
   const executables = new Set<string>();
@@ -185,7 +183,6 @@ export function createSimulatedMember(setup: MemberSetup, ports: SimulatedMember
     finishStartup() {
       machine().latestCode?.finishStartup?.();
       machine().latestCode?.flushMappings?.();
-      if (!revision.volatileStartup) machine().disk.writeBack();
       diskTrace.counts.clear();
     },
     hasProcess: () => isRunning,

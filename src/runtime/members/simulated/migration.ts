@@ -40,9 +40,9 @@ export function migrateOnce(
   setups: readonly MemberSetup[],
   layout: NetworkLayout,
 ): MigrationResult<FrozenContents> | string {
-  const { plan, scope, machine } = setups[0]!;
+  const { plan, scope, epoch } = setups[0]!;
   const results = getOrCreate(migrated(), plan.members, () => new Map<string, MigrationResult<FrozenContents>>());
-  const key = JSON.stringify([scope.cluster, machine]);
+  const key = JSON.stringify([scope.cluster, epoch]);
   if (results.has(key)) return results.get(key)!;
   const result = installOnce([plan.folder, plan.members, key], () =>
     keepResult(
@@ -54,10 +54,7 @@ export function migrateOnce(
   if (results.size === MAX_RESULTS) results.delete(results.keys().next().value!);
   results.set(key, {
     ...result,
-    installations: result.installations.map(([name, one]) => [
-      name,
-      { ...one, disk: freezeDisk(one.disk, machine.revision) },
-    ]),
+    installations: result.installations.map(([name, one]) => [name, { ...one, disk: freezeDisk(one.disk) }]),
   });
   return results.get(key)!;
 }
@@ -94,7 +91,7 @@ function simulateMigration(
   observer: LookupObserver,
 ): MigrationResult | string {
   const { jobs, timeout } = migration;
-  const { plan, machine } = setups[0]!;
+  const { plan, epoch } = setups[0]!;
   const servers = migration.servers.flat();
   const setupOf = (member: string) => findSetup(setups, member);
   // A machine runs one program at a time.
@@ -102,7 +99,7 @@ function simulateMigration(
   let problem: string | undefined;
   let finishedJobs = 0;
   const simulator: Simulator = createSimulator(
-    { ...machine, seed: SEED, inbox: 0, programs: {}, layout: { ...layout }, powerLoss: false, keepsCache: true },
+    { epoch, seed: SEED, inbox: 0, programs: {}, layout: { ...layout }, powerLoss: false, keepsCache: true },
     {
       ...createExitListener('', ignore),
       broken: (why) => (problem ??= `during "migrate", ${why}`),

@@ -1,6 +1,5 @@
 import { delimiter, dirname } from 'node:path';
 import type { AdapterSimulator } from '../../../history/header.js';
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { getOrCreate } from '../../../support/collections.js';
 import { locateExecutable } from '../../../support/executable-check.js';
 import { inheritForMember } from '../../../support/inherited-variables.js';
@@ -13,7 +12,6 @@ import {
 } from '../../hosts/sim/lockstep/environment.js';
 import { type NativeServer, resolveShim } from '../../hosts/sim/native/program.js';
 import { NATIVE_DATA_FOLDER } from '../../hosts/sim/native/settings.js';
-import type { SimulatorOptions } from '../../hosts/sim/simulator.js';
 import type { AdapterSettings } from '../adapter/adapter-main.js';
 import { listGroupStates } from '../api/group-state.js';
 import type { TemplateScope } from '../api/member-template.js';
@@ -37,8 +35,8 @@ export interface MemberSetup {
   plan: MembersPlan;
   group: MemberGroupSection;
   scope: TemplateScope;
-  /** What the simulation of `install` shares with the run. */
-  machine: Pick<SimulatorOptions, 'epoch'> & { revision: RevisionSettings };
+  /** The simulation of `install` shares it with the run. See SimulatedClock. */
+  epoch: number | undefined;
 }
 
 const EVENT_FILES = Object.fromEntries(MEMBER_EVENT_VARIABLES.map((name, i) => [name, `/run/events.${i}.jsonl`]));
@@ -62,7 +60,7 @@ const shimTargets = new Map<string, string | undefined>();
 
 export function createMemberProgram(
   template: string,
-  { plan, group, scope, machine }: MemberSetup,
+  { plan, group, scope }: MemberSetup,
   server: NativeServer,
 ): LinkCommand {
   const command = expandMemberCommand(template, scope);
@@ -70,13 +68,8 @@ export function createMemberProgram(
   const found = locateExecutable(firstWordOf(command), { PATH: searchPath });
   const managed = found && getOrCreate(shimTargets, found, () => resolveShim(found));
   const PATH = managed ? `${dirname(managed)}${delimiter}${searchPath}` : searchPath;
-  const script = machine.revision.longStartups ? replaceShellAfterCd(command) : command;
   const program = {
-    argv: [
-      '/bin/sh',
-      '-c',
-      template === group.command && machine.revision.gracefulStops ? awaitProgramOnStop(script) : command,
-    ],
+    argv: ['/bin/sh', '-c', template === group.command ? awaitProgramOnStop(replaceShellAfterCd(command)) : command],
     cwd: NATIVE_DATA_FOLDER,
     variables: { ...NO_PROXY, ...EVENT_FILES, PATH },
   };

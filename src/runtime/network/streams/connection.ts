@@ -16,7 +16,7 @@ import type { NetworkTap, TappedEnd } from './tap.js';
 import { createTcpTimers, FIRST_SYN_DELAY, type TcpTimers } from './tcp-timers.js';
 import type { PortHolder } from './time-wait.js';
 import type { TrafficMeter } from './traffic-meter.js';
-import { createTurnReader, PROTOCOL_BLIND_TURNS, type TurnReader } from './turns.js';
+import { createTurnReader, type TurnReader } from './turns.js';
 
 export interface ConnectionPorts
   extends RetransmissionPorts,
@@ -27,9 +27,6 @@ export interface ConnectionPorts
   onMessage: WireListener | undefined;
   nextConnection(): number;
 }
-
-/** Applies without the setting `splitsNeedFault`. */
-const SPONTANEOUS_SPLIT_PROBABILITY = 1 / 32;
 
 /** A machine learns this many ns later that its reply was lost, so that it can finish the requests that it has received. */
 const LOST_REPLY_RESET_DELAY = 10e6;
@@ -44,7 +41,7 @@ export function createTcpConnection(
   const connection = ports.nextConnection();
   const decoders =
     ports.onMessage && client !== server ? createLiveDecoders(connection, client.name, server.name, ports) : [];
-  const turns = ports.revision.repliesByProtocol ? createTurnReader() : PROTOCOL_BLIND_TURNS;
+  const turns = createTurnReader();
   const near: TcpEnd = createTcpEnd(
     client,
     server,
@@ -82,7 +79,7 @@ function createTcpEnd(
   decoder: LiveDecoder | undefined,
   ports: ConnectionPorts,
 ): TcpEnd {
-  const { now, schedule, meter, revision } = ports;
+  const { now, schedule, meter } = ports;
   const route = ports.routeOf(kernel.name, remote.name);
   const timers = createTcpTimers({ now, schedule, probe, expire });
   const retransmission = createRetransmission(kernel, remote, ports, giveUp);
@@ -108,10 +105,9 @@ function createTcpEnd(
     canArrive: retransmission.canArrive,
     splitProbability() {
       if (kernel === remote) return 0;
-      if (!revision.splitsNeedFault) return SPONTANEOUS_SPLIT_PROBABILITY;
       return Math.max(0, ...kernel.splitProbabilities, ...remote.splitProbabilities);
     },
-    onSplit: (first, bytes) => revision.splitsNeedFault && meter.countSplit(route, first, bytes),
+    onSplit: (first, bytes) => meter.countSplit(route, first, bytes),
     awaitChange(retry) {
       retransmission.onHeld();
       timers.onUnacknowledged();
@@ -207,8 +203,7 @@ function createTcpEnd(
 
   function abandon(): void {
     // Linux resets the connection if input was unread. The network cannot see that, so it chooses where that is likely.
-    const isOrderly =
-      end.isEstablished && ((!mayHaveUnreadInput && revision.resetsNeedUnreadInput) || route.random() < 0.5);
+    const isOrderly = end.isEstablished && (!mayHaveUnreadInput || route.random() < 0.5);
     if (kernel.hasPower && !hasSentFin) send({ kind: isOrderly ? 'fin' : 'reset' });
     close();
   }

@@ -14,7 +14,7 @@ interface DatagramPorts extends ConnectionPorts, Pick<RoutePorts, 'udp'> {
 
 /** Carries UDP between machines, and answers the queries to the name server. */
 export function createDatagramTransport(ports: DatagramPorts) {
-  const { layout, now, schedule, tap, revision, routeOf, findReceiver, meter, deadEnds } = ports;
+  const { layout, now, schedule, tap, routeOf, findReceiver, meter, deadEnds } = ports;
 
   function resolveName(sender: MachineKernel, { from, to, bytes }: UdpDatagram): void {
     const { reply, unknownName } =
@@ -37,8 +37,7 @@ export function createDatagramTransport(ports: DatagramPorts) {
       if (receiver.receive !== undefined) {
         tapDatagram(true);
         receiver.receive(datagram);
-      } else if (receiver.hasPower && revision.closedUdpPorts)
-        sendRefusal(receiver, { kind: 'refused', from: datagram.to, to: datagram.from });
+      } else if (receiver.hasPower) sendRefusal(receiver, { kind: 'refused', from: datagram.to, to: datagram.from });
     };
     for (const due of route.planArrivals(datagram))
       schedule(due, () => {

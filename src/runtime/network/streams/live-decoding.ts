@@ -1,7 +1,5 @@
-import type { RevisionSettings } from '../../../history/revisions.js';
 import { createConversation, type WireMessage } from '../../../history/traffic/conversation.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
-import { restoreOldNames } from '../../../history/traffic/old-names.js';
 import { truncateText } from '../../../support/format-text.js';
 import type { MessageOutcome } from '../message-outcome.js';
 
@@ -36,7 +34,7 @@ export function createLiveDecoders(
   connection: number,
   client: string,
   server: string,
-  { now, revision }: { now(): number; revision: RevisionSettings },
+  { now }: { now(): number },
 ): LiveDecoder[] {
   const decoded: WireMessage[] = [];
   let partial: TrafficExchange | undefined;
@@ -45,9 +43,7 @@ export function createLiveDecoders(
     client,
     server,
     clip: truncateText,
-    revision,
     onExchange(exchange, request) {
-      if (!revision.requestNames) restoreOldNames(exchange, request);
       if (request.isPartial) partial = exchange;
     },
     onMessage(message) {

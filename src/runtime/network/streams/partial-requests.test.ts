@@ -1,7 +1,6 @@
 /** `lose-request` on a simulated connection and through a proxy, which must pass on the same bytes. */
 
 import { setUpConnected } from '../../../../test/support/run/two-machines.js';
-import { LATEST_SETTINGS } from '../../../history/revisions.js';
 import type { TrafficExchange } from '../../../history/traffic/exchange.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
 import { filterProxiedConnection } from '../../members/real/proxied-connection.js';
@@ -52,7 +51,7 @@ function playOnProxy(lines: Line[], rule: ReplyRule, onMessage: WireListener): s
       reset: () => received.push('reset'),
       onClosed() {},
     },
-    { now, schedule, revision: LATEST_SETTINGS, tap() {}, onMessage, mayLoseRequests: true },
+    { now, schedule, tap() {}, onMessage, mayLoseRequests: true },
   );
   for (const line of lines) {
     if (typeof line === 'string')

@@ -128,10 +128,6 @@ export function createReplyWatch(
       const hasContent = turns.write(isOutgoing, bytes);
       if (answered.some((one) => losesDecoded(one))) return true;
       if (request === undefined || !hasContent) return false;
-      if (turns.awaitsTickets?.(request.head)) {
-        request.head = '';
-        return false;
-      }
       const { since, head, verb, rules } = request;
       request = undefined;
       if (turns.isLogin(head) || turns.isLogin(readTurnHead(bytes))) return false;

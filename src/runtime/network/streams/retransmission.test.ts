@@ -1,22 +1,19 @@
 /** The results for partitions are those of Linux 7.3, between two network namespaces that discard each other's frames. */
 
 import { setUp, setUpConnected } from '../../../../test/support/run/two-machines.js';
-import { revisionOf } from '../../../history/revisions.js';
 
 const BOTH_WAYS = [
   ['a', 'b'],
   ['b', 'a'],
 ] as const;
-const inRevision = (workloadRevision: number) => ({ revision: revisionOf({ workloadRevision }) });
 
 test.each([
-  ['crash', 48, 5, ['fin']],
-  ['crash', 58, 5, []],
-  ['close', 58, 5, []],
-  ['shutdown', 58, 5, ['fin']],
-  ['crash', 300, 4, ['fin']],
-])('after a %s and a partition of %i s, the peer in revision %i gets %j', (how, seconds, revision, expected) => {
-  const { network, wait, take } = setUpConnected(inRevision(revision));
+  ['crash', 48, ['fin']],
+  ['crash', 58, []],
+  ['close', 58, []],
+  ['shutdown', 58, ['fin']],
+])('after a %s and a partition of %i s, the peer gets %j', (how, seconds, expected) => {
+  const { network, wait, take } = setUpConnected();
   network.cut(BOTH_WAYS);
   if (how === 'crash') network.detach('b', false);
   else network.send('b', { kind: 'fin', id: 1, ...(how === 'close' && { isClosed: true }) });
@@ -38,20 +35,17 @@ test.each([0, 100, 400])('data that is sent %i s after a lost close reveals it',
 });
 
 // Linux may deliver one more segment before it stalls.
-test.each([
-  [5, 'ab', 'cd'],
-  [4, 'abcd', ''],
-])('without acknowledgements, revision %i delivers %s', (revision, during, after) => {
-  const { network, wait, write, take } = setUpConnected(inRevision(revision));
+test('without acknowledgements, only the first segments arrive', () => {
+  const { network, wait, write, take } = setUpConnected();
   const observe = () => [take('b').join(''), network.countAcknowledgedBytes('a', 2)];
   network.cut([['b', 'a']]);
   for (const text of 'abcd') {
     write(text);
     wait(0.15);
   }
-  expect(observe()).toEqual([during, 0]);
+  expect(observe()).toEqual(['ab', 0]);
   network.cut([]);
-  expect(observe()).toEqual([after, 4]);
+  expect(observe()).toEqual(['cd', 4]);
 });
 
 test('a server that cannot answer sees no connection', () => {
@@ -63,17 +57,14 @@ test('a server that cannot answer sees no connection', () => {
   expect([take('b'), take('a')]).toEqual([['connect'], ['accepted']]);
 });
 
-test.each([
-  [5, [], ['x']],
-  [4, ['x'], []],
-])('under total loss, revision %i delivers %j', (revision, during, after) => {
+test('under total loss, data waits until the loss ends', () => {
   let isLosing = false;
-  const { write, take } = setUpConnected({ ...inRevision(revision), hasTotalLoss: () => isLosing });
+  const { write, take } = setUpConnected({ hasTotalLoss: () => isLosing });
   isLosing = true;
   write('x');
-  expect(take('b', 100)).toEqual(during);
+  expect(take('b', 100)).toEqual([]);
   isLosing = false;
-  expect([take('b'), take('a', 2000)]).toEqual([after, []]);
+  expect([take('b'), take('a', 2000)]).toEqual([['x'], []]);
 });
 
 test('the user timeout fires only if the window stays full', () => {

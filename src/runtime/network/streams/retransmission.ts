@@ -4,7 +4,6 @@
  * repeats its oldest segment, so nothing newer arrives. An orphan, which is an end that no program holds, soon stops that too.
  */
 
-import type { RevisionSettings } from '../../../history/revisions.js';
 import type { Timer } from '../../node-api/program.js';
 import type { MachineKernel } from './kernel.js';
 import type { TcpSegment } from './packets.js';
@@ -22,7 +21,6 @@ export interface Retransmission {
 }
 
 export interface RetransmissionPorts extends Pick<RoutePorts, 'now' | 'schedule'> {
-  revision: RevisionSettings;
   routeOf(from: string, to: string): MachineRoute;
   /** Whether a partition or total loss stops every packet. The network announces the end of that. */
   isBlocked(route: MachineRoute): boolean;
@@ -34,7 +32,7 @@ const ORPHAN_TIMEOUT = RETRANSMISSION_TIME * (2 ** 8 - 1);
 export function createRetransmission(
   kernel: MachineKernel,
   remote: MachineKernel,
-  { now, schedule, revision, routeOf, isBlocked }: RetransmissionPorts,
+  { now, schedule, routeOf, isBlocked }: RetransmissionPorts,
   giveUp: () => void,
 ): Retransmission {
   const route = routeOf(kernel.name, remote.name);
@@ -49,7 +47,7 @@ export function createRetransmission(
   let orphanTimer: Timer | undefined;
 
   function armOrphanTimer(): void {
-    if (!isHeld || !isOrphan || !revision.tcpRetransmission) return;
+    if (!isHeld || !isOrphan) return;
     orphanTimer ??= schedule(now() + ORPHAN_TIMEOUT, () => {
       orphanTimer = undefined;
       if (!isPeerReachable()) giveUp();
@@ -65,7 +63,7 @@ export function createRetransmission(
     isPeerReachable,
     canArrive({ kind }) {
       if (isBlocked(route) || !remote.hasPower) return false;
-      if (!revision.tcpRetransmission || kind === 'reset' || !isBlocked(back)) return true;
+      if (kind === 'reset' || !isBlocked(back)) return true;
       if (back.isCut) back.hits++;
       // A server sees a connection only after the client has answered its SYN-ACK.
       return kind !== 'connect' && now() < unacknowledgedSince + RETRANSMISSION_TIME;

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { addresses, from, setUp, setUpConnected, to } from '../../../../test/support/run/two-machines.js';
-import { revisionOf } from '../../../history/revisions.js';
 import { combineDecisions } from '../message-outcome.js';
 
 const KEEPALIVE = { idle: 10e9, interval: 2e9, count: 3, user: 0 };
@@ -47,12 +46,8 @@ function listArrivals({ write, take }: ReturnType<typeof setUp>): string[] {
   });
 }
 
-test('joins data that is sent together, and in an old run sometimes splits it', () => {
-  const world = setUpConnected({ revision: revisionOf({ workloadRevision: 3 }) });
-  const arrivals = listArrivals(world);
-  expect(arrivals.filter((text) => text === 'abc').length).toBeGreaterThan(270);
-  expect(arrivals).toContain('a|bc');
-  expect(world.traffic.filter(({ splits }) => splits)).toEqual([]);
+test('joins data that is sent together', () => {
+  expect(new Set(listArrivals(setUpConnected()))).toEqual(new Set(['abc']));
 });
 
 test.each(['a', 'b'])('splits data only while a fault of %s is active, and reports it', (machine) => {
@@ -133,10 +128,9 @@ test.each([
   ['is refused', {}, ['refused']],
   ['is lost without power', { losesPower: true }, []],
   ['is lost if the way back is cut', { isCut: true }, []],
-  ['is lost in an old run', { workloadRevision: 4 }, []],
 ])('a datagram to a crashed machine %s', (_, options, expected) => {
-  const given = { losesPower: false, isCut: false, workloadRevision: undefined, ...options };
-  const { network, take } = setUp({ revision: revisionOf(given) });
+  const given = { losesPower: false, isCut: false, ...options };
+  const { network, take } = setUp();
   network.detach('b', given.losesPower);
   network.cut(given.isCut ? [['b', 'a']] : []);
   network.send('a', { kind: 'datagram', from, to, bytes: Buffer.from('x') });

@@ -7,7 +7,6 @@
  * Data that arrives together is joined, and only a fault splits it.
  */
 
-import { LATEST_SETTINGS, type RevisionSettings } from '../../../history/revisions.js';
 import type { RouteTraffic } from '../../../history/traffic-events.js';
 import { addIfAbsent } from '../../../support/collections.js';
 import type { MemberChannel } from '../../members/api/members.js';
@@ -39,8 +38,6 @@ export interface StreamNetworkOptions extends RoutePorts {
   onMessage?: WireListener | undefined;
   /** See partial-requests.ts. */
   mayLoseRequests?: boolean | undefined;
-  /** The default is the latest. */
-  revision?: RevisionSettings | undefined;
 }
 
 export interface StreamNetwork {
@@ -91,7 +88,7 @@ export interface StreamNetwork {
 const UNREACHABLE_DELAY = 1e6;
 
 export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwork {
-  const { layout, now, schedule, tap, revision = LATEST_SETTINGS } = options;
+  const { layout, now, schedule, tap } = options;
   const owners = new Map(Object.entries(layout.addresses).map(([machine, host]) => [host, machine]));
   const floating = new Map(Object.entries(layout.floating ?? {}));
   const dropCounts = new Map<string, number>();
@@ -115,7 +112,6 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
     onMessage: options.onMessage,
     mayLoseRequests: options.mayLoseRequests,
     nextConnection: () => ++connections,
-    revision,
     awaitChange: (retry) => retries.push(retry),
   };
   const udp = createDatagramTransport({ ...options, ...ports, findReceiver, deadEnds });
@@ -133,7 +129,7 @@ export function createStreamNetwork(options: StreamNetworkOptions): StreamNetwor
 
   function isBlocked(route: MachineRoute): boolean {
     if (route.isCut) return true;
-    if (!revision.tcpRetransmission || route.from === route.to) return false;
+    if (route.from === route.to) return false;
     if (!options.hasTotalLoss?.(route.from, route.to)) return false;
     if (addIfAbsent(routesWithTotalLoss, route)) awaitEndOfLoss(route);
     return true;

@@ -13,8 +13,6 @@ export interface TurnReader {
   arrive(isClient: boolean, size: number): boolean;
   /** Whether a request or reply with this head belongs to a login. Losing that would keep the requester from getting any further. */
   isLogin(head: string): boolean;
-  /** Whether the first write after this request is taken for session tickets. */
-  awaitsTickets?(head: string): boolean;
 }
 
 const compileStart = (...patterns: string[]) => new RegExp(`^(${patterns.join('|')})`, 's');
@@ -142,14 +140,3 @@ function createTlsScanners(): FrameScanner[] {
     }),
   );
 }
-
-const ANY_LOGIN = compileStart('\\x16\\x03', ...WIRE_PROTOCOLS.flatMap(({ login }) => login ?? []));
-const ANY_INTERIM = compileStart(INTERIM_RESPONSE.source, '\\0\\0.[\\x04\\x06\\x08][\\0\\x01]\\0\\0');
-
-/** Applies without the setting `repliesByProtocol`. It tries the patterns of all protocols on the start of each write. */
-export const PROTOCOL_BLIND_TURNS: TurnReader = {
-  write: (_, bytes) => !ANY_INTERIM.test(readTurnHead(bytes)),
-  arrive: () => true,
-  isLogin: (head) => ANY_LOGIN.test(head),
-  awaitsTickets: (head) => head.startsWith('\x14\x03'),
-};

@@ -1,4 +1,3 @@
-import { LATEST_SETTINGS } from '../../../../history/revisions.js';
 import type { TrafficExchange } from '../../../../history/traffic/exchange.js';
 import { createLiveDecoders } from '../../../../runtime/network/streams/live-decoding.js';
 import { createSettling } from './settling.js';
@@ -12,7 +11,7 @@ function connect() {
   const after = (delay: number, action: () => void) => void timers.push({ due: time + delay, action });
   const tracker = createWorkTracker(now);
   const settling = createSettling(tracker, { now, after, isRestarting: () => false, quiet: 0.2e9, patience: 20e9 });
-  const [client, server] = createLiveDecoders(1, 'n1', 'server1', { now, revision: LATEST_SETTINGS }).map(
+  const [client, server] = createLiveDecoders(1, 'n1', 'server1', { now }).map(
     (decoder) =>
       (text: string, arrives = true) => {
         for (const { message } of decoder.write(Buffer.from(text))) tracker.observe(message, false);

@@ -1,6 +1,5 @@
 import { classifyReply } from '../../../../../checkers/analysis/classify-reply.js';
 import { unwrapResult } from '../../../../history/references.js';
-import { revisionOf } from '../../../../history/revisions.js';
 import type { TrialRequest } from '../../../../history/trials.js';
 import type { OperationCompletion } from '../../../../runtime/clients/session.js';
 import type { GroupChange, StateCall } from '../../../../runtime/members/api/adapter-protocol.js';
@@ -70,10 +69,10 @@ export function toTrialRequest(
   id: number,
   operation: string,
   { kind, result, reply: lastReply, why = 'no reply', timedOut, invoke, row }: OperationCompletion,
-  { system, scenario }: Pick<RunContext, 'system' | 'scenario'>,
+  { system }: Pick<RunContext, 'system'>,
 ): TrialRequest {
   const fields = { ...lastReply, ...result, type: kind === 'ok' ? undefined : 'error' };
-  const classified = classifyReply(system.spec, operation, fields, revisionOf(scenario));
+  const classified = classifyReply(system.spec, operation, fields);
   const outcomes = {
     acknowledged: 'acknowledged',
     redirected: 'refused',

@@ -26,7 +26,6 @@ export function createAdapterKind(node: LinkedNode, server: NativeServer): LinkK
           program,
           environment: command.environment,
           server,
-          revision: context.revision,
         }),
         ...processVariables('stdio', dataFolder),
       };

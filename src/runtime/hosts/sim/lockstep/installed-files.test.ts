@@ -11,7 +11,7 @@ afterAll(() => removeGuardedFolder(folder));
 
 const FROZEN = ['base/1', 'base/2', 'top'].map((path) => ({
   path,
-  contents: freezeContents({ length: 8192, extents: [{ at: 4096, bytes: Buffer.from(path) }] }, true),
+  contents: freezeContents({ length: 8192, extents: [{ at: 4096, bytes: Buffer.from(path) }] }),
 }));
 
 function install() {

@@ -13,8 +13,7 @@ export function createPortableKind(node: LinkedNode): LinkKind {
     stallsThreads: false,
     boot(seed, stalls, dataFolder) {
       const env = incarnationVariables(command.transport, context.node, dataFolder);
-      const clocks = !context.revision.timedClockReadings && { frozenClocks: true };
-      return Buffer.from(JSON.stringify({ seed, env, stalls, ...clocks }));
+      return Buffer.from(JSON.stringify({ seed, env, stalls }));
     },
     refuse: (frame) => refuseUnsupported(command, output.decode(frame), frame.words.slice(1)),
     refuseUnlinked: (end) => refuseUnlinkedProgram(command, end, output.collectTail()),

@@ -17,8 +17,8 @@ export interface MachineDescription {
 export type MachineFiles = Record<string, readonly string[]>;
 
 export const MEMORY_KIB = 4 * 2 ** 20;
-export const RESIDENT_KIB = 64 * 2 ** 10;
-export const RESIDENT_PAGES = RESIDENT_KIB / 4;
+const RESIDENT_KIB = 64 * 2 ** 10;
+const RESIDENT_PAGES = RESIDENT_KIB / 4;
 const NOBODY = 65534;
 
 /** The device, the folder, the type and the options. */
@@ -58,9 +58,9 @@ const KERNEL_PARAMETERS = {
   'vm/zone_reclaim_mode': 0,
 };
 
-export const formatSizes = (names: string[], kib: number) => names.map((name) => `${name}:\t${kib} kB`);
+const formatSizes = (names: string[], kib: number) => names.map((name) => `${name}:\t${kib} kB`);
 const listCores = (count: number) => Array.from({ length: count }, (_, core) => core);
-export const formatZeros = (count: number) => ' 0'.repeat(count);
+const formatZeros = (count: number) => ' 0'.repeat(count);
 
 /** Returns the files of /proc and /etc. They cost nothing until the program opens one. */
 export function listFixedFiles(machine: MachineDescription, home: string): MachineFiles {
@@ -154,7 +154,7 @@ export function listSysFiles(machine: MachineDescription): MachineFiles {
   };
 }
 
-export function listCoreRanges({ coreCount }: MachineDescription): MachineFiles {
+function listCoreRanges({ coreCount }: MachineDescription): MachineFiles {
   const all = [`0-${coreCount - 1}`];
   return Object.fromEntries(['online', 'possible', 'present'].map((name) => [`/sys/devices/system/cpu/${name}`, all]));
 }
@@ -170,7 +170,7 @@ function listOtherUsers(): string[] {
 }
 
 /** Returns the files from which runtimes size their heaps and pools, and resolve names. */
-export function listBasicFiles({ addresses, coreCount, epoch, nameServer }: MachineDescription): MachineFiles {
+function listBasicFiles({ addresses, coreCount, epoch, nameServer }: MachineDescription): MachineFiles {
   const cores = listCores(coreCount);
   return {
     '/proc/cpuinfo': cores.flatMap((core) => [

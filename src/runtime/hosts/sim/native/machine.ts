@@ -132,7 +132,6 @@ function createMachine(
         lostFiles,
         pipes: leftovers.pipes,
         epoch: context.clock.epoch,
-        revision: context.revision,
         // A machine's own name comes first in /etc/hosts, and wins over an alias.
         addresses: {
           ...context.network.layout.addresses,
@@ -143,7 +142,7 @@ function createMachine(
         natsVariables: sockets.broker?.variables,
       });
       const { sharesStartup, timerSlack = 0 } = command.server ?? {};
-      const inodes = context.revision.lastingInodes ? listInodeRecords(context.disk) : [];
+      const inodes = listInodeRecords(context.disk);
       // A restored program would skip the calls in which it looks for a lost file.
       if (sharesStartup) startup = planStartup(node, settings, inodes, lostFiles.length === 0);
       const realCore = findSharedCore();

@@ -47,10 +47,10 @@ const PASS_BUDGET = { burst: 2000, shortInterval: 1e6, shortFor: 1e9, longInterv
 
 const NEVER_AGAIN = { payload: Buffer.from('-') };
 
-function countAllowedPasses({ listed, hasFlatBudget }: LinkStalls, elapsed: number): number {
+function countAllowedPasses({ listed }: LinkStalls, elapsed: number): number {
   if (listed) return Infinity;
   const { burst, shortInterval, shortFor, longInterval } = PASS_BUDGET;
-  const early = hasFlatBudget ? elapsed : Math.min(elapsed, shortFor);
+  const early = Math.min(elapsed, shortFor);
   return burst + early / shortInterval + (elapsed - early) / longInterval;
 }
 

@@ -1,8 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { RevisionSettings } from '../../../../history/revisions.js';
 import { NAME_SERVER } from '../../../network/streams/name-server.js';
 import { stdioVariables } from '../../stdio/environment.js';
-import { listMinimalFiles } from '../old-revisions/minimal-files.js';
 import { listFixedFiles, listSysFiles, type MachineDescription, type MachineFiles } from './machine-files.js';
 import type { NativeProgram, NativeServer } from './program.js';
 import { normalizeSearchPath } from './search-path.js';
@@ -21,7 +19,6 @@ export interface MachineSettings {
   pipes: ReadonlyMap<string, number>;
   /** See SimulatedClock. */
   epoch: number;
-  revision: RevisionSettings;
   server?: NativeServer | undefined;
   /** See NetworkLayout. */
   addresses: Readonly<Record<string, string>>;
@@ -49,49 +46,21 @@ const UNSTABLE_VARIABLES = [
   /^(CI|NODE|INIT_CWD|NODE_UNIQUE_ID)$|^(npm|NODE_CHANNEL|NODE_TEST|JEST|VITEST|CI|GITHUB|RUNNER|ACTIONS|BUILDKITE|CIRCLE)_/,
 ];
 
-/** The changes that the link implements. It refuses a name that it does not know. */
-const LINK_CHANGES: readonly (keyof RevisionSettings)[] = [
-  'machineFiles',
-  'hiddenFileReports',
-  'slowReadingStreaks',
-  'longStartups',
-  'busyLoopLimit',
-  'emptyReadsPoll',
-  'dozing',
-  'sharedSyncErrors',
-  'wholeDiskSync',
-  'asyncIo',
-  'directIoAlignment',
-  'wholeLines',
-  'ethernet',
-  'timeWait',
-  'listenBacklog',
-  'listenerShutdown',
-  'socketBuffers',
-  'rankedReceivers',
-  'resetPollError',
-  'countedBytecodes',
-  'closedUdpPorts',
-  'tcpSendQueue',
-  'lastingInodes',
-  'cpuLimit',
-];
-
 /** Returns the records in the payload of `start` that describe the machine. */
 export function listMachineSettings(settings: MachineSettings): string[] {
-  const { node, program, server, epoch, revision } = settings;
+  const { node, program, server, epoch } = settings;
   const cores = server && !server.canStall ? CORES.forSpeed : CORES.forRaces;
   const addresses = { [node]: '127.0.0.1', ...settings.addresses };
   const nameServer = server && !settings.hasNameServer ? undefined : NAME_SERVER;
   const machine = { hostname: node, addresses, coreCount: cores, epoch, nameServer };
   const variables: Record<string, string> = {
-    ...(revision.machineFiles && { HOME: SPARE_HOME }),
+    HOME: SPARE_HOME,
     ...listMachineVariables(settings),
   };
   const home = variables.HOME!;
-  const searchPath = revision.neutralUser ? normalizeSearchPath(variables.PATH, program) : undefined;
-  if (searchPath) variables.PATH = searchPath.PATH;
-  if (revision.neutralUser) variables.HOME = server?.variables?.HOME ?? program.variables.HOME ?? SPARE_HOME;
+  const searchPath = normalizeSearchPath(variables.PATH, program);
+  variables.PATH = searchPath.PATH;
+  variables.HOME = server?.variables?.HOME ?? program.variables.HOME ?? SPARE_HOME;
   return [
     `epoch=${epoch}000000000`,
     `cores=${cores}`,
@@ -102,11 +71,8 @@ export function listMachineSettings(settings: MachineSettings): string[] {
     ...Object.entries(variables)
       .map(([name, value]) => `env=${name}=${value}`)
       .sort(),
-    ...(searchPath ? [`bin=${searchPath.forwarders}`] : []),
-    ...LINK_CHANGES.filter((name) => revision[name]).map((name) => `change=${name}`),
-    ...(revision.machineFiles
-      ? listFileRecords(machine, program.cwd, home, variables)
-      : listMinimalRecords(machine, program.cwd)),
+    `bin=${searchPath.forwarders}`,
+    ...listFileRecords(machine, program.cwd, home, variables),
     ...Object.entries(server?.files ?? {}).map(([path, text]) => `file=${path}\n${text}`),
     ...Object.entries(server?.blobs ?? {}).map(
       ([path, bytes]) => `blob=${path}\n${Buffer.from(bytes).toString('hex')}`,
@@ -126,17 +92,13 @@ export function listMachineVariables({
   environment,
   server,
   natsVariables,
-  revision,
-}: Pick<MachineSettings, 'node' | 'program' | 'environment' | 'server' | 'natsVariables' | 'revision'>): Record<
-  string,
-  string
-> {
+}: Pick<MachineSettings, 'node' | 'program' | 'environment' | 'server' | 'natsVariables'>): Record<string, string> {
   const ofTransport = natsVariables
     ? { ...natsVariables, TOUCHSTONE_DATA_DIR: NATIVE_DATA_FOLDER }
     : stdioVariables(NATIVE_DATA_FOLDER);
   return {
     ...Object.fromEntries(listStableVariables(environment)),
-    ...(revision.neutralUser && NEUTRAL_USER),
+    ...NEUTRAL_USER,
     ...program.variables,
     ...(!server && { ...ofTransport, TOUCHSTONE_NODE: node }),
     ...(server?.onTerminalOutput && { TERM: 'dumb' }),
@@ -151,12 +113,8 @@ function listStableVariables(environment: Record<string, string>): [string, stri
 }
 
 /** Returns those of the user's variables that reach a machine as they are. */
-export function selectPassedVariables(
-  environment: Record<string, string>,
-  revision: RevisionSettings,
-): Record<string, string> {
-  const neutral = revision.neutralUser ? ['HOME', 'PATH', ...Object.keys(NEUTRAL_USER)] : [];
-  const replaced = ['PWD', ...Object.keys(FIXED_VARIABLES), ...neutral];
+export function selectPassedVariables(environment: Record<string, string>): Record<string, string> {
+  const replaced = ['PWD', 'HOME', 'PATH', ...Object.keys(FIXED_VARIABLES), ...Object.keys(NEUTRAL_USER)];
   return Object.fromEntries(listStableVariables(environment).filter(([name]) => !replaced.includes(name)));
 }
 
@@ -173,13 +131,6 @@ function isHostFolder(path: string): boolean {
 
 function formatFiles(key: string, files: MachineFiles): string[] {
   return Object.entries(files).map(([path, lines]) => `${key}=${path}\n${lines.join('\n')}\n`);
-}
-
-function listMinimalRecords(machine: MachineDescription, cwd: string): string[] {
-  return [
-    ...listPrivateFolders([...TEMPORARY_FOLDERS, cwd]).map((folder) => `private=${folder}`),
-    ...formatFiles('file', listMinimalFiles(machine)),
-  ];
 }
 
 function listFileRecords(

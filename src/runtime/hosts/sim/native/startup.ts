@@ -40,7 +40,7 @@ export function planStartup(
   inodes: readonly string[],
   allowsSnapshot: boolean,
 ): Startup {
-  const { seed, node, incarnation, clock, disk, revision } = context;
+  const { seed, node, incarnation, clock, disk } = context;
   const { snapshots, programId = '' } = command.server!;
   const block = Math.floor(seed / SEEDS_PER_BLOCK);
   const draw = keyedRandom(block, 'start-up', node);
@@ -48,11 +48,11 @@ export function planStartup(
   const uptime = integerIn(draw(0), UPTIME_MS.min, UPTIME_MS.max) + incarnation * UPTIME_MS.perIncarnation;
   const seeded = [`startup-seed=${integerIn(draw(incarnation), 0, 2 ** 32 - 1)}`, `uptime=${uptime}000000`];
   const outage = context.now() - (leftoversOf(disk).endedAt ?? Infinity);
-  const isAligned = revision.alignedRestarts && outage >= SHORTEST_ALIGNED_OUTAGE;
+  const isAligned = outage >= SHORTEST_ALIGNED_OUTAGE;
   // Members that restart together must not see the same time, from which they may make their IDs.
   const phase = integerIn(keyedRandom(block, 'restart', node)(0), 0, RESTART_INTERVAL - 1);
   const headStart = isAligned ? (((clock.wall() + phase) % RESTART_INTERVAL) + RESTART_INTERVAL) % RESTART_INTERVAL : 0;
-  const isInstalled = revision.longStartups && isAsInstalled(disk);
+  const isInstalled = isAsInstalled(disk);
   const identifyMachine = () => digest([...settings, ...(isInstalled ? [...inodes, ...describeFiles(disk)] : [])]);
   const snapshot =
     snapshots && allowsSnapshot
