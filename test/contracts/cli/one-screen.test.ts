@@ -115,7 +115,7 @@ describe('a burst of messages', () => {
       '--out',
       folder,
     ]);
-    expect(out).toContain('The violation is reproduced');
+    expect(out).toContain('The violation is still there');
   }, 60_000);
 
   test('a misspelled invariant in --rule gets a suggestion', async () => {
