@@ -40,6 +40,8 @@ export interface RecordedRun {
   history: History;
   /** The results of checking it. */
   checks: readonly Verdict[];
+  /** Whether it missed an expectation of its scenario, which no check reports. */
+  hasUnmetExpectation: boolean;
   /** The user's system, from the file named on the command line. */
   system?: System | undefined;
 }
@@ -103,7 +105,7 @@ export async function replayWithPrograms(
   const hasOtherSchedule = !areBothSimulated || (comparesVerdicts && scenario.trials === undefined);
   // With another schedule, or one that the same program has left, a bug that does not show may just have been lucky.
   const mayBeLuck = hasOtherSchedule || ((hasDiverged || comparesVerdicts) && (isSame || withheld.length > 0));
-  const isInconclusive = mayBeLuck && before.length > 0 && !isRecurring;
+  const isInconclusive = mayBeLuck && (before.length > 0 || recorded.hasUnmetExpectation) && !isRecurring;
   // A changed program diverges too, so only another replay shows whether this one is deterministic.
   const divergence =
     hasDiverged && !run.report.isNative && run.report.broken === undefined && !run.interrupted
@@ -115,9 +117,8 @@ export async function replayWithPrograms(
     const report = { ...own, asExpected: false, broken };
     return { report, history, conclusion: formatDivergence(planned.scenario, divergence), code: exitCodeOf(report) };
   }
-  const doubt = VIOLATION_GONE.open(
-    `${before.join(', ')} did not occur, but the schedule differs from the recorded one`,
-  );
+  const absence = before.length > 0 ? `${before.join(', ')} did not occur` : 'the missed expectation was met this time';
+  const doubt = VIOLATION_GONE.open(`${absence}, but the schedule differs from the recorded one`);
   const report = isInconclusive && own.asExpected ? withObligations(own, [doubt, ...own.obligations!]) : own;
   const changes = comparison && history ? describeNativeChanges(recorded.history.header, history.header, isSame) : [];
   const conclusion = comparesVerdicts

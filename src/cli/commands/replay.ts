@@ -124,7 +124,8 @@ async function replayHistory(file: string, options: ReplayFlags, console: CliCon
   const { bytes, history } = openRecordedRun(file, system);
   const selection = { ...runRequirementsOf(request), ...(system && { system }) };
   const checked = buildHistoryReport(history, file, runSelectedChecks(history, selection), selection, console.program);
-  const recorded: RecordedRun = { file, bytes, history, checks: checked.checks, system };
+  const hasUnmetExpectation = checked.unmet.length > 0;
+  const recorded: RecordedRun = { file, bytes, history, checks: checked.checks, hasUnmetExpectation, system };
   const hasPrograms = hasNamedPrograms || runsSystemCommand(recorded);
   const { print, layout } = reports;
   const printSentences = (sentences: readonly string[]): void => {
