@@ -30,9 +30,6 @@ import { pluralize } from '../../support/pluralize.js';
 
 const INTERRUPTED = 'the nearby schedules were interrupted';
 
-const OLD_FILE_REMARK =
-  'an earlier release wrote this file, and its schedule may differ today. If its bug is not fixed, search for it again';
-
 /** Continues the simulated run of a failure that gets nearby schedules. Returns the run to report. */
 export async function runNearbySchedules(
   exact: RunResult,
@@ -41,8 +38,7 @@ export async function runNearbySchedules(
 ): Promise<RunResult> {
   const { expect, isMigrated } = exact.scenario;
   if ('fail' in expect) return isMigrated ? findExpectedViolation(exact, options, jobs) : exact;
-  const result = await findViolation(exact, options, jobs);
-  return isMigrated && result.verdict.verdict !== 'fail' ? withOldFileRemark(result) : result;
+  return findViolation(exact, options, jobs);
 }
 
 /** An old file may expect a violation that its exact schedule no longer shows. Returns the first schedule that does. */
@@ -54,7 +50,7 @@ async function findExpectedViolation(exact: RunResult, options: ScenarioRunOptio
   const schedules = 'problem' in plan ? [] : plan.schedules;
   for await (const { index, asExpected } of tryNearbySchedules(scenario, schedules, { jobs, signal, overrides }))
     if (asExpected) return replaceRun(exact, schedules[index - 1], 'misses its expectation', options);
-  return withOldFileRemark(exact);
+  return exact;
 }
 
 /** `outcome` says how the exact schedule has ended. */
@@ -197,10 +193,6 @@ function needsNearbySchedules({ scenario, log, host, verdict, unmet, broken }: R
 
 function withRemark(result: RunResult, remark: string): RunResult {
   return { ...result, verdict: { ...result.verdict, remarks: [remark, ...result.verdict.remarks] } };
-}
-
-function withOldFileRemark(result: RunResult): RunResult {
-  return { ...result, verdict: { ...result.verdict, remarks: [...result.verdict.remarks, OLD_FILE_REMARK] } };
 }
 
 function leaveOpen(result: RunResult, why: string): RunResult {

@@ -56,6 +56,7 @@ export function buildRunReport(
     remarks: [
       ...(verdict.verdict === 'unknown' && log ? describeRepeatedLine(log, nodeLogsOfRun(result, log)) : []),
       ...addUnmatchedPatterns(verdict.remarks, result),
+      ...listOldFileRemarks(result),
       ...listDateRemarks(result),
       ...listMutantRemarks(result),
     ],
@@ -101,6 +102,14 @@ function listMutantRemarks({ scenario, verdict }: RunResult): string[] {
   return [...mutants].map(
     (name) => `this scenario did not catch the mutant ${name}. "touchstone list mutants ${name}" describes its bug`,
   );
+}
+
+/** Any old file may have relied on its schedule, even one that a user wrote. `replay` has its own note for a history. */
+function listOldFileRemarks({ scenario, verdict }: RunResult): string[] {
+  if (!scenario.isMigrated || scenario.isRecorded || verdict.verdict === 'fail') return [];
+  return [
+    'this file is from an earlier release, and its schedule may differ today. If it showed a bug that is not fixed, search for the bug again',
+  ];
 }
 
 /** If only the progress check failed and a node stopped responding, that node is the likely cause. */

@@ -68,8 +68,39 @@ describe('a failure of revision 8', () => {
     expect(await runEdited('shrunk.yaml', missBug)).toMatch(/^0 .* nearby schedule \d+/);
   });
 
-  test('passes after its fix, and says that an earlier release wrote it', async () => {
+  test('passes after its fix, and says that it is from an earlier release', async () => {
     const fix = (text: string) => expectPass(text).replace(', run: {mutant: reads-not-held}', '');
-    expect(await runEdited('shrunk.yaml', fix)).toMatch(/^0 PASS.* an earlier release wrote this file/);
+    expect(await runEdited('shrunk.yaml', fix)).toMatch(/^0 PASS.* this file is from an earlier release/);
+  });
+});
+
+describe('a scenario that a user wrote', () => {
+  const createScenario = (balance: number) => ({
+    system: 'branch-bank',
+    host: 'sim',
+    steps: [{ client: 'c1', at: 'n1', do: 'query', expect: { balance } }],
+  });
+  const PASSING = createScenario(1000);
+
+  function write(scenario: object): string {
+    const file = join(folder, 'own.yaml');
+    writeFileSync(file, JSON.stringify(scenario));
+    return file;
+  }
+
+  test('passes with a note only if its revision is old', async () => {
+    expect(await touchstone('run', write({ ...PASSING, revision: 8 }))).toMatch(/^0 PASS.* from an earlier release/);
+    expect(await touchstone('run', write(PASSING))).toMatch(/^0 PASS(?!.* earlier release)/);
+  });
+
+  test('is undecided if its old history missed an expectation that the replay meets', async () => {
+    const { out } = await runCli(['run', write(createScenario(1001)), '--out', folder, '--json']);
+    const { history } = JSON.parse(out).runs[0];
+    const { header } = readHistoryFile(history);
+    // A new run of this header starts with the expected balance, as if its schedule had changed the result.
+    const scenario = { ...Object(header.scenario), config: { initialBalance: 1001 } };
+    replaceHistoryHeader(history, { ...header, scenario, workloadRevision: 8 });
+    expect(await touchstone('check', history)).toMatch(/^1 NOT AS EXPECTED/);
+    expect(await touchstone('replay', history)).toMatch(/^3 .* the missed expectation was met this time/);
   });
 });
