@@ -1,4 +1,4 @@
-/** The release a497b90c wrote these histories. They must still pass and replay. Never regenerate or edit them. */
+/** The release a497b90c wrote these histories. They must keep their verdicts, also in a replay. Never regenerate or edit them. */
 
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';

@@ -21,7 +21,7 @@ afterAll(() => {
 const WRITES_FILE = `fs.writeFileSync('note', '')`;
 
 /** The adapter runs `statement` before each request. */
-function writeProject(statement: string, { members = {}, fields = {}, adapter = 'adapter.mjs' } = {}) {
+function writeProject(statement: string, { members = {}, adapter = 'adapter.mjs' } = {}) {
   const folder = mkdtempSync(join(parent, 'project-'));
   const system = join(folder, 'system.yaml');
   const scenario = join(folder, 'scenario.yaml');
@@ -34,7 +34,7 @@ function writeProject(statement: string, { members = {}, fields = {}, adapter = 
   const definition = { name: 'store', extends: 'g-set', adapter, members: { ports: ['client'], command, ...members } };
   writeFileSync(system, JSON.stringify(definition));
   const workload = { clients: 2, think: '30ms', duration: '200ms', calm: 'all' };
-  writeFileSync(scenario, JSON.stringify({ system, workload, ...fields }));
+  writeFileSync(scenario, JSON.stringify({ system, workload }));
   return { system, scenario };
 }
 

@@ -24,7 +24,7 @@ const withHabit = (habit: string) => ({ command: `python3 -S ${TESTDATA}/habits.
 const SERVE = `exec ${withHabit('none').command}`;
 
 /** The member crashes once. */
-function writeProject(members: object, fields: object = {}) {
+function writeProject(members: object) {
   const folder = mkdtempSync(join(parent, 'project-'));
   const system = join(folder, 'system.yaml');
   const scenario = join(folder, 'scenario.yaml');
@@ -32,7 +32,7 @@ function writeProject(members: object, fields: object = {}) {
   writeFileSync(system, JSON.stringify({ ...definition, members: { ports: ['client'], command: SERVE, ...members } }));
   const workload = { clients: 1, think: '50ms', duration: '300ms', calm: 'all' };
   const faults = [{ at: '100ms', for: '50ms', crash: 'n0' }];
-  writeFileSync(scenario, JSON.stringify({ system, workload, faults, limits: { patience: '3s' }, ...fields }));
+  writeFileSync(scenario, JSON.stringify({ system, workload, faults, limits: { patience: '3s' } }));
   return { system, scenario };
 }
 
@@ -41,8 +41,7 @@ async function touchstone(...args: string[]): Promise<string> {
   return (out + err).replace(/\s+/g, ' ');
 }
 
-const simulate = (members: object, fields?: object) =>
-  touchstone('run', writeProject(members, fields).scenario, '--sim');
+const simulate = (members: object) => touchstone('run', writeProject(members).scenario, '--sim');
 
 for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'home', 'held_file'])
   testNatively(`a member passes, and repeats from a snapshot: ${habit}`, async () => {
@@ -55,7 +54,7 @@ for (const habit of ['calibrate', 'busy_wait', 'fifo', 'mounts', 'interface', 'h
     expect(existsSync(join(homedir(), '.habits-test'))).toBe(false);
   });
 
-const CASES: [name: string, members: object, expected: RegExp, scenario?: object][] = [
+const CASES: [name: string, members: object, expected: RegExp][] = [
   [
     'a member that names a hidden file and exits is not blamed',
     { command: 'cat /proc/kallsyms; sleep 0.1; exit 1' },
@@ -109,8 +108,8 @@ const CASES: [name: string, members: object, expected: RegExp, scenario?: object
   ],
 ];
 
-for (const [name, members, expected, fields] of CASES)
-  testNatively(name, async () => expect(await simulate(members, fields)).toMatch(expected));
+for (const [name, members, expected] of CASES)
+  testNatively(name, async () => expect(await simulate(members)).toMatch(expected));
 
 testNatively('members have their variables in the simulator and in real time', async () => {
   const check = 'test "$WHO $COUNT $TZ" = "n0 of $PORT 3 Asia/Tokyo"';

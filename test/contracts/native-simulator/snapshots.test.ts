@@ -75,9 +75,8 @@ for (const [name, members] of Object.entries({
 testNatively('a start-up lasts beyond the probes', async () => {
   // The member reads the time after its probes. Within an undated snapshot, that time is wrong.
   const members = { command: `${PYTHON} probes dated`, install: INSTALL };
-  const seesWrongTime = ([scenario]: Scenario[]) =>
-    digestOf(scenario!, allowSnapshots(scenario!, 'all')) !== digestOf(scenario!);
-  expect(seesWrongTime(openRestarts(members, [1]))).toBe(true);
+  const [scenario] = openRestarts(members, [1]);
+  expect(digestOf(scenario!, allowSnapshots(scenario!, 'all'))).not.toBe(digestOf(scenario!));
 });
 
 testNatively('a restart that may depend on changed data does not use the snapshot of an installed folder', async () => {

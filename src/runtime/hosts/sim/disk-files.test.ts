@@ -1,7 +1,7 @@
 import { findModelMismatch } from '../../../../test/support/disk/disk-model.js';
 import { findLostSave, type SaveStyle } from '../../../../test/support/disk/save-by-rename.js';
 import { createTestDisk } from '../../../../test/support/disk/test-disk.js';
-import type { DiskLoss, DiskOptions } from './disk.js';
+import type { DiskLoss } from './disk.js';
 import type { FileSystem } from './disk-mount.js';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
@@ -9,9 +9,9 @@ const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed
 type Script = (files: FileSystem, sync: (path: string) => void) => void;
 
 /** Returns every state that a crash after the script leaves, as `path=text` for files and `path/` for folders. */
-function crashStatesAfter(script: Script, options: DiskOptions = {}, loss: DiskLoss = 'anything'): string[] {
+function crashStatesAfter(script: Script, loss: DiskLoss = 'anything'): string[] {
   const states = seeds(300).map((seed) => {
-    const { disk, mount, syncNow, read } = createTestDisk(seed, options);
+    const { disk, mount, syncNow, read } = createTestDisk(seed);
     const files = mount();
     script(files, (path) => {
       files.open(9, path);
@@ -44,7 +44,7 @@ test("a member's power loss keeps any subset of the pages of a file that it sync
     for (const page of [0, 1, 2]) put(files, 'a', `${page}`, page * 4096);
     put(files, 'b', 'x');
   };
-  const states = crashStatesAfter(script, {}, 'data').map((state) => state.replaceAll('.', ''));
+  const states = crashStatesAfter(script, 'data').map((state) => state.replaceAll('.', ''));
   expect(states.sort()).toEqual(['', '0', '01', '012', '02', '1', '12', '2'].map((pages) => `a=${pages} b=`));
 });
 

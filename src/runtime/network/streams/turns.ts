@@ -15,7 +15,7 @@ export interface TurnReader {
   isLogin(head: string): boolean;
 }
 
-const compileStart = (...patterns: string[]) => new RegExp(`^(${patterns.join('|')})`, 's');
+const compileStart = (pattern: string) => new RegExp(`^(${pattern})`, 's');
 const LOGINS = new Map(WIRE_PROTOCOLS.flatMap(({ name, login }) => (login ? [[name, compileStart(login)]] : [])));
 const INTERIM_RESPONSE = compileStart('HTTP/1\\.1 10[023]');
 const CLIENT_HELLO = compileStart('\\x16\\x03...\\x01');

@@ -50,12 +50,6 @@ def interface():
     assert "eth0\t00000000" in open("/proc/net/route").read()
 
 
-def alias():
-    """Expects the interfaces of revision 3."""
-    assert "eth0" not in dict(socket.if_nameindex()).values()
-    assert socket.inet_ntoa(fcntl.ioctl(socket.socket(), 0x8915, b"lo:0".ljust(40, b"\0"))[20:24]) == host
-
-
 def home():
     """Makes a folder in $HOME, as gunicorn does, and syncs a cache, as Deno does."""
     os.mkdir(os.path.expanduser("~/.habits-test"))
