@@ -117,9 +117,15 @@ function checkIgnoredRequests(findings: FindingsBuilder): void {
   const { invoke, end } = clientOperationsOf(history);
   const { patience = LONG_SILENCE } = history.header;
   for (const i of listIgnoredByMembers(history)) {
-    const isSilent = operationClassesOf(history)[i].reply?.[UNMATCHED] !== true;
-    const hasWaited = history.time[end[i]] - history.time[invoke[i]] >= patience;
-    if (isSilent && hasWaited && !isExpected(history, i)) reportUnanswered(findings, i);
+    if (history.time[end[i]] - history.time[invoke[i]] < patience || isExpected(history, i)) continue;
+    if (operationClassesOf(history)[i].reply?.[UNMATCHED] !== true) reportUnanswered(findings, i);
+    else
+      findings.unjudged(
+        'unanswered',
+        'ambiguous',
+        `a console printed no matching reply (event ${invoke[i]}). The member hangs, or the pattern is wrong`,
+        'unstated-assumption',
+      );
   }
 }
 
