@@ -8,7 +8,7 @@ permissions:
   contents: read
 jobs:
   readme:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7

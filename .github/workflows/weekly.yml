@@ -8,7 +8,7 @@ permissions:
   contents: read
 jobs:
   list:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     outputs:
       slices: ${{ steps.list.outputs.slices }}
     steps:
@@ -19,7 +19,7 @@ jobs:
           echo "slices=[$slices]" >>"$GITHUB_OUTPUT"
   slice:
     needs: list
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     # .ci/install names Debian's packages, and the tests need namespaces and FUSE.
     container:
       image: node:26-bookworm
@@ -33,18 +33,18 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
         with: {go-version: '1.27', cache: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: '25'}
-      - uses: stCarolas/setup-maven@v5
-        with: {maven-version: 3.10.3}
-      - uses: dtolnay/rust-toolchain@v1
-        with: {toolchain: '1.100'}
       - uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
-      # Debian's Python is too old, and that of actions/setup-python is built for Ubuntu's C library.
+      # Debian's toolchains are too old.
       - run: |
-          micromamba create --yes --quiet --prefix /opt/python --override-channels --channel conda-forge "python=$(cat .python-version)" pip
-          echo /opt/python/bin >>"$GITHUB_PATH"
+          micromamba create --yes --quiet --prefix /opt/toolchains --override-channels --channel conda-forge \
+            "python=$(cat .python-version)" pip gcc=16 gxx=16 openjdk=25 maven=3.10 rust=1.100
+          # The links use Debian's libraries, and not those that come with this compiler.
+          for name in cc gcc g++; do
+            printf '#!/bin/sh\nexec /opt/toolchains/bin/%s --sysroot=/ "$@"\n' "$name" >"/usr/local/bin/$name"
+            chmod +x "/usr/local/bin/$name"
+          done
+          printf '%s\n' /opt/toolchains/bin /usr/local/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory '*'
       - run: .ci/run --slice ${{ matrix.slice }}
         env:

@@ -102,7 +102,7 @@ name: conformance
 on: [push, pull_request]
 jobs:
   conformance:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     steps:
 ${formatted.join('\n')}
 `;
