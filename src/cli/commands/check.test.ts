@@ -319,9 +319,8 @@ describe('list', () => {
     });
   });
 
-  test('accepts "mistakes" as an alias of "mutations"', async () => {
+  test('lists the mutations', async () => {
     expect(await list('mutations')).toContainEqual(expect.stringMatching(/^block-altered /));
-    expect(await list('mistakes')).toEqual(await list('mutations'));
   });
 
   test('filters mutants and scenarios by system', async () => {

@@ -141,7 +141,7 @@ const REPEAT_TOPIC: Topic = {
 function listUnsuitableSettings({ groups, standardMix }: System, { account: accounts }: SampleNames): string[] {
   return [
     ...['nodes.ids', 'config.labels', 'targets.medianStableLatency', 'targets.maxStableLatency'],
-    ...['workload.pace', 'workload.periods', 'workload.reshard'],
+    ...['workload.pace', 'workload.periods', 'workload.reshard', 'workload.singleWriterKeys'],
     ...(groups === undefined ? ['workload.crossShard'] : []),
     ...(standardMix === undefined ? ['workload.reads'] : []),
     ...(accounts.length < 2 ? ['workload.keys'] : []),
