@@ -42,7 +42,7 @@ export function findMovements<Option extends Movement>(
   }
   const pool = createTransferPool(entries, limits.length, ({ task }) => optional[task].price ?? 1);
   const balances = limits.map(({ account }) => balanceOf(account));
-  const numbered = limits.map((limit, account) => ({ ...limit, account }));
+  const numbered = limits.map(({ min, max }, account) => ({ account, min, max }));
   const target = { limits: numbered, invoke: 0 };
   const counter = { steps: optional.length + limits.length, bytes: 0 };
   const sets = enumerateTransferSets(pool, balances, target, [-1, maxPrice], counter);

@@ -26,14 +26,22 @@ export function areAmountsVaried(transfers: readonly TransferEntry[]): boolean {
   return transfers.length >= MIN_VARIED_AMOUNTS && new Set(transfers.map(amountOf)).size >= MIN_VARIED_AMOUNTS;
 }
 
+const byCompletion = (a: TransferEntry, b: TransferEntry) => (a.end === b.end ? b.invoke - a.invoke : a.end - b.end);
+
 export function createTransferPool(
   unsorted: readonly TransferEntry[],
   accounts: number,
   priceOf: (transfer: TransferEntry) => number,
 ): TransferPool {
-  const transfers = unsorted.toSorted((a, b) => (a.end === b.end ? b.invoke - a.invoke : a.end - b.end));
-  const credits = Array.from({ length: accounts }, (): number[] => []);
-  const debits = Array.from({ length: accounts }, (): number[] => []);
+  // A pool is built for every read, and sorting even a sorted list costs as much as most searches.
+  const isSorted = unsorted.every((transfer, index) => index === 0 || byCompletion(unsorted[index - 1], transfer) <= 0);
+  const transfers = isSorted ? unsorted : unsorted.toSorted(byCompletion);
+  const credits: number[][] = [];
+  const debits: number[][] = [];
+  for (let account = 0; account < accounts; account++) {
+    credits.push([]);
+    debits.push([]);
+  }
   let width = 1;
   transfers.forEach(({ legs }, index) => {
     let raised = 0;
