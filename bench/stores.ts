@@ -4,6 +4,7 @@ import type { History } from '../src/history/history.js';
 import { readJepsen } from '../src/history/import/jepsen/read.js';
 import { createLogSource } from '../src/history/import/source.js';
 import { parseHistory } from '../src/history/io/read.js';
+import { sum } from '../src/support/numbers.js';
 import { generateStoreLog, type StoreLoad } from '../test/generators/store-log.js';
 import { CLIENT_GUARANTEES } from '../test/support/checkers/store-histories.js';
 import { measureSeconds } from './parse-lines.js';
@@ -40,10 +41,14 @@ export async function benchStores(only: readonly string[] = []): Promise<void> {
   console.log(`  targets: at most ${MAX_PARSE_RATIO} times parsing, and ${MAX_GROWTH} times 100k`);
 }
 
-/** Returns the best times of several rounds, in seconds. */
+/**
+ * Returns the best times of several rounds, in seconds. A round checks a million operations, so it repeats a smaller log and
+ * takes the mean. A single short check often ends before the garbage collector has done its share.
+ */
 function measure(load: StoreLoad): { parsing: number; checking: number } {
   const bytes = generateStoreLog(load);
   const source = createLogSource(bytes, 'bench');
+  const repeats = LARGE / load.operations;
   let parsing = Infinity;
   let checking = Infinity;
   for (let round = 0; round < ROUNDS; round++) {
@@ -57,8 +62,9 @@ function measure(load: StoreLoad): { parsing: number; checking: number } {
         if (verdict !== 'pass') throw new Error(`${name} returned ${verdict} on a correct log: ${why}`);
       }
     }
-    parsing = Math.min(parsing, measureSeconds(parse));
-    checking = Math.min(checking, measureSeconds(check));
+    const times = Array.from({ length: repeats }, () => [measureSeconds(parse), measureSeconds(check)]);
+    parsing = Math.min(parsing, sum(times.map(([seconds]) => seconds)) / repeats);
+    checking = Math.min(checking, sum(times.map(([, seconds]) => seconds)) / repeats);
   }
   return { parsing, checking };
 }
