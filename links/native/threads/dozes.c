@@ -112,8 +112,7 @@ static void sample_descriptor(const Thread *thread) {
   SCOPED_FD fd = borrow_descriptor(thread, thread->call.args[0]);
   int unread = 0;
   ioctl(fd, FIONREAD, &unread);
-  long facts[] = {thread->call.args[0], unread, lseek(fd, 0, SEEK_CUR)};
-  include_value(hash_bytes(0, facts, sizeof facts));
+  include_descriptor(thread, thread->call.args[0], unread, lseek(fd, 0, SEEK_CUR));
 }
 
 static void note_new_stop(Thread *thread) {

@@ -2,6 +2,7 @@
 //
 // Any count, position or result of work keeps taking values that it has not had before. A loop that only waits has a limited
 // stock of values, although its allocator may move them around. Progress is therefore a changed word with a value that is new.
+// The count of an outer loop only takes values that the inner one has had, so a word that never turns around is progress too.
 // Some words change in any loop, and do not count: readings of the clock, and CPython's garbage and its counts of bytecodes and
 // of changes to dictionaries. Other such words hide a wait, which is then only more costly.
 #include <math.h>
@@ -12,6 +13,9 @@ enum {
   MAX_KNOWN_VALUES = 1 << 14,
   VALUE_SLOTS = 2 * MAX_KNOWN_VALUES,
   MAX_NEW_VALUES = 4096,
+  MAX_TRENDS = 4096,
+  TREND_SLOTS = 2 * MAX_TRENDS,
+  STEPS_OF_COUNT = 2,
   MAX_COPIED_SIZE = 128 << 20,
   RECENT_FLOATS = 16
 };
@@ -36,22 +40,34 @@ typedef struct Sample {
   bool has_run, has_read_clock;  // Since it was taken.
 } Sample;
 
+// How the number in one place has moved. The place is an address in a process, a register or a descriptor.
+typedef struct {
+  uint64_t place, value;
+  long rises, falls;
+} Trend;
+
 static Sample *samples;
 // A hash set, in which 0 is a free slot.
 static uint64_t known_values[VALUE_SLOTS];
 static int known_count;
-static bool has_new_kernel_value;
+// A hash table, in which a free slot has the place 0.
+static Trend trends[TREND_SLOTS];
+static int trend_count;
+// Since the last look.
+static Progress kernel_progress;
 // These describe the comparison that is under way.
 static Sample *compared;
 static struct {
   long address;
   uint64_t value;
+  bool is_counting;
 } new_values[MAX_NEW_VALUES];
 static int new_count;
 
 void forget_values(void) {
   if (known_count > 0) memset(known_values, 0, sizeof known_values);
-  known_count = 0;
+  if (trend_count > 0) memset(trends, 0, sizeof trends);
+  known_count = trend_count = 0;
 }
 
 void forget_samples(void) {
@@ -98,7 +114,41 @@ static bool add_value(uint64_t value) {
   return true;
 }
 
-void include_value(uint64_t value) { has_new_kernel_value |= add_value(value); }
+typedef enum { IN_MEMORY, IN_REGISTER, IN_DESCRIPTOR } PlaceKind;
+
+static uint64_t hash_place(PlaceKind kind, long owner, long index) {
+  long facts[] = {kind, owner, index};
+  return hash_bytes(0, facts, sizeof facts);
+}
+
+// A full table takes no more places, which then seem never to move.
+static Trend follow_trend(uint64_t place, uint64_t value) {
+  uint64_t slot = place % TREND_SLOTS;
+  while (trends[slot].place != 0 && trends[slot].place != place) slot = (slot + 1) % TREND_SLOTS;
+  Trend *trend = &trends[slot];
+  if (trend->place == 0) {
+    if (trend_count == MAX_TRENDS) return (Trend){0};
+    trend_count++;
+    *trend = (Trend){.place = place, .value = value};
+  }
+  trend->rises += value > trend->value;
+  trend->falls += value < trend->value;
+  trend->value = value;
+  return *trend;
+}
+
+static bool has_turned(Trend trend) { return trend.rises > 0 && trend.falls > 0; }
+
+static bool is_steady(Trend trend) { return !has_turned(trend) && trend.rises + trend.falls >= STEPS_OF_COUNT; }
+
+// A buffer of requests or replies fills and drains all the time. It reaches some levels only in rare schedules, so a new level
+// is a count only if the buffer has always filled or always drained.
+void include_descriptor(const Thread *thread, long fd, long unread, long position) {
+  bool is_file = position >= 0;
+  bool is_count = is_file || !has_turned(follow_trend(hash_place(IN_DESCRIPTOR, thread->process->pid, fd), unread));
+  long facts[] = {fd, unread, position};
+  if (add_value(hash_bytes(0, facts, sizeof facts))) kernel_progress = MAX(kernel_progress, is_count ? NEW_COUNT : NEW_VALUE);
+}
 
 static double as_double(uint64_t word) {
   double number;
@@ -172,15 +222,21 @@ static bool follows_garbage(const Thread *thread, long address, uint64_t value) 
   return value <= UINT32_MAX && (address % PAGE_SIZE == 0 || read_type_flags(thread, address) != 0);
 }
 
-static bool note_word(const Thread *thread, long address, uint64_t old, uint64_t value) {
-  if (*find_value_slot(value) == value || follows_clock(old, value)) return true;
+// The address of a register is 0.
+static bool note_value(const Thread *thread, uint64_t place, long address, uint64_t old, uint64_t value) {
+  bool is_counting = value <= UINT32_MAX && is_steady(follow_trend(place, value));
+  if ((*find_value_slot(value) == value && !is_counting) || follows_clock(old, value)) return true;
   if (thread->process->image.counts_bytecodes) {
     if (follows_garbage(thread, address, value) || has_only_inline_counters(thread, address, old ^ value)) return true;
     if (value > compared->dict_version && read_type_flags(thread, address - VERSION_AT) & DICT_SUBCLASS_FLAG)
       compared->dict_version = value;
   }
-  new_values[new_count++] = (typeof(*new_values)){address, value};
+  new_values[new_count++] = (typeof(*new_values)){address, value, is_counting};
   return new_count < MAX_NEW_VALUES;
+}
+
+static bool note_word(const Thread *thread, long address, uint64_t old, uint64_t value) {
+  return note_value(thread, hash_place(IN_MEMORY, thread->process->pid, address), address, old, value);
 }
 
 // A compiled loop may keep its count in a register.
@@ -192,7 +248,8 @@ static bool compare_registers(const Process *process) {
     for (int i = 0; i < GENERAL_REGISTERS; i++) {
       uint64_t old = thread->cycle.registers[i];
       thread->cycle.registers[i] = values[i];
-      if (values[i] != old && i != FLAGS_REGISTER && !note_word(thread, 0, old, values[i])) return false;
+      if (values[i] == old || i == FLAGS_REGISTER) continue;
+      if (!note_value(thread, hash_place(IN_REGISTER, thread->tid, i), 0, old, values[i])) return false;
     }
   }
   return true;
@@ -210,7 +267,8 @@ static Progress compare_sample(Sample *sample, const Thread *thread, bool is_tho
   Progress progress = NO_PROGRESS;
   for (int i = 0; i < new_count; i++) {
     uint64_t value = new_values[i].value;
-    if ((value > old_version && value <= last_version) || !add_value(value)) continue;
+    if (value > old_version && value <= last_version) continue;
+    if (!add_value(value) && !new_values[i].is_counting) continue;
     // A count is small, or else changes in the same place again.
     bool is_count = !add_value(~new_values[i].address) || value <= UINT32_MAX;
     progress = MAX(progress, is_count ? NEW_COUNT : NEW_VALUE);
@@ -230,9 +288,9 @@ static Progress take_sample(Sample *sample, Thread *thread, bool is_thorough) {
 }
 
 Progress look_for_progress(bool is_thorough, bool may_copy) {
-  Progress progress = has_new_kernel_value ? NEW_COUNT : NO_PROGRESS;
-  may_copy &= !has_new_kernel_value;
-  has_new_kernel_value = false;
+  Progress progress = kernel_progress;
+  may_copy &= kernel_progress == NO_PROGRESS;
+  kernel_progress = NO_PROGRESS;
   for (Sample *sample = samples; sample && progress != TOO_MUCH; sample = sample->next) {
     Thread *thread = threads;
     while (thread && thread->process != sample->process) thread = thread->next;

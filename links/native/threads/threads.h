@@ -274,8 +274,8 @@ bool compare_heap(const HeapCopy *copy, const Thread *thread, bool is_thorough, 
 // progress.c
 // Call this at a stop of the thread. The next look then includes its process.
 void include_in_sample(const Thread *thread);
-// Includes a number that the kernel keeps for the program.
-void include_value(uint64_t value);
+// Includes what the kernel keeps for a descriptor. The position is -1 if it has none.
+void include_descriptor(const Thread *thread, long fd, long unread, long position);
 // A later one takes precedence. The last two mean that some memory had no copy, and that looking costs too much.
 typedef enum { NO_PROGRESS, NEW_VALUE, NEW_COUNT, NOT_COMPARED, TOO_MUCH } Progress;
 // Compares the processes that have run with what they were at the last look. See compare_heap.

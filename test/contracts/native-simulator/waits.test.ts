@@ -129,6 +129,8 @@ describe('the cost of a loop', () => {
     ['py', 'work_ping_pong', 1],
     ['py', 'work_after_waits', 0.2],
     ['py', 'work_draining', 0.02],
+    ['py', 'work_draining_slowly', 0.1],
+    ['py', 'work_nested', 0.1],
     ['py', 'work_linked', 0.2],
     ['py', 'keep_heartbeat', 5.1],
     ['cpp', 'work_ping_pong', 1],

@@ -192,6 +192,25 @@ def work_ping_pong():
             near.recv(1)
 
 
+def work_nested():
+    """The outer loop counts only through numbers that an inner one has had."""
+    for _ in range(30):
+        for _ in range(30):
+            for _ in range(10):
+                os.stat("/")
+
+
+def work_draining_slowly():
+    """Only the pipe shows how far the outer loop has come."""
+    near, far = os.pipe()
+    os.write(far, bytes(40))
+    os.close(far)
+    while os.read(near, 1):
+        for _ in range(30):
+            for _ in range(10):
+                os.stat("/")
+
+
 def work_after_waits():
     """Reports only the time of the work, which counts through the same numbers each time."""
     inbox, total = queue.Queue(), 0
