@@ -30,8 +30,10 @@ const undici = perIncarnation((): Untyped => {
 
 const AGENT_OPTIONS = { ...(http.globalAgent as Untyped).options };
 
-export function resetHttpAgent(): void {
+export function resetHttpAgents(): void {
   http.globalAgent = new http.Agent(AGENT_OPTIONS);
+  // Merely listing the global properties loads Node.js's own copy of undici, whose pool every incarnation would adopt.
+  for (const key of SHARED_KEYS) Reflect.set(globalThis, Symbol.for(key), undefined);
 }
 
 export function installHttp(): void {

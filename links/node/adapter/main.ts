@@ -11,7 +11,7 @@ import { realRequire, replaceProperties, type Untyped } from '../real.js';
 import { serveSimulator } from '../serve.js';
 import { memoize } from '../sources.js';
 import { receivePackets } from './connections.js';
-import { installHttp, resetHttpAgent } from './http.js';
+import { installHttp, resetHttpAgents } from './http.js';
 import { restrictAdapter } from './refusals.js';
 import { installSockets } from './sockets.js';
 import { installSubtleCrypto } from './subtle-crypto.js';
@@ -74,7 +74,7 @@ serveSimulator(
     },
     start() {
       incarnation.receivePackets = receivePackets;
-      resetHttpAgent();
+      resetHttpAgents();
     },
   },
 );

@@ -180,6 +180,9 @@ test('a run of HTTP clients does not depend on earlier runs in its process', () 
   expect(simulate(script, HTTP_SERVER, 2).received).not.toEqual(first.received);
   simulate(`fetch('http://server/'); http.get('http://server/'); await sleep(2000); process.exit();`);
   expect(simulate(script, HTTP_SERVER)).toEqual(first);
+  // This leaves an idle connection in the pool of `fetch`.
+  simulate(`await (await fetch('http://server/')).text(); await sleep(10); process.exit();`, HTTP_SERVER);
+  expect(simulate(script, HTTP_SERVER)).toEqual(first);
 });
 
 test('a driver can compute a SCRAM proof', () => {
