@@ -35,7 +35,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const { definitions, meanings } = applyMeanings(source, document, base);
   const hasAccounts = base !== undefined || document.accounts !== undefined;
   const operationNames = Object.keys({ ...base?.operations, ...definitions });
-  const own = compileOperations({ source, hasAccounts, operationNames }, definitions, base?.operations);
+  const own = compileOperations({ source, hasAccounts, operationNames }, definitions, listInherited(document, base));
   const operations = { ...base?.operations, ...own.operations };
   declareUsers(source, document, definitions, operations);
   const spec = compileSpec(source, document, base?.spec, own.messages);
@@ -261,4 +261,16 @@ function compileSpec(
     spec.events[kind] = { says, fields: event?.rename ? {} : fields };
   }
   return spec;
+}
+
+/**
+ * Returns the operations whose keys a definition of the same name keeps. A node may ignore an optional operation, but a final
+ * read must be answered, so the file's definition replaces such an operation.
+ */
+function listInherited({ finalRead }: SystemDocument, base: System | undefined): System['operations'] {
+  const finalReads = [finalRead ?? []].flat();
+  const operations = Object.entries(base?.operations ?? {});
+  return Object.fromEntries(
+    operations.filter(([name, { feature }]) => feature === undefined || !finalReads.includes(name)),
+  );
 }
