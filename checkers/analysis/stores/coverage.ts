@@ -1,7 +1,7 @@
 import type { ClientGuarantee } from './anomalies.js';
 import { sortIntoBuckets } from './columns.js';
 import type { StoreLinks } from './links.js';
-import { ACCESS, FROM_START } from './log.js';
+import { ACCESS, FROM_START, type StoreLog } from './log.js';
 
 /** What a history must contain, or else no store could have violated the guarantee in it. */
 export const STORE_NEEDS: Readonly<Record<ClientGuarantee, string>> = {
@@ -11,6 +11,18 @@ export const STORE_NEEDS: Readonly<Record<ClientGuarantee, string>> = {
   'writes-follow-reads': 'a client that writes after it has read a write',
   'causal-order': 'a read that returns a write, or that follows a write of its client',
 };
+
+const MAX_SLOTS_PER_OPERATION = 4;
+
+/**
+ * Plans a walk that keeps a slot for each session and key. Going through the log once for each session outruns the processor's
+ * cache, so all sessions are walked together if their slots fit. Otherwise they take turns, and reuse the same slots.
+ */
+function planWalk({ count, session, sessions, keys }: StoreLog): { order: Int32Array; slots: number; stride: number } {
+  if (sessions * keys > MAX_SLOTS_PER_OPERATION * count)
+    return { order: sortIntoBuckets(session, sessions).members, slots: keys, stride: 0 };
+  return { order: new Int32Array(count).map((_, operation) => operation), slots: sessions * keys, stride: keys };
+}
 
 /** A read whose value is older in real time than a write that its session knew. */
 export interface OlderRead {
@@ -29,23 +41,25 @@ export function findOlderReads(links: StoreLinks): Partial<Record<'written' | 'r
   const { first, kind, session, invoke, end } = log;
   const found: ReturnType<typeof findOlderReads> = {};
   if (!log.hasRealTime) return found;
-  /** For each key: the newest write that the current session has made, or read. Entries of earlier sessions are ignored. */
-  const [written, seen, seenBy] = [0, 1, 2].map(() => new Int32Array(log.keys).fill(-1));
-  for (const operation of sortIntoBuckets(session, log.sessions).members) {
+  const { order, slots, stride } = planWalk(log);
+  /** For each slot: the newest write that its session has made, or read. Entries of other sessions are ignored. */
+  const [written, seen, seenBy] = [0, 1, 2].map(() => new Int32Array(slots).fill(-1));
+  const isBefore = (older: number, newer: number) => end[older] >= 0 && end[older] < invoke[newer];
+  for (const operation of order) {
     const own = session[operation];
     for (let link = links.first[operation]; link < links.first[operation + 1]; link++) {
       const key = links.cell[link];
       const older = source[link];
       if (older < 0 || key >= log.keys || links.hasElements(key)) continue;
-      const isBefore = (newer: number) => end[older] >= 0 && end[older] < invoke[newer];
-      if (written[key] >= 0 && session[written[key]] === own && isBefore(written[key]))
-        found.written ??= { link, newer: written[key] };
-      if (seenBy[key] === own && isBefore(seen[key])) found.read ??= { link, newer: seen[key] };
-      if (seenBy[key] !== own || invoke[older] > invoke[seen[key]]) seen[key] = older;
-      seenBy[key] = own;
+      const slot = own * stride + key;
+      if (written[slot] >= 0 && session[written[slot]] === own && isBefore(older, written[slot]))
+        found.written ??= { link, newer: written[slot] };
+      if (seenBy[slot] === own && isBefore(older, seen[slot])) found.read ??= { link, newer: seen[slot] };
+      if (seenBy[slot] !== own || invoke[older] > invoke[seen[slot]]) seen[slot] = older;
+      seenBy[slot] = own;
     }
     for (let i = first[operation]; i < first[operation + 1]; i++)
-      if (kind[i] === ACCESS.write) written[cellOf[i]] = operation;
+      if (kind[i] === ACCESS.write && cellOf[i] < log.keys) written[own * stride + cellOf[i]] = operation;
   }
   return found;
 }
@@ -54,32 +68,34 @@ export function findOlderReads(links: StoreLinks): Partial<Record<'written' | 'r
 export function countComparisons(links: StoreLinks): Record<ClientGuarantee, number> {
   const { log, source, access } = links;
   const { first, kind, version, keyOf, session } = log;
-  /** For each key: the latest session that wrote it, and that saw a write of it. */
-  const [writtenBy, seenBy] = [0, 1].map(() => new Int32Array(log.keys).fill(-1));
-  let lastWriter = -1;
-  let lastObserver = -1;
+  const { order, slots, stride } = planWalk(log);
+  /** For each slot: the latest session that wrote its key, and that saw a write of it. */
+  const [writtenBy, seenBy] = [0, 1].map(() => new Int32Array(slots).fill(-1));
+  const [hasWritten, hasObserved] = [0, 1].map(() => new Uint8Array(log.sessions));
   let ownReads = 0;
   let repeatedReads = 0;
   let secondWrites = 0;
   let writesAfterReads = 0;
   let observations = 0;
-  for (const operation of sortIntoBuckets(session, log.sessions).members) {
+  for (const operation of order) {
     const own = session[operation];
     let link = links.first[operation];
     for (let i = first[operation]; i < first[operation + 1]; i++) {
-      const key = keyOf[version[i]];
+      const slot = own * stride + keyOf[version[i]];
       if (kind[i] !== ACCESS.read) {
-        if (lastWriter === own) secondWrites++;
-        if (lastObserver === own) writesAfterReads++;
-        lastWriter = writtenBy[key] = own;
+        secondWrites += hasWritten[own];
+        writesAfterReads += hasObserved[own];
+        hasWritten[own] = 1;
+        writtenBy[slot] = own;
         continue;
       }
       if (log.end[operation] < 0) continue;
-      if (writtenBy[key] === own) ownReads++;
-      if (seenBy[key] === own) repeatedReads++;
+      if (writtenBy[slot] === own) ownReads++;
+      if (seenBy[slot] === own) repeatedReads++;
       for (; link < links.first[operation + 1] && access[link] <= i; link++) {
         if (source[link] === FROM_START) continue;
-        lastObserver = seenBy[key] = own;
+        hasObserved[own] = 1;
+        seenBy[slot] = own;
         observations++;
       }
     }

@@ -173,12 +173,15 @@ function newVersion(versions: VersionTable, key: number, value: ValueToken): num
 }
 
 function rehash(versions: VersionTable): void {
-  const { table: before, keyOf: keys, value: values } = versions;
+  const { table: before, keyOf: keys, value: values, rowLength, count } = versions;
   const mask = before.length * 2 - 1;
   const table = new Int32Array(mask + 1).fill(-1);
-  for (const version of before) {
-    if (version < 0) continue;
-    let slot = hashToken(keys[version]!, values[version]!) & mask;
+  // The order of the old table would be random access to the columns.
+  for (let version = 0; version < count; version++) {
+    const value = values[version]!;
+    const isInRow = value >= 0 && value < rowLength[keys[version]!]! && value === (value | 0);
+    if (isInRow) continue;
+    let slot = hashToken(keys[version]!, value) & mask;
     while (table[slot]! >= 0) slot = (slot + 1) & mask;
     table[slot] = version;
   }
