@@ -13,8 +13,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
   /** Nodes with a reported violation that also makes their balances and totals wrong. Those are not reported again. */
   const suspects = new Set<string>();
   const counts: Record<string, number> = Object.fromEntries(counters.map((counter) => [counter, 0]));
-  return extendFindings(findings, {
-    requests: transferRequestsOf(history),
+  const context = extendFindings(findings, {
     ownership: ownershipTimelineOf(history),
     /** The event at which the system settled, or -1. */
     settledAt: runMilestonesOf(history).settled,
@@ -32,6 +31,13 @@ export function createMoneyContext(history: History, counters: readonly string[]
       findings.lazyViolation(rule, explain);
     },
   });
+  return {
+    ...context,
+    /** Collecting these parses every operation, and the rules of an open bank do not read them. */
+    get requests() {
+      return transferRequestsOf(history);
+    },
+  };
 }
 
 /** A node's decision to apply or refuse a transfer, and the source account's balance at that moment. */

@@ -37,7 +37,7 @@ export function mergeLegs(changes: readonly LegChange[]): Leg[] {
 
 /** Returns the amount by which an update changes an account. */
 export function changeBy<Account>({ legs }: Update<Account>, account: Account): number {
-  for (const leg of legs) if (leg.account === account) return leg.change;
+  for (let i = 0; i < legs.length; i++) if (legs[i].account === account) return legs[i].change;
   return 0;
 }
 
