@@ -93,7 +93,8 @@ function findBalanceOutOfReach(ledger: BankLedger, account: number, activity: Ac
   const reads = activity.observations.filter(({ min }) => min > -Infinity).sort((a, b) => a.entry.end - b.entry.end);
   let base: (typeof reads)[number] | undefined;
   let completed = 0;
-  for (const { entry: observation, ...observed } of activity.observations) {
+  for (const observed of activity.observations) {
+    const observation = observed.entry;
     // Any read that completed earlier is a valid base. The one invoked last leaves the fewest transfers in doubt.
     for (; completed < reads.length && reads[completed].entry.end < observation.invoke; completed++)
       if (base === undefined || reads[completed].entry.invoke > base.entry.invoke) base = reads[completed];
