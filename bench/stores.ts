@@ -1,13 +1,11 @@
-import { runChecker } from '../checkers/core/run-checker.js';
-import { CHECKERS } from '../checkers/registry.js';
-import type { History } from '../src/history/history.js';
-import { readJepsen } from '../src/history/import/jepsen/read.js';
-import { createLogSource } from '../src/history/import/source.js';
-import { parseHistory } from '../src/history/io/read.js';
-import { sum } from '../src/support/numbers.js';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../src/support/package-root.js';
+import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { generateStoreLog, type StoreLoad } from '../test/generators/store-log.js';
 import { CLIENT_GUARANTEES } from '../test/support/checkers/store-histories.js';
-import { measureSeconds } from './parse-lines.js';
+import type { CheckingCosts, CheckingRequest } from './checking/worker.js';
+import { startCheckoutWorker } from './compare-checkouts.js';
 
 const ROUNDS = 3;
 const SMALL = 100_000;
@@ -28,7 +26,8 @@ export async function benchStores(only: readonly string[] = []): Promise<void> {
   for (const format of ['touchstone', 'renamed', 'jepsen'] as const) {
     for (const [name, load] of Object.entries(LOADS)) {
       if (!only.every((word) => word === format || word === name)) continue;
-      const [small, large] = [SMALL, LARGE].map((operations) => measure({ ...load, format, operations }));
+      const small = await measure({ ...load, format, operations: SMALL });
+      const large = await measure({ ...load, format, operations: LARGE });
       const toParsing = large.checking / large.parsing;
       const growth = large.checking / small.checking;
       const mark = toParsing > MAX_PARSE_RATIO || growth > MAX_GROWTH ? '  MISSED' : '';
@@ -41,30 +40,23 @@ export async function benchStores(only: readonly string[] = []): Promise<void> {
   console.log(`  targets: at most ${MAX_PARSE_RATIO} times parsing, and ${MAX_GROWTH} times 100k`);
 }
 
-/**
- * Returns the best times of several rounds, in seconds. A round checks a million operations, so it repeats a smaller log and
- * takes the mean. A single short check often ends before the garbage collector has done its share.
- */
-function measure(load: StoreLoad): { parsing: number; checking: number } {
-  const bytes = generateStoreLog(load);
-  const source = createLogSource(bytes, 'bench');
-  const repeats = LARGE / load.operations;
-  let parsing = Infinity;
-  let checking = Infinity;
-  for (let round = 0; round < ROUNDS; round++) {
-    let history: History;
-    function parse(): void {
-      history = load.format === 'jepsen' ? readJepsen(source, false) : parseHistory(bytes, 'bench');
+/** Returns the best CPU times of several rounds, in seconds. Each round starts a new process, as a user's command does. */
+function measure(load: StoreLoad): Promise<{ parsing: number; checking: number }> {
+  return inTempDir(async (folder) => {
+    const file = join(folder, load.format === 'jepsen' ? 'history.edn' : 'history.jsonl');
+    writeFileSync(file, generateStoreLog(load));
+    const rounds: CheckingCosts[] = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      const worker = startCheckoutWorker<CheckingRequest, CheckingCosts>('bench/checking/worker.ts', [
+        PACKAGE_ROOT,
+        file,
+      ]);
+      rounds.push(await worker.request({ checkers: [...CLIENT_GUARANTEES] }));
+      worker.close();
     }
-    function check(): void {
-      for (const name of CLIENT_GUARANTEES) {
-        const { verdict, why } = runChecker(CHECKERS[name], history);
-        if (verdict !== 'pass') throw new Error(`${name} returned ${verdict} on a correct log: ${why}`);
-      }
-    }
-    const times = Array.from({ length: repeats }, () => [measureSeconds(parse), measureSeconds(check)]);
-    parsing = Math.min(parsing, sum(times.map(([seconds]) => seconds)) / repeats);
-    checking = Math.min(checking, sum(times.map(([, seconds]) => seconds)) / repeats);
-  }
-  return { parsing, checking };
+    return {
+      parsing: Math.min(...rounds.map(({ reading }) => reading)) / 1000,
+      checking: Math.min(...rounds.map(({ checking }) => checking)) / 1000,
+    };
+  });
 }

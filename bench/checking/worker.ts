@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as RunCheckers from '../../checkers/core/run-checkers.js';
 import type { History } from '../../src/history/history.js';
+import type * as Jepsen from '../../src/history/import/jepsen/read.js';
+import type * as Source from '../../src/history/import/source.js';
 import type * as Read from '../../src/history/io/read.js';
 import { cpuMillisOf } from '../compare-checkouts.js';
 
@@ -19,13 +21,15 @@ export interface CheckingCosts {
 const [folder, file] = process.argv.slice(2) as [string, string];
 const { runCheckers } = (await import(join(folder, 'dist/checkers/core/run-checkers.js'))) as typeof RunCheckers;
 const { parseHistory } = (await import(join(folder, 'dist/src/history/io/read.js'))) as typeof Read;
+const { readJepsen } = (await import(join(folder, 'dist/src/history/import/jepsen/read.js'))) as typeof Jepsen;
+const { createLogSource } = (await import(join(folder, 'dist/src/history/import/source.js'))) as typeof Source;
 const bytes = readFileSync(file);
 
 process.on('message', ({ checkers }: CheckingRequest) => {
   const requests = checkers.map((name) => ({ name, options: {}, named: true }));
   let history: History;
   const reading = cpuMillisOf(() => {
-    history = parseHistory(bytes, file);
+    history = file.endsWith('.edn') ? readJepsen(createLogSource(bytes, file), false) : parseHistory(bytes, file);
   });
   const checking = cpuMillisOf(() => {
     const other = runCheckers(history, requests).find(({ verdict }) => verdict !== 'pass');
