@@ -30,7 +30,12 @@ test.each([
     ...{ member, cluster: { members: [member], groups: {}, config: {}, password: '' }, timeoutMs: 60_000 },
     ...{ replyFields: {}, readOnly: {}, ownCodes: [], notify() {} },
   });
-  expect(await handle('c1', { type: 'transfer' })).toMatchObject({ type: 'error', code, text: 'n1 is down' });
+  expect(await handle('c1', { type: 'transfer' })).toEqual({
+    type: 'error',
+    code,
+    text: 'n1 is down',
+    $thrown: 'error',
+  });
 });
 
 test('a request that has timed out fails, and its function still types the rest', async () => {
